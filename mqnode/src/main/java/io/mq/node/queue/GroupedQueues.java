@@ -72,8 +72,8 @@ final class GroupedQueues implements ReadyMessages {
   }
 
   private Group next() {
-    Group chosen = continued.isEmpty() ? null : groups.get(continued.getAsLong());
-    return chosen == null || chosen.holds > 0 ? ready.firstEntry().getValue() : chosen;
+    Group same = continued.isEmpty() ? null : groups.get(continued.getAsLong());
+    return same == null ? ready.firstEntry().getValue() : same;
   }
 
   @Override

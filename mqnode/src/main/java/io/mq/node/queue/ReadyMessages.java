@@ -28,7 +28,7 @@ sealed interface ReadyMessages permits MessageQueue, GroupedQueues {
 
   /**
    * Makes the messages of one group the next ones, if messages are ordered by group, or the oldest
-   * ones again.
+   * ones again. The group must not be held back.
    */
   void continueWith(OptionalLong group);
 

@@ -54,7 +54,7 @@ public final class Entry {
   private final long term;
   private final byte[] frame;
 
-  /** Checks the values, so that nobody who reads them gets an exception. */
+  /** Validates all fields, so that the accessors never throw. */
   @SuppressWarnings("ByteBufferBackingArray") // The buffer was allocated for this entry.
   private Entry(ByteBuffer frame) {
     this.index = new LogIndex(frame.getLong(INDEX_AT)).value();

@@ -300,12 +300,9 @@ final class ReceiveOperations {
   }
 
   private void extend(Queue queue, Change change) throws SqsException, ApiException {
-    List<Receipt> receipts = List.of(change.receipt());
     ReceiptsChecked checked =
         replica.execute(
-            change.leaseMillis() == 0
-                ? new Command.Return(queue.name(), receipts)
-                : new Command.Extend(queue.name(), receipts, change.leaseMillis()),
+            new Command.Extend(queue.name(), List.of(change.receipt()), change.leaseMillis()),
             ReceiptsChecked.class);
     if (!checked.stale().isEmpty()) {
       // Also for a message that is gone: an earlier attempt may have made it a dead letter, and
