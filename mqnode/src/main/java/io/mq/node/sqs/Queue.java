@@ -3,6 +3,7 @@ package io.mq.node.sqs;
 import io.mq.node.queue.Receipt;
 import io.mq.node.queue.Result.TopicInfo;
 import io.mq.node.queue.TopicSettings;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.UUID;
@@ -83,9 +84,9 @@ record Queue(TopicInfo topic) {
             settings));
   }
 
-  /** Returns the sequence number that FIFO queues give to a message. */
+  /** Returns the sequence number of a FIFO message. As at AWS, it does not fit into 64 bits. */
   static String sequenceNumber(long messageId) {
-    return "%020d".formatted(messageId);
+    return BigInteger.valueOf(messageId).setBit(Long.SIZE).toString();
   }
 
   /** Returns the id that clients see. */

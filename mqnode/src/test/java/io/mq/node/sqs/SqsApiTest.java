@@ -264,6 +264,21 @@ final class SqsApiTest {
         receive(queue).stream().map(message -> message.text("Body", "")).toList());
   }
 
+  @Test
+  void sequence_numbers_have_twenty_digits_without_leading_zeros() throws Exception {
+    String queue = create("jobs.fifo", "\"FifoQueue\":\"true\"");
+    String send =
+        "{\"QueueUrl\":\"%s\",\"MessageBody\":\"a\",\"MessageGroupId\":\"g\",".formatted(queue);
+
+    String first =
+        done("SendMessage", send + "\"MessageDeduplicationId\":\"1\"}").text("SequenceNumber");
+    String second =
+        done("SendMessage", send + "\"MessageDeduplicationId\":\"2\"}").text("SequenceNumber");
+
+    assertTrue(first.matches("[1-9][0-9]{19}"), first);
+    assertTrue(second.compareTo(first) > 0, second);
+  }
+
   /** The messages are those that AWS gives. */
   @Test
   void mistakes_are_refused_in_the_words_of_aws() throws Exception {
