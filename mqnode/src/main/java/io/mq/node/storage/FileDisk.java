@@ -186,15 +186,20 @@ public final class FileDisk implements Disk, Closeable {
      */
     private static final int STAGING_BYTES = 256 << 10;
 
+    /**
+     * Linux caches a file in pieces as large as the writes that created them. A small piece is
+     * faster to modify and to write back.
+     */
+    private static final int ZEROS_BYTES = 16 << 10;
+
     private final FileChannel channel;
     private ByteBuffer staging = ByteBuffer.allocate(0);
-    private long forcedSize;
 
-    RealFile(FileChannel channel) throws IOException {
+    /** The durable size; -1 if it has changed, or may have in an earlier process. */
+    private long forcedSize = -1;
+
+    RealFile(FileChannel channel) {
       this.channel = channel;
-      // -1 forces the metadata the first time: the size left by an earlier process may not be
-      // durable.
-      this.forcedSize = -1;
     }
 
     @Override
@@ -238,7 +243,9 @@ public final class FileDisk implements Disk, Closeable {
           }
         }
       }
-      flush(at);
+      if (at + flush(at) > forcedSize) {
+        forcedSize = -1;
+      }
     }
 
     private int flush(long position) throws IOException {
@@ -253,20 +260,23 @@ public final class FileDisk implements Disk, Closeable {
 
     @Override
     public void force() throws IOException {
-      long size = channel.size();
-      channel.force(size != forcedSize);
-      forcedSize = size;
+      channel.force(forcedSize < 0);
+      // Not every time: after a stat, Linux journals a new timestamp with the next write.
+      if (forcedSize < 0) {
+        forcedSize = channel.size();
+      }
     }
 
     @Override
     public void resize(long size) throws IOException {
+      forcedSize = -1;
       long current = channel.size();
       if (size < current) {
         channel.truncate(size);
         return;
       }
       // Writes zeros instead of leaving a hole, so that later forces need not allocate blocks.
-      ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(size - current, STAGING_BYTES));
+      ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(size - current, ZEROS_BYTES));
       for (long at = current; at < size; ) {
         zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
         at += channel.write(zeros, at);
