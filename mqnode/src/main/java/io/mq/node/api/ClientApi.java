@@ -5,6 +5,7 @@ import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;
 import io.javalin.http.NotFoundResponse;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.DirectRoutes.AsyncHandler;
 import io.mq.node.http.HttpServer;
 import io.mq.node.http.ListeningPort;
 import io.mq.node.http.Transfer;
@@ -73,7 +74,12 @@ public final class ClientApi implements AutoCloseable {
               Routes busyRoutes =
                   (method, path, handler) -> {
                     ownRoutes.add(method, path, handler);
-                    direct.add(method, path, admitted(maxBytes, handler));
+                    direct.add(
+                        method,
+                        path,
+                        handler instanceof AsyncHandler async
+                            ? admittedAsync(maxBytes, async)
+                            : admitted(maxBytes, handler));
                   };
               RrmqRoutes rrmq = new RrmqRoutes(client);
               rrmq.addTo(ownRoutes, busyRoutes);
@@ -160,6 +166,26 @@ public final class ClientApi implements AutoCloseable {
           }
         };
     return ctx -> handle(ctx, maxBytes, admitted, ClientApi::rethrow);
+  }
+
+  /** Like {@link #admitted}, for a request whose body has arrived already. */
+  private AsyncHandler admittedAsync(int maxBytes, AsyncHandler handler) {
+    return ctx -> {
+      Transfer transfer = transfers.begin(ctx);
+      inFlight.acquire();
+      Runnable release =
+          () -> {
+            transfer.close();
+            inFlight.release();
+          };
+      try {
+        transfer.receive(maxBytes);
+        return handler.start(ctx).whenComplete((_, _) -> release.run());
+      } catch (Exception | Error e) {
+        release.run();
+        throw e;
+      }
+    };
   }
 
   private static void rethrow(Context ctx, ApiException e) throws ApiException {

@@ -45,13 +45,8 @@ final class Deadlines implements AutoCloseable {
    */
   <T> T await(CompletableFuture<T> future, long timeoutMillis)
       throws TimeoutException, ExecutionException, InterruptedException {
-    if (future.isDone()) {
-      return future.get();
-    }
-    Wait wait = new Wait(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis), future);
-    waits.add(wait);
-    if (asleep) {
-      LockSupport.unpark(sweeper);
+    if (!future.isDone()) {
+      cancelAfter(future, timeoutMillis);
     }
     try {
       return future.get();
@@ -59,8 +54,16 @@ final class Deadlines implements AutoCloseable {
       TimeoutException timeout = new TimeoutException("timed out after " + timeoutMillis + " ms");
       timeout.initCause(e);
       throw timeout;
-    } finally {
-      wait.future = null;
+    }
+  }
+
+  /** Cancels {@code future} unless it completes in time. */
+  void cancelAfter(CompletableFuture<?> future, long timeoutMillis) {
+    Wait wait = new Wait(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis), future);
+    var _ = future.whenComplete((_, _) -> wait.future = null);
+    waits.add(wait);
+    if (asleep) {
+      LockSupport.unpark(sweeper);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.mq.node.api;
 
 import io.javalin.http.Context;
+import io.javalin.http.Handler;
 import io.mq.node.http.ApiException;
 import io.mq.node.http.Transfer;
 import io.mq.node.queue.Command;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 
@@ -34,6 +36,7 @@ public final class ReplicaClient {
 
   private final ReplicaPort replica;
   private final int timeoutMillis;
+  private final String commandTimedOut;
   private final InFlightLimit inFlight;
   private final Deadlines deadlines;
   private final Function<NodeId, Optional<String>> clientUrls;
@@ -46,6 +49,8 @@ public final class ReplicaClient {
       Function<NodeId, Optional<String>> clientUrls) {
     this.replica = replica;
     this.timeoutMillis = timeoutMillis;
+    this.commandTimedOut =
+        "timed out after " + timeoutMillis + " ms; the request may still take effect";
     this.inFlight = inFlight;
     this.deadlines = deadlines;
     this.clientUrls = clientUrls;
@@ -74,10 +79,28 @@ public final class ReplicaClient {
       throws ApiException {
     checkAttributes(command);
     return await(
-        replica.execute(command, responseRoom),
-        type,
-        ErrorCode.OUTCOME_UNKNOWN,
-        "timed out after " + timeoutMillis + " ms; the request may still take effect");
+        replica.execute(command, responseRoom), type, ErrorCode.OUTCOME_UNKNOWN, commandTimedOut);
+  }
+
+  /**
+   * Starts a put, in the session that the request's headers name, if any.
+   *
+   * @return a handler that passes the result to {@code respond}, or throws the failure
+   */
+  CompletableFuture<Handler> put(Context ctx, Command.Put put, Consumer<Result.Appended> respond)
+      throws ApiException {
+    CompletableFuture<Answer> pending =
+        replica.execute(Requests.inSession(ctx, put), Transfer.of(ctx)::reserve);
+    deadlines.cancelAfter(pending, timeoutMillis);
+    return pending.handle(
+        (_, _) ->
+            _ ->
+                respond.accept(
+                    await(
+                        pending,
+                        Result.Appended.class,
+                        ErrorCode.OUTCOME_UNKNOWN,
+                        commandTimedOut)));
   }
 
   /** Each snapshot contains all attributes, and the limit on the queues does not count them. */

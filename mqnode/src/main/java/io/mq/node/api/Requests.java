@@ -61,8 +61,10 @@ final class Requests {
       throw new ApiException(
           ErrorCode.TOO_LARGE, "the topic name exceeds " + MAX_TOPIC_BYTES + " bytes of UTF-8");
     }
-    if (name.chars().anyMatch(Character::isISOControl)) {
-      throw ApiException.badRequest("the topic name must not contain control characters");
+    for (int i = 0; i < name.length(); i++) {
+      if (Character.isISOControl(name.charAt(i))) {
+        throw ApiException.badRequest("the topic name must not contain control characters");
+      }
     }
     return wellFormed(name);
   }

@@ -4,7 +4,9 @@ import static io.javalin.http.HandlerType.GET;
 import static io.javalin.http.HandlerType.PUT;
 
 import io.javalin.http.Context;
+import io.javalin.http.Handler;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.DirectRoutes.AsyncHandler;
 import io.mq.node.queue.Body;
 import io.mq.node.queue.Command;
 import io.mq.node.queue.Query;
@@ -16,6 +18,7 @@ import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.Headers;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The RRMQ API. */
 final class RrmqRoutes {
@@ -31,7 +34,7 @@ final class RrmqRoutes {
   void addTo(ClientApi.Routes routes, ClientApi.Routes busyRoutes) {
     routes.add(PUT, "/topic", this::createTopic);
     routes.add(GET, "/topic", this::listTopics);
-    busyRoutes.add(PUT, "/message", this::put);
+    busyRoutes.add(PUT, "/message", (AsyncHandler) this::put);
     busyRoutes.add(GET, "/message/{topic}", this::take);
   }
 
@@ -41,12 +44,12 @@ final class RrmqRoutes {
     Responses.json(ctx, 201, SUCCESS);
   }
 
-  private void put(Context ctx) throws ApiException, JsonException {
+  private CompletableFuture<Handler> put(Context ctx) throws ApiException, JsonException {
     JsonObject json = Requests.json(ctx);
     String topic = Requests.topic(json.text("topic"));
     Body message = Requests.message(json.text("message"));
-    replica.execute(ctx, Command.Put.of(topic, List.of(message)), Result.Appended.class);
-    Responses.json(ctx, 201, SUCCESS);
+    return replica.put(
+        ctx, Command.Put.of(topic, List.of(message)), _ -> Responses.json(ctx, 201, SUCCESS));
   }
 
   private void take(Context ctx) throws ApiException {

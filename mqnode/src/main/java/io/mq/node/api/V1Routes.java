@@ -7,7 +7,9 @@ import static io.javalin.http.HandlerType.POST;
 import static io.javalin.http.HandlerType.PUT;
 
 import io.javalin.http.Context;
+import io.javalin.http.Handler;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.DirectRoutes.AsyncHandler;
 import io.mq.node.http.Transfer;
 import io.mq.node.queue.Command;
 import io.mq.node.queue.Query;
@@ -20,6 +22,7 @@ import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.ErrorCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /** The {@code /v1} API, documented in {@code docs/http-api.md}. */
@@ -53,7 +56,7 @@ final class V1Routes {
     routes.add(DELETE, "/v1/topics/{topic}", this::deleteTopic);
     String messages = "/v1/topics/{topic}/messages";
     routes.add(GET, messages, this::peek);
-    busyRoutes.add(POST, messages, this::put);
+    busyRoutes.add(POST, messages, (AsyncHandler) this::put);
     routes.add(DELETE, messages, this::purge);
     busyRoutes.add(POST, messages + "/take", this::take);
     busyRoutes.add(POST, messages + "/lease", this::lease);
@@ -132,9 +135,12 @@ final class V1Routes {
     ctx.status(204);
   }
 
-  private void put(Context ctx) throws ApiException, JsonException {
+  private CompletableFuture<Handler> put(Context ctx) throws ApiException, JsonException {
     Command.Put put = new Command.Put(Requests.topic(ctx), Requests.messages(ctx));
-    Result.Appended appended = replica.execute(ctx, put, Result.Appended.class);
+    return replica.put(ctx, put, appended -> respondToPut(ctx, appended));
+  }
+
+  private static void respondToPut(Context ctx, Result.Appended appended) {
     if (appended.duplicates().isEmpty()) {
       respond(ctx, 201, "firstMessageId", appended.firstMessageId(), "count", appended.count());
     } else {

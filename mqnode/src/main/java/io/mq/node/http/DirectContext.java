@@ -11,14 +11,11 @@ import io.javalin.router.Endpoint;
 import io.javalin.router.Endpoints;
 import io.javalin.security.RouteRole;
 import jakarta.servlet.ServletOutputStream;
-import jakarta.servlet.WriteListener;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -26,47 +23,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.io.Content;
-import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.io.ByteBufferInputStream;
 
 /** A request to one of the {@link DirectRoutes}. Supports only what these routes use. */
 final class DirectContext implements Context {
 
-  private static final int BUFFER_BYTES = 32 << 10;
-
-  private final Request request;
-  private final Response response;
+  private final RequestParser.Request request;
+  private final DirectResponse response;
   private final String parameter;
-  private ByteBuffer result = ByteBuffer.allocate(0);
-  private ServletOutputStream out;
+  private final Map<String, Object> attributes = new HashMap<>();
   private boolean waits;
 
-  DirectContext(Request request, Response response, String parameter) {
+  DirectContext(RequestParser.Request request, DirectResponse response, String parameter) {
     this.request = request;
     this.response = response;
     this.parameter = parameter;
   }
 
-  Request request() {
-    return request;
-  }
-
-  /** Returns the request with its body, which the route has read. */
-  Request unread() {
-    Content.Source body = Content.Source.from(ByteBuffer.wrap(Transfer.of(this).body()));
-    return new Request.Wrapper(request) {
-      @Override
-      public Content.Chunk read() {
-        return body.read();
-      }
-
-      @Override
-      public void demand(Runnable whenAvailable) {
-        body.demand(whenAvailable);
-      }
-    };
+  DirectResponse response() {
+    return response;
   }
 
   /** Returns true if the route waits for a future. */
@@ -74,29 +49,14 @@ final class DirectContext implements Context {
     return waits;
   }
 
-  /** Sends the response. Does not wait for the client unless the route has streamed it. */
-  boolean send(Callback callback) {
-    if (out == null) {
-      response.write(true, result, callback);
-      return true;
-    }
-    try {
-      out.close();
-      callback.succeeded();
-    } catch (IOException e) {
-      callback.failed(e);
-    }
-    return true;
-  }
-
   @Override
   public HandlerType method() {
-    return HandlerType.findOrCreate(request.getMethod());
+    return HandlerType.findOrCreate(request.method());
   }
 
   @Override
   public String path() {
-    return request.getHttpURI().getPath();
+    return request.path();
   }
 
   @Override
@@ -106,7 +66,7 @@ final class DirectContext implements Context {
 
   @Override
   public String queryString() {
-    return request.getHttpURI().getQuery();
+    return request.query();
   }
 
   @Override
@@ -116,13 +76,13 @@ final class DirectContext implements Context {
 
   @Override
   public String header(String name) {
-    return request.getHeaders().get(name);
+    return request.headers().get(name);
   }
 
   @Override
   public Map<String, String> headerMap() {
     Map<String, String> all = new LinkedHashMap<>();
-    request.getHeaders().forEach(field -> all.putIfAbsent(field.getName(), field.getValue()));
+    request.headers().forEach(field -> all.putIfAbsent(field.getName(), field.getValue()));
     return all;
   }
 
@@ -133,111 +93,62 @@ final class DirectContext implements Context {
 
   @Override
   public String scheme() {
-    return request.getHttpURI().getScheme();
+    return "http";
   }
 
   @Override
   public String contentType() {
-    return request.getHeaders().get(HttpHeader.CONTENT_TYPE);
+    return request.headers().get(HttpHeader.CONTENT_TYPE);
   }
 
   @Override
   public InputStream bodyInputStream() {
-    return Request.asInputStream(request);
+    return new ByteBufferInputStream(request.body());
   }
 
   @Override
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
   public <T> T attribute(String name) {
-    return (T) request.getAttribute(name);
+    return (T) attributes.get(name);
   }
 
   @Override
   public void attribute(String name, Object value) {
-    request.setAttribute(name, value);
+    attributes.put(name, value);
   }
 
   @Override
   public Context status(int status) {
-    response.setStatus(status);
+    response.status(status);
     return this;
   }
 
   @Override
   public Context contentType(String type) {
-    response.getHeaders().put(HttpHeader.CONTENT_TYPE, type);
+    response.headers().put(HttpHeader.CONTENT_TYPE, type);
     return this;
   }
 
   @Override
   public Context header(String name, String value) {
-    response.getHeaders().put(name, value);
+    response.headers().put(name, value);
     return this;
   }
 
   @Override
   public Context result(String text) {
-    result = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    response.body(text.getBytes(StandardCharsets.UTF_8));
     return this;
   }
 
   @Override
   public ServletOutputStream outputStream() {
-    if (out == null) {
-      out =
-          new Output(
-              Content.Sink.asOutputStream(
-                  Content.Sink.asBuffered(
-                      response,
-                      request.getComponents().getByteBufferPool(),
-                      true,
-                      BUFFER_BYTES,
-                      BUFFER_BYTES)));
-    }
-    return out;
+    return response;
   }
 
   @Override
   public void future(Supplier<? extends CompletableFuture<?>> future) {
     waits = true;
-  }
-
-  private static final class Output extends ServletOutputStream {
-    private final OutputStream out;
-
-    Output(OutputStream out) {
-      this.out = out;
-    }
-
-    @Override
-    public void write(int b) throws IOException {
-      out.write(b);
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) throws IOException {
-      out.write(bytes, offset, length);
-    }
-
-    @Override
-    public void flush() throws IOException {
-      out.flush();
-    }
-
-    @Override
-    public void close() throws IOException {
-      out.close();
-    }
-
-    @Override
-    public boolean isReady() {
-      return true;
-    }
-
-    @Override
-    public void setWriteListener(WriteListener listener) {
-      throw unsupported();
-    }
   }
 
   private static UnsupportedOperationException unsupported() {

@@ -1,40 +1,58 @@
 package io.mq.node.http;
 
+import io.javalin.http.Context;
+import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
-import org.eclipse.jetty.server.Handler;
-import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.util.Callback;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.eclipse.jetty.io.ManagedSelector;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
 
 /**
- * Calls the handlers of a few Javalin routes directly. Under load, servlets and Javalin would use
- * more processor time than the requests themselves. Javalin handles all other requests.
+ * Calls the handlers of a few Javalin routes directly, for {@linkplain RequestParser simple
+ * requests}. Under load, Jetty's request handling and Javalin would use more processor time than
+ * replication does. They handle all other requests.
  */
-public final class DirectRoutes extends Handler.Wrapper {
+public final class DirectRoutes {
+
+  /** A handler that never blocks, and therefore needs no thread of its own. */
+  @FunctionalInterface
+  public interface AsyncHandler extends Handler {
+    /**
+     * Starts a request. The future must not fail; its handler sets a short response or throws an
+     * error.
+     */
+    CompletableFuture<Handler> start(Context ctx) throws Exception;
+
+    @Override
+    default void handle(Context ctx) throws Exception {
+      start(ctx).get().handle(ctx);
+    }
+  }
 
   /**
    * A route.
    *
    * @param suffix what follows the path parameter
    */
-  private record Route(
-      String method,
-      String prefix,
-      boolean hasParameter,
-      String suffix,
-      io.javalin.http.Handler handler) {
+  record Route(String method, String prefix, boolean hasParameter, String suffix, Handler handler) {
 
-    boolean matches(Request request) {
-      String path = request.getHttpURI().getPath();
+    boolean matches(RequestParser.Request request) {
+      String path = request.path();
       if (!hasParameter) {
-        return path.equals(prefix) && request.getMethod().equals(method);
+        return path.equals(prefix) && request.method().equals(method);
       }
       return path.startsWith(prefix)
           && path.endsWith(suffix)
           && isPlain(path, prefix.length(), path.length() - suffix.length())
-          && request.getMethod().equals(method);
+          && request.method().equals(method);
     }
 
     String parameter(String path) {
@@ -63,8 +81,10 @@ public final class DirectRoutes extends Handler.Wrapper {
   private final List<Route> routes = new ArrayList<>();
   private final CrossSiteGuard guard;
   private final ErrorResponses errors;
+  private final Executor threads;
 
-  DirectRoutes(CrossSiteGuard guard, ErrorResponses errors) {
+  DirectRoutes(CrossSiteGuard guard, ErrorResponses errors, Executor threads) {
+    this.threads = threads;
     this.guard = guard;
     this.errors = errors;
   }
@@ -74,7 +94,7 @@ public final class DirectRoutes extends Handler.Wrapper {
    *
    * @param path with at most one parameter
    */
-  public void add(HandlerType method, String path, io.javalin.http.Handler handler) {
+  public void add(HandlerType method, String path, Handler handler) {
     int start = path.indexOf('{');
     boolean hasParameter = start >= 0;
     routes.add(
@@ -86,23 +106,65 @@ public final class DirectRoutes extends Handler.Wrapper {
             handler));
   }
 
-  @Override
-  public boolean handle(Request request, Response response, Callback callback) throws Exception {
+  /** Returns a connector whose connections serve these routes. */
+  ServerConnector connector(Server server, HttpConfiguration http) {
+    if (routes.isEmpty()) {
+      return new ServerConnector(server, 1, 1, new HttpConnectionFactory(http));
+    }
+    // There is one selector, so one parser is enough.
+    RequestParser parser = new RequestParser(http);
+    return new ServerConnector(server, 1, 1, new HttpConnectionFactory(http)) {
+      @Override
+      protected DirectEndPoint newEndPoint(
+          SocketChannel channel, ManagedSelector selector, SelectionKey key) {
+        DirectEndPoint endPoint =
+            new DirectEndPoint(channel, selector, key, this, DirectRoutes.this, parser);
+        endPoint.setIdleTimeout(getIdleTimeout());
+        return endPoint;
+      }
+    };
+  }
+
+  /** Returns the route for a request, or null. */
+  Route find(RequestParser.Request request) {
     for (Route route : routes) {
       if (route.matches(request)) {
-        String parameter = route.parameter(request.getHttpURI().getPath());
-        DirectContext ctx = new DirectContext(request, response, parameter);
-        try {
-          guard.handle(ctx);
-          route.handler().handle(ctx);
-        } catch (Exception e) {
-          errors.respond(e, ctx);
-        }
-        // Javalin starts a route again that waits for a future, because it can do so without a
-        // thread.
-        return ctx.waits() ? super.handle(ctx.unread(), response, callback) : ctx.send(callback);
+        return route;
       }
     }
-    return super.handle(request, response, callback);
+    return null;
+  }
+
+  /** Starts to serve a request, without blocking. */
+  void start(Route route, RequestParser.Request request, DirectEndPoint endPoint) {
+    DirectContext ctx =
+        new DirectContext(request, endPoint.newResponse(), route.parameter(request.path()));
+    try {
+      guard.handle(ctx);
+      if (route.handler() instanceof AsyncHandler async) {
+        var _ = async.start(ctx).thenAccept(rest -> endPoint.onSelector(() -> respond(ctx, rest)));
+      } else {
+        threads.execute(() -> respond(ctx, route.handler()));
+      }
+    } catch (Exception e) {
+      errors.respond(e, ctx);
+      ctx.response().finish();
+    }
+  }
+
+  private void respond(DirectContext ctx, Handler handler) {
+    try {
+      handler.handle(ctx);
+    } catch (Exception e) {
+      errors.respond(e, ctx);
+    } catch (Error e) {
+      ctx.response().endPoint().close(e);
+      throw e;
+    }
+    if (ctx.waits()) {
+      ctx.response().endPoint().replayToJetty(); // Only Javalin supports long polling.
+    } else {
+      ctx.response().finish();
+    }
   }
 }

@@ -36,10 +36,10 @@ public final class DisconnectWatch implements Callback {
   }
 
   static AbstractEndPoint endPoint(Context ctx) {
-    Request request =
-        ctx instanceof DirectContext direct
-            ? direct.request()
-            : ServletContextRequest.getServletContextRequest(ctx.req());
+    if (ctx instanceof DirectContext direct) {
+      return direct.response().endPoint();
+    }
+    Request request = ServletContextRequest.getServletContextRequest(ctx.req());
     return (AbstractEndPoint) request.getConnectionMetaData().getConnection().getEndPoint();
   }
 

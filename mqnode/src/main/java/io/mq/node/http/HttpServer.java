@@ -44,11 +44,14 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private final Javalin javalin;
+  private final DirectRoutes direct;
   private final ExecutorService virtualThreads;
   private final int port;
 
-  private HttpServer(Javalin javalin, ExecutorService virtualThreads, int port) {
+  private HttpServer(
+      Javalin javalin, DirectRoutes direct, ExecutorService virtualThreads, int port) {
     this.javalin = javalin;
+    this.direct = direct;
     this.virtualThreads = virtualThreads;
     this.port = port;
   }
@@ -78,22 +81,22 @@ public final class HttpServer implements AutoCloseable {
       BiConsumer<JavalinConfig, DirectRoutes> routes,
       Consumer<String> log) {
     ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
+    ErrorResponses errors = new ErrorResponses(log);
+    CrossSiteGuard guard = new CrossSiteGuard(hostNames);
+    DirectRoutes direct = new DirectRoutes(guard, errors, virtualThreads);
     Javalin javalin =
         Javalin.create(
             config -> {
               configure(config, name, virtualThreads);
-              config.jetty.addConnector((server, http) -> connector(server, http, port));
-              ErrorResponses errors = new ErrorResponses(log);
+              config.jetty.addConnector(
+                  (server, http) -> open(direct.connector(server, http), port));
               errors.install(config);
-              CrossSiteGuard guard = new CrossSiteGuard(hostNames);
-              DirectRoutes direct = new DirectRoutes(guard, errors);
-              config.jetty.modifyServer(server -> server.setHandler(direct));
               config.routes.before(guard);
               config.routes.wsBeforeUpgrade(guard);
               routes.accept(config, direct);
             });
     javalin.start();
-    return new HttpServer(javalin, virtualThreads, port.port());
+    return new HttpServer(javalin, direct, virtualThreads, port.port());
   }
 
   private static void configure(JavalinConfig config, String name, ExecutorService virtualThreads) {
@@ -120,8 +123,7 @@ public final class HttpServer implements AutoCloseable {
         });
   }
 
-  private static Connector connector(Server server, HttpConfiguration http, ListeningPort port) {
-    ServerConnector connector = new ServerConnector(server, 1, 1, new HttpConnectionFactory(http));
+  private static Connector open(ServerConnector connector, ListeningPort port) {
     connector.setIdleTimeout(IDLE_MILLIS);
     connector.setAcceptedSendBufferSize(SEND_BUFFER_BYTES);
     try {
@@ -144,7 +146,7 @@ public final class HttpServer implements AutoCloseable {
             .getConnectors()[0]
             .getConnectionFactory(HttpConnectionFactory.class)
             .getHttpConfiguration();
-    Connector connector = connector(server, http, more);
+    Connector connector = open(direct.connector(server, http), more);
     server.addConnector(connector);
     try {
       connector.start();
