@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -42,6 +43,14 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
 
   private static final int MAX_MAILBOX = 1 << 16;
   private static final int MAX_BATCH = 4096;
+
+  /** A batch of this many events indicates many concurrent clients. */
+  private static final int LARGE_BATCH = 16;
+
+  /** Number of batches after a large one that wait for more events. */
+  private static final int LINGERING_BATCHES = 8;
+
+  private static final long LINGER_NANOS = 150_000;
 
   /** Maximum number of missed ticks to catch up on after a stall: enough for any timeout. */
   private static final int MAX_TICKS_AT_ONCE = 100;
@@ -297,6 +306,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   private void run() {
     List<Runnable> events = new ArrayList<>();
     boolean isBusy = false;
+    int lingeringBatches = 0;
     nextTick = clock.getAsLong() + tickNanos;
     try {
       while (running) {
@@ -305,10 +315,15 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
         long wait = nextTick + quiet * tickNanos - clock.getAsLong();
         // Limit the wait, in case the clock has jumped back.
         mailbox.await(Math.min(wait, (quiet + 1) * tickNanos));
-        if (isBusy) {
+        if (lingeringBatches > 0) {
+          // Like PostgreSQL's commit_delay: more requests share one message and one fsync.
+          LockSupport.parkNanos(LINGER_NANOS);
+        } else if (isBusy) {
           yieldToClients();
         }
         mailbox.drainTo(events, MAX_BATCH);
+        lingeringBatches =
+            events.size() >= LARGE_BATCH ? LINGERING_BATCHES : Math.max(0, lingeringBatches - 1);
         isBusy = events.size() > 1;
         // Quiet ticks passed before these events arrived. Ticks missed in a stall run after them: a
         // message from the leader may keep this node from starting an election.
