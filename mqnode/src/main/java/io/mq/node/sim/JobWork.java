@@ -43,18 +43,15 @@ final class JobWork implements LeaseClient.Plan {
   private record Held(String topic, Receipt receipt, int fate) {}
 
   private final String client;
-  private final TopicSettings settings;
   private final RandomGenerator random;
   private final Deque<TopicCommand> setup = new ArrayDeque<>();
   private final List<Held> held = new ArrayList<>();
   private TopicCommand last;
   private int values;
-  private boolean stopped;
 
   /** Creates the work of one client. All clients of a run have the same settings. */
   JobWork(String client, TopicSettings settings, RandomGenerator random) {
     this.client = client;
-    this.settings = settings;
     this.random = random;
     setup.add(new Command.CreateTopic(FAILED));
     setup.add(new Command.CreateTopic(COPIES, copiesOf(JOBS)));
@@ -83,15 +80,8 @@ final class JobWork implements LeaseClient.Plan {
     return TopicSettings.ofTexts(texts);
   }
 
-  void stop() {
-    stopped = true;
-  }
-
   @Override
   public Optional<SimClient.Request> next(long nowNanos) {
-    if (stopped) {
-      return Optional.empty();
-    }
     last = setup.isEmpty() ? work() : setup.peek();
     return Optional.of(new SimClient.Request.Write(last));
   }
@@ -155,11 +145,6 @@ final class JobWork implements LeaseClient.Plan {
         }
       }
     }
-  }
-
-  /** Returns the settings of the run. */
-  TopicSettings settings() {
-    return settings;
   }
 
   /** Acknowledges all messages of all topics, including those that are ready later. */

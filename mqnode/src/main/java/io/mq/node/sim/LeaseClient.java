@@ -43,22 +43,14 @@ final class LeaseClient extends SimClient {
     private long leaseMillis;
     private int values;
     private boolean created;
-    private boolean stopped;
 
     Work(String client, RandomGenerator random) {
       this.client = client;
       this.random = random;
     }
 
-    void stop() {
-      stopped = true;
-    }
-
     @Override
     public Optional<Request> next(long nowNanos) {
-      if (stopped) {
-        return Optional.empty();
-      }
       if (!created) {
         return Optional.of(new Request.Write(new Command.CreateTopic(TOPIC)));
       }
@@ -180,6 +172,7 @@ final class LeaseClient extends SimClient {
   private Request request;
   private int call;
   private boolean topicWasKnown;
+  private boolean stopped;
 
   LeaseClient(
       Simulation sim,
@@ -197,9 +190,13 @@ final class LeaseClient extends SimClient {
 
   @Override
   Optional<Request> plan() {
-    Optional<Request> next = plan.next(nowNanos());
+    Optional<Request> next = stopped ? Optional.empty() : plan.next(nowNanos());
     next.ifPresent(planned -> request = planned);
     return next;
+  }
+
+  void stop() {
+    stopped = true;
   }
 
   private String topic() {

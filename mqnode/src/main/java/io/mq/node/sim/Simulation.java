@@ -1,6 +1,5 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.TopicSettings;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.RaftSettings;
 import io.mq.node.raft.RaftStatus.RoleName;
@@ -79,10 +78,7 @@ public final class Simulation {
   private final SortedSet<String> knownTopics = new TreeSet<>();
   private final List<SimClient> clients = new ArrayList<>();
   private final List<QueueClient.Work> works = new ArrayList<>();
-  private final List<LeaseChecker.Call> leaseCalls = new ArrayList<>();
-  private final List<LeaseClient.Work> leaseWorks = new ArrayList<>();
-  private final List<LeaseChecker.Call> jobCalls = new ArrayList<>();
-  private final List<JobWork> jobWorks = new ArrayList<>();
+  private final FeatureClients features = new FeatureClients(this, knownTopics);
   private final RandomGenerator restarts;
   final long batchNanos;
   private boolean healed;
@@ -198,7 +194,7 @@ public final class Simulation {
       runLiveness();
       drain();
       Invariants.checkHistory(history.operations());
-      drainLeases();
+      features.drainAndCheck();
       checkStates();
       cutHalf();
       idle();
@@ -214,7 +210,7 @@ public final class Simulation {
     counters.seeds = 1;
     counters.steps = scheduler.steps();
     counters.simulatedNanos = scheduler.nowNanos();
-    counters.operations = history.ended() + leaseCalls.size() + jobCalls.size();
+    counters.operations = history.ended() + features.operations();
     return new Result(options, broken, scheduler.nowNanos(), scheduler.steps(), counters);
   }
 
@@ -232,48 +228,13 @@ public final class Simulation {
       clients.add(
           new QueueClient(this, name, session, work, load.thinkNanos(), history, knownTopics));
     }
-    addLeaseClients();
-    addJobClients();
+    if (options.profile() != Profile.DEMO) {
+      clients.addAll(features.create());
+    }
     clients.forEach(SimClient::start);
     injector.start();
     new Interventions(this).schedule();
     scheduler.runUntil(options.durationNanos());
-  }
-
-  /** Half of the runs have clients that lease messages, on a separate topic. */
-  private void addLeaseClients() {
-    RandomGenerator random = seeds.of("leases");
-    boolean wanted = random.nextBoolean() && options.profile() != Profile.DEMO;
-    int count = wanted ? random.nextInt(2, 5) : 0;
-    for (int i = 1; i <= count; i++) {
-      String name = "l" + i;
-      LeaseClient.Work work = new LeaseClient.Work(name, seeds.of("work " + name));
-      leaseWorks.add(work);
-      clients.add(lease(name, random.nextInt(3) != 0, work, options.load().thinkNanos()));
-    }
-  }
-
-  /** Half of the others have clients that use the settings of topics. */
-  private void addJobClients() {
-    RandomGenerator random = seeds.of("jobs");
-    if (random.nextBoolean() || !leaseWorks.isEmpty() || options.profile() == Profile.DEMO) {
-      return;
-    }
-    TopicSettings topic = JobWork.settings(random);
-    for (int i = random.nextInt(2, 5); i > 0; i--) {
-      String name = "j" + i;
-      JobWork work = new JobWork(name, topic, seeds.of("work " + name));
-      jobWorks.add(work);
-      clients.add(job(name, random.nextInt(3) != 0, work, options.load().thinkNanos()));
-    }
-  }
-
-  private LeaseClient job(String name, boolean session, LeaseClient.Plan plan, long thinkNanos) {
-    return new LeaseClient(this, name, session, plan, thinkNanos, jobCalls, knownTopics);
-  }
-
-  private LeaseClient lease(String name, boolean session, LeaseClient.Plan plan, long thinkNanos) {
-    return new LeaseClient(this, name, session, plan, thinkNanos, leaseCalls, knownTopics);
   }
 
   private void runLiveness() {
@@ -298,8 +259,7 @@ public final class Simulation {
       nodes.stream().filter(node -> !node.isUpgraded()).forEach(SimNode::upgrade);
     }
     works.forEach(QueueClient.Work::stop);
-    leaseWorks.forEach(LeaseClient.Work::stop);
-    jobWorks.forEach(JobWork::stop);
+    features.stop();
     clients.forEach(SimClient::heal);
     await(
         CONVERGE_NANOS,
@@ -328,22 +288,8 @@ public final class Simulation {
     await(CONVERGE_NANOS, this::hasRoom, "drained queues leave room on the disks");
   }
 
-  private void drainLeases() {
-    if (!leaseWorks.isEmpty()) {
-      drain(
-          lease("lend", true, new LeaseClient.Drain(), 5 * Scheduler.MILLIS),
-          drained -> LeaseChecker.check(leaseCalls, drained));
-    }
-    if (!jobWorks.isEmpty()) {
-      TopicSettings topic = jobWorks.getFirst().settings();
-      drain(
-          job("jend", true, new JobWork.Drain(), 5 * Scheduler.MILLIS),
-          drained -> JobChecker.check(jobCalls, topic, drained));
-    }
-  }
-
   /** Messages still on lease become ready when their leases expire. */
-  private void drain(SimClient last, Consumer<Boolean> check) {
+  void drain(SimClient last, Consumer<Boolean> check) {
     check.accept(false);
     last.heal();
     last.start();

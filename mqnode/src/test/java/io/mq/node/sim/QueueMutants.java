@@ -124,7 +124,7 @@ final class QueueMutants {
             () -> new Changed(QueueMutants::halfExtended)));
   }
 
-  private static Mutant settings(String name, String lesson, Consumer<Map<String, String>> change) {
+  static Mutant settings(String name, String lesson, Consumer<Map<String, String>> change) {
     return queues(
         name,
         lesson,
@@ -180,7 +180,7 @@ final class QueueMutants {
             SignsOfLife::new));
   }
 
-  private static Mutant queues(String name, String lesson, Supplier<QueueState> queues) {
+  static Mutant queues(String name, String lesson, Supplier<QueueState> queues) {
     return new Mutant(
         name,
         lesson,
@@ -236,12 +236,12 @@ final class QueueMutants {
   }
 
   /** The command without its session. */
-  private static Command bare(Command command) {
+  static Command bare(Command command) {
     return command instanceof InSession wrapped ? wrapped.command() : command;
   }
 
   /** Queues that make another command of some. */
-  private static class Changed extends QueueState {
+  static class Changed extends QueueState {
     private final UnaryOperator<TopicCommand> change;
 
     Changed(UnaryOperator<TopicCommand> change) {

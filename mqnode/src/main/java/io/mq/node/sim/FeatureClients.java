@@ -1,0 +1,96 @@
+package io.mq.node.sim;
+
+import io.mq.node.queue.TopicSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+
+/**
+ * The clients of a run that do more than put and get, on topics of their own. Half of the runs test
+ * leases, a quarter the settings of topics, and an eighth limits and purges.
+ */
+final class FeatureClients {
+
+  private static final long DRAIN_THINK_NANOS = 5 * Scheduler.MILLIS;
+
+  private final Simulation sim;
+  private final Set<String> knownTopics;
+  private final List<LeaseClient> clients = new ArrayList<>();
+  private final List<LeaseChecker.Call> calls = new ArrayList<>();
+  private Runnable drainAndCheck = () -> {};
+
+  FeatureClients(Simulation sim, Set<String> knownTopics) {
+    this.sim = sim;
+    this.knownTopics = knownTopics;
+  }
+
+  /** Creates the clients that the seed selects. */
+  List<LeaseClient> create() {
+    RandomGenerator leases = sim.seeds.of("leases");
+    RandomGenerator jobs = sim.seeds.of("jobs");
+    RandomGenerator limits = sim.seeds.of("limits");
+    if (leases.nextBoolean()) {
+      addLeaseClients(leases);
+    } else if (!jobs.nextBoolean()) {
+      addJobClients(jobs);
+    } else if (limits.nextBoolean()) {
+      // Its topic is not drained, so later checks must not use it as a known, empty one.
+      long thinkNanos = sim.options.load().thinkNanos();
+      clients.add(
+          new LeaseClient(
+              sim, "b1", true, new LimitWork(limits), thinkNanos, calls, new TreeSet<>()));
+    }
+    return clients;
+  }
+
+  private void addLeaseClients(RandomGenerator random) {
+    int count = random.nextInt(2, 5);
+    for (int i = 1; i <= count; i++) {
+      String name = "l" + i;
+      add(name, random.nextInt(3) != 0, new LeaseClient.Work(name, sim.seeds.of("work " + name)));
+    }
+    drainAndCheck =
+        () ->
+            sim.drain(
+                drainer("lend", new LeaseClient.Drain()),
+                drained -> LeaseChecker.check(calls, drained));
+  }
+
+  private void addJobClients(RandomGenerator random) {
+    TopicSettings topic = JobWork.settings(random);
+    for (int i = random.nextInt(2, 5); i > 0; i--) {
+      String name = "j" + i;
+      add(name, random.nextInt(3) != 0, new JobWork(name, topic, sim.seeds.of("work " + name)));
+    }
+    drainAndCheck =
+        () ->
+            sim.drain(
+                drainer("jend", new JobWork.Drain()),
+                drained -> JobChecker.check(calls, topic, drained));
+  }
+
+  private void add(String name, boolean hasSession, LeaseClient.Plan plan) {
+    long thinkNanos = sim.options.load().thinkNanos();
+    clients.add(new LeaseClient(sim, name, hasSession, plan, thinkNanos, calls, knownTopics));
+  }
+
+  private SimClient drainer(String name, LeaseClient.Plan plan) {
+    return new LeaseClient(sim, name, true, plan, DRAIN_THINK_NANOS, calls, knownTopics);
+  }
+
+  /** Lets each client finish its current request and start no other. */
+  void stop() {
+    clients.forEach(LeaseClient::stop);
+  }
+
+  /** Takes the remaining messages and checks the history. */
+  void drainAndCheck() {
+    drainAndCheck.run();
+  }
+
+  int operations() {
+    return calls.size();
+  }
+}
