@@ -71,7 +71,7 @@ class ProgramsIT {
     return ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isPresent();
   }
 
-  private List<String> faults() throws Exception {
+  private List<String> faults() {
     return mqctl.run("fault list").done().lines().skip(1).toList();
   }
 
@@ -166,7 +166,8 @@ class ProgramsIT {
     awaitRole("n2", "leader");
     awaitRole("n2", "follower");
 
-    assertEquals(List.of(), faults());
+    // Each node's fault has a lease of its own, and that of n3 began last.
+    Wait.until("all faults expire", Duration.ofSeconds(3), () -> faults().isEmpty());
   }
 
   @Test

@@ -51,7 +51,7 @@ class SystemsIT {
             .replace("{folder}", zookeeper().toString())
             .replace("client.py", zookeeper().resolve("client.py").toString()));
 
-    Ended run = judge(cluster.toString(), "g-set", schedule("kill", "leader", "1s", "5s"));
+    Ended run = judge(cluster.toString(), "g-set", schedule("kill", "leader", "1s", "10s"));
 
     assertEquals(0, run.status(), run.toString());
     assertTrue(run.out().contains("no element lost; effective faults: 1 kill"), run.toString());
