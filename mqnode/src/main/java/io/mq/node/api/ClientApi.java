@@ -1,10 +1,12 @@
 package io.mq.node.api;
 
+import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;
 import io.javalin.http.NotFoundResponse;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.DirectRoutes;
 import io.mq.node.http.DirectRoutes.AsyncHandler;
 import io.mq.node.http.HttpServer;
 import io.mq.node.http.ListeningPort;
@@ -67,26 +69,13 @@ public final class ClientApi implements AutoCloseable {
                       config.routes.head(path, ClientApi::notFound);
                     }
                   };
-              int maxBytes = limits.maxBodyBytes();
-              Routes ownRoutes =
-                  (method, path, handler) ->
-                      config.routes.addHttpHandler(method, path, admitted(maxBytes, handler));
-              Routes busyRoutes =
-                  (method, path, handler) -> {
-                    ownRoutes.add(method, path, handler);
-                    direct.add(
-                        method,
-                        path,
-                        handler instanceof AsyncHandler async
-                            ? admittedAsync(maxBytes, async)
-                            : admitted(maxBytes, handler));
-                  };
+              Routes ownRoutes = new Routes(config, direct, limits.maxBodyBytes());
               RrmqRoutes rrmq = new RrmqRoutes(client);
-              rrmq.addTo(ownRoutes, busyRoutes);
+              rrmq.addTo(ownRoutes);
               LongPolling polling =
                   new LongPolling(replica, transfers, limits.requestTimeoutMillis());
               Subscriptions subscriptions = new Subscriptions(replica, client, transfers);
-              new V1Routes(client, polling, subscriptions).addTo(ownRoutes, busyRoutes);
+              new V1Routes(client, polling, subscriptions).addTo(ownRoutes);
               String subscribe = "/v1/topics/{topic}/subscribe";
               config.routes.get(subscribe, subscriptions::subscribe);
               config.routes.head(subscribe, ClientApi::notFound);
@@ -106,9 +95,33 @@ public final class ClientApi implements AutoCloseable {
    */
   private record Shared(ListeningPort port, Runnable end) {}
 
-  /** Adds a route. */
-  interface Routes {
-    void add(HandlerType method, String path, Handler handler);
+  /** Adds the routes of this API, subject to the node's limits. */
+  final class Routes {
+    private final JavalinConfig config;
+    private final DirectRoutes direct;
+    private final int maxBytes;
+
+    private Routes(JavalinConfig config, DirectRoutes direct, int maxBytes) {
+      this.config = config;
+      this.direct = direct;
+      this.maxBytes = maxBytes;
+    }
+
+    void add(HandlerType method, String path, Handler handler) {
+      config.routes.addHttpHandler(method, path, admitted(maxBytes, handler));
+    }
+
+    /** Adds a busy route to Javalin and to the {@link DirectRoutes}. */
+    void addDirect(HandlerType method, String path, Handler handler) {
+      add(method, path, handler);
+      direct.add(method, path, admitted(maxBytes, handler));
+    }
+
+    /** Like {@link #addDirect}, for a route that needs no thread. */
+    void addAsync(HandlerType method, String path, AsyncHandler handler) {
+      add(method, path, handler.blocking());
+      direct.addAsync(method, path, admittedAsync(maxBytes, handler));
+    }
   }
 
   /**

@@ -6,7 +6,6 @@ import static io.javalin.http.HandlerType.PUT;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.mq.node.http.ApiException;
-import io.mq.node.http.DirectRoutes.AsyncHandler;
 import io.mq.node.queue.Body;
 import io.mq.node.queue.Command;
 import io.mq.node.queue.Query;
@@ -31,11 +30,11 @@ final class RrmqRoutes {
     this.replica = replica;
   }
 
-  void addTo(ClientApi.Routes routes, ClientApi.Routes busyRoutes) {
+  void addTo(ClientApi.Routes routes) {
     routes.add(PUT, "/topic", this::createTopic);
     routes.add(GET, "/topic", this::listTopics);
-    busyRoutes.add(PUT, "/message", (AsyncHandler) this::put);
-    busyRoutes.add(GET, "/message/{topic}", this::take);
+    routes.addAsync(PUT, "/message", this::put);
+    routes.addDirect(GET, "/message/{topic}", this::take);
   }
 
   private void createTopic(Context ctx) throws ApiException, JsonException {

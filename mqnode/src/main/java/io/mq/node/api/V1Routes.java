@@ -9,7 +9,6 @@ import static io.javalin.http.HandlerType.PUT;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.mq.node.http.ApiException;
-import io.mq.node.http.DirectRoutes.AsyncHandler;
 import io.mq.node.http.Transfer;
 import io.mq.node.queue.Command;
 import io.mq.node.queue.Query;
@@ -46,7 +45,7 @@ final class V1Routes {
     this.subscriptions = subscriptions;
   }
 
-  void addTo(ClientApi.Routes routes, ClientApi.Routes busyRoutes) {
+  void addTo(ClientApi.Routes routes) {
     routes.add(POST, "/v1/sessions", this::openSession);
     routes.add(DELETE, "/v1/sessions/{session}", this::closeSession);
     routes.add(GET, "/v1/topics", this::listTopics);
@@ -56,11 +55,11 @@ final class V1Routes {
     routes.add(DELETE, "/v1/topics/{topic}", this::deleteTopic);
     String messages = "/v1/topics/{topic}/messages";
     routes.add(GET, messages, this::peek);
-    busyRoutes.add(POST, messages, (AsyncHandler) this::put);
+    routes.addAsync(POST, messages, this::put);
     routes.add(DELETE, messages, this::purge);
-    busyRoutes.add(POST, messages + "/take", this::take);
-    busyRoutes.add(POST, messages + "/lease", this::lease);
-    busyRoutes.add(POST, messages + "/acknowledge", this::acknowledge);
+    routes.addDirect(POST, messages + "/take", this::take);
+    routes.addDirect(POST, messages + "/lease", this::lease);
+    routes.addDirect(POST, messages + "/acknowledge", this::acknowledge);
     routes.add(POST, messages + "/return", this::giveBack);
     routes.add(POST, messages + "/extend", this::extend);
     routes.add(POST, messages + "/redrive", this::redrive);

@@ -32,7 +32,7 @@ final class DirectContext implements Context {
   private final DirectResponse response;
   private final String parameter;
   private final Map<String, Object> attributes = new HashMap<>();
-  private boolean waits;
+  private Supplier<? extends CompletableFuture<?>> future;
 
   DirectContext(RequestParser.Request request, DirectResponse response, String parameter) {
     this.request = request;
@@ -44,9 +44,9 @@ final class DirectContext implements Context {
     return response;
   }
 
-  /** Returns true if the route waits for a future. */
-  boolean waits() {
-    return waits;
+  /** Starts what the route has passed to {@link #future}. Returns null if there is nothing. */
+  CompletableFuture<?> startFuture() {
+    return future == null ? null : future.get();
   }
 
   @Override
@@ -148,7 +148,7 @@ final class DirectContext implements Context {
 
   @Override
   public void future(Supplier<? extends CompletableFuture<?>> future) {
-    waits = true;
+    this.future = future;
   }
 
   private static UnsupportedOperationException unsupported() {

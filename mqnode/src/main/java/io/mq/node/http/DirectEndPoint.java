@@ -40,6 +40,7 @@ final class DirectEndPoint extends SocketChannelEndPoint {
   private final DirectRoutes routes;
   private final RequestParser parser;
   private final SelectionKey key;
+  private Runnable onDisconnect;
   private State state = State.IDLE;
   private ByteBuffer buffered = BufferUtil.EMPTY_BUFFER;
 
@@ -70,6 +71,9 @@ final class DirectEndPoint extends SocketChannelEndPoint {
         state = State.SERVING_PAUSED;
         super.onSelected(); // Stops selecting for what is ready.
         getWriteFlusher().completeWrite();
+        if (onDisconnect != null && hasInputEnded()) {
+          onDisconnect.run();
+        }
         yield null;
       }
     };
@@ -123,20 +127,33 @@ final class DirectEndPoint extends SocketChannelEndPoint {
     selector.submit(_ -> task.run());
   }
 
+  /** Calls {@code listener} if the client disconnects before the current response is sent. */
+  synchronized void onDisconnect(Runnable listener) {
+    onDisconnect = listener;
+    resume(); // It may have disconnected already.
+  }
+
+  /** A socket that is readable but has no data has reached its end. */
+  private boolean hasInputEnded() {
+    try {
+      return key.isReadable() && getChannel().socket().getInputStream().available() == 0;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
   /** Accepts the next request. */
   synchronized void responseSent() {
-    if (state == State.SERVING_PAUSED) {
-      super.needsFillInterest();
-    }
+    onDisconnect = null;
+    resume();
     becomeIdle();
   }
 
-  /** Lets Jetty handle the current request from its start, on this thread. */
-  void replayToJetty() {
-    synchronized (this) {
-      state = State.DELEGATING;
+  private void resume() {
+    if (state == State.SERVING_PAUSED) {
+      state = State.SERVING;
+      super.needsFillInterest();
     }
-    getFillInterest().fillable();
   }
 
   @Override

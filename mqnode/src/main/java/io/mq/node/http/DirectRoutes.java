@@ -8,6 +8,7 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -24,17 +25,22 @@ public final class DirectRoutes {
 
   /** A handler that never blocks, and therefore needs no thread of its own. */
   @FunctionalInterface
-  public interface AsyncHandler extends Handler {
+  public interface AsyncHandler {
     /**
      * Starts a request. The future must not fail; its handler sets a short response or throws an
      * error.
      */
     CompletableFuture<Handler> start(Context ctx) throws Exception;
 
-    @Override
-    default void handle(Context ctx) throws Exception {
-      start(ctx).get().handle(ctx);
+    /** Returns a handler that does the same on the request's own thread. */
+    default Handler blocking() {
+      return ctx -> start(ctx).get().handle(ctx);
     }
+  }
+
+  /** Starts a request without blocking. */
+  interface Starter {
+    void start(DirectContext ctx) throws Exception;
   }
 
   /**
@@ -42,7 +48,7 @@ public final class DirectRoutes {
    *
    * @param suffix what follows the path parameter
    */
-  record Route(String method, String prefix, boolean hasParameter, String suffix, Handler handler) {
+  record Route(String method, String prefix, boolean hasParameter, String suffix, Starter starter) {
 
     boolean matches(RequestParser.Request request) {
       String path = request.path();
@@ -95,6 +101,22 @@ public final class DirectRoutes {
    * @param path with at most one parameter
    */
   public void add(HandlerType method, String path, Handler handler) {
+    addRoute(method, path, ctx -> threads.execute(() -> respond(ctx, handler)));
+  }
+
+  /** Like {@link #add}, for a route that runs on the selector's thread. */
+  public void addAsync(HandlerType method, String path, AsyncHandler handler) {
+    addRoute(
+        method,
+        path,
+        ctx -> {
+          DirectEndPoint endPoint = ctx.response().endPoint();
+          var _ =
+              handler.start(ctx).thenAccept(rest -> endPoint.onSelector(() -> respond(ctx, rest)));
+        });
+  }
+
+  private void addRoute(HandlerType method, String path, Starter starter) {
     int start = path.indexOf('{');
     boolean hasParameter = start >= 0;
     routes.add(
@@ -103,7 +125,7 @@ public final class DirectRoutes {
             hasParameter ? path.substring(0, start) : path,
             hasParameter,
             path.substring(path.indexOf('}') + 1),
-            handler));
+            starter));
   }
 
   /** Returns a connector whose connections serve these routes. */
@@ -141,30 +163,32 @@ public final class DirectRoutes {
         new DirectContext(request, endPoint.newResponse(), route.parameter(request.path()));
     try {
       guard.handle(ctx);
-      if (route.handler() instanceof AsyncHandler async) {
-        var _ = async.start(ctx).thenAccept(rest -> endPoint.onSelector(() -> respond(ctx, rest)));
-      } else {
-        threads.execute(() -> respond(ctx, route.handler()));
-      }
+      route.starter().start(ctx);
     } catch (Exception e) {
-      errors.respond(e, ctx);
-      ctx.response().finish();
+      finish(ctx, e);
     }
   }
 
   private void respond(DirectContext ctx, Handler handler) {
+    CompletableFuture<?> future;
     try {
       handler.handle(ctx);
-    } catch (Exception e) {
-      errors.respond(e, ctx);
-    } catch (Error e) {
-      ctx.response().endPoint().close(e);
-      throw e;
+      future = ctx.startFuture();
+    } catch (Exception | Error e) {
+      finish(ctx, e);
+      return;
     }
-    if (ctx.waits()) {
-      ctx.response().endPoint().replayToJetty(); // Only Javalin supports long polling.
+    if (future == null) {
+      finish(ctx, null);
     } else {
-      ctx.response().finish();
+      var _ = future.whenComplete((_, failure) -> finish(ctx, failure));
     }
+  }
+
+  private void finish(DirectContext ctx, Throwable failure) {
+    if (failure != null) {
+      errors.respond(failure instanceof CompletionException ? failure.getCause() : failure, ctx);
+    }
+    ctx.response().finish();
   }
 }

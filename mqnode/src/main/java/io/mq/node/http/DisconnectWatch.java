@@ -20,18 +20,27 @@ public final class DisconnectWatch implements Callback {
   private static final int READ_BYTES = 1024;
 
   private final AbstractEndPoint endPoint;
+  private final boolean isDirect;
   private final Runnable onDisconnect;
   private boolean stopped;
 
-  private DisconnectWatch(AbstractEndPoint endPoint, Runnable onDisconnect) {
-    this.endPoint = endPoint;
+  private DisconnectWatch(Context ctx, Runnable onDisconnect) {
+    this.endPoint = endPoint(ctx);
+    this.isDirect = ctx instanceof DirectContext;
     this.onDisconnect = onDisconnect;
   }
 
   /** Watches the connection of a request that was read to its end, until {@link #stop}. */
   public static DisconnectWatch start(Context ctx, Runnable onDisconnect) {
-    DisconnectWatch watch = new DisconnectWatch(endPoint(ctx), onDisconnect);
-    watch.endPoint.tryFillInterested(watch);
+    DisconnectWatch watch = new DisconnectWatch(ctx, onDisconnect);
+    if (ctx instanceof DirectContext direct) {
+      direct
+          .response()
+          .endPoint()
+          .onDisconnect(() -> watch.failed(new IOException("disconnected")));
+    } else {
+      watch.endPoint.tryFillInterested(watch);
+    }
     return watch;
   }
 
@@ -54,7 +63,9 @@ public final class DisconnectWatch implements Callback {
       isConnected = !stopped;
       stopped = true;
     }
-    endPoint.getFillInterest().onFail(new CancellationException());
+    if (!isDirect) {
+      endPoint.getFillInterest().onFail(new CancellationException());
+    }
     return isConnected;
   }
 

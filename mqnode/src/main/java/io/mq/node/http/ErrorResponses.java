@@ -44,7 +44,7 @@ final class ErrorResponses {
   }
 
   /** Responds to a request whose route has thrown an exception. */
-  void respond(Exception e, Context ctx) {
+  void respond(Throwable e, Context ctx) {
     switch (e) {
       case ApiException error -> respond(error, ctx);
       case JsonException error -> respond(ApiException.badRequest(error.getMessage()), ctx);

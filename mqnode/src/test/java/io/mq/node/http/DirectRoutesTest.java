@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.eclipse.jetty.http.HttpTester;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,10 +52,6 @@ final class DirectRoutesTest {
         Map.of(
             "/blocking",
             echo,
-            "/async",
-            async,
-            "/slow",
-            slow,
             "/waiting",
             DirectRoutesTest::echoLater,
             "/long",
@@ -68,6 +65,10 @@ final class DirectRoutesTest {
             Set.of(),
             (config, direct) -> {
               config.routes.post("/javalin", echo);
+              config.routes.post("/async", async.blocking());
+              config.routes.post("/slow", slow.blocking());
+              direct.addAsync(HandlerType.POST, "/async", async);
+              direct.addAsync(HandlerType.POST, "/slow", slow);
               routes.forEach(config.routes::post);
               routes.forEach((path, handler) -> direct.add(HandlerType.POST, path, handler));
             },
@@ -88,7 +89,7 @@ final class DirectRoutesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/blocking", "/async"})
+  @ValueSource(strings = {"/blocking", "/async", "/waiting"})
   void a_simple_request_bypasses_javalin(String path) throws IOException {
     send(request(path, "hello"));
 
@@ -170,6 +171,23 @@ final class DirectRoutesTest {
     a_simple_request_bypasses_javalin("/async");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_disconnect_is_noticed_even_if_it_precedes_the_watch(boolean isDirect) throws Exception {
+    String request = request("/slow", "");
+    send(isDirect ? request : request.replace("Host:", "Connection: close\r\nHost:"));
+    Context ctx = slowRequest.get();
+    assertEquals(isDirect, ctx instanceof DirectContext);
+    socket.close();
+    awaitSelector();
+    CountDownLatch noticed = new CountDownLatch(1);
+
+    DisconnectWatch watch = DisconnectWatch.start(ctx, noticed::countDown);
+
+    noticed.await();
+    assertFalse(watch.stop());
+  }
+
   @Test
   void a_route_can_close_the_connection() throws IOException {
     send(request("/closing", "bye"));
@@ -215,6 +233,7 @@ final class DirectRoutesTest {
 
   private static void echoLater(Context ctx) throws IOException {
     String body = body(ctx);
+    ctx.header("Direct", Boolean.toString(ctx instanceof DirectContext));
     ctx.future(() -> CompletableFuture.runAsync(() -> ctx.result(body)));
   }
 
