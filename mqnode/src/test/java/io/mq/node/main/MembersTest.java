@@ -66,8 +66,7 @@ final class MembersTest {
       change(cluster, "{\"remove\":[\"n" + leader + "\"]}");
 
       awaitMembership(cluster, leader, "removed");
-      int next = cluster.awaitLeader();
-      assertNotEquals(leader, next);
+      int next = cluster.awaitSuccessorOf(leader);
       put(cluster, next, "after");
       cluster.stop(leader);
       cluster.start(leader);

@@ -128,18 +128,27 @@ final class TestCluster implements AutoCloseable {
 
   /** Waits for a leader and returns its number. */
   int awaitLeader() throws IOException, InterruptedException {
+    return awaitSuccessorOf(0);
+  }
+
+  /** Waits for another leader. A node's status shows its old role for up to one tick. */
+  int awaitSuccessorOf(int former) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + DEADLINE_MILLIS * 1_000_000;
     while (System.nanoTime() < deadline) {
+      List<Integer> leaders = new ArrayList<>();
       for (int number : running.keySet()) {
         try (HttpCaller client = client(number)) {
           if (client.call("GET", "/status", null).body().contains("\"role\":\"Leader\"")) {
-            return number;
+            leaders.add(number);
           }
         }
       }
+      if (leaders.size() == 1 && leaders.getFirst() != former) {
+        return leaders.getFirst();
+      }
       Thread.sleep(10);
     }
-    return fail("no leader; " + log);
+    return fail("no single leader; " + log);
   }
 
   @Override
