@@ -291,6 +291,7 @@ public final class Simulation {
   /** Messages still on lease become ready when their leases expire. */
   void drain(SimClient last, Consumer<Boolean> check) {
     check.accept(false);
+    await(CONVERGE_NANOS, () -> requestsUnderWay == 0, "all requests arrive");
     last.heal();
     last.start();
     await(LEASES_NANOS, last::isIdle, "every lease expires (lesson 30)");

@@ -24,7 +24,8 @@ class FoundBugsTest {
     "DISK, 40, 20, what a crash left of a restarted log kept the node from starting: DamageTest",
     "DEFAULT, 707, 60, a rotten mark left entries that follow on nothing, and no start: DamageTest",
     "DISK, 2205, 60, damage seen once hid a restarted log behind the old one: DamageTest",
-    "CRASH, 300, 60, a crash right after a snapshot deleted the messages that it refers to"
+    "CRASH, 300, 60, a crash right after a snapshot deleted the messages that it refers to",
+    "NETWORK, 394, 60, the simulator drained a topic while a delayed put was still on its way"
   })
   void a_seed_that_found_a_bug_stays_clean(
       Profile profile, long seed, long seconds, String whatWasWrong) {
