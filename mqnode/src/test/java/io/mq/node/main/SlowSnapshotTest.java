@@ -27,8 +27,11 @@ final class SlowSnapshotTest {
   /** Sending one piece takes a second. */
   private static final int BYTES_PER_SECOND = 128 << 10;
 
-  /** Long enough that a busy machine does not cause elections. */
-  private static final NodeTiming PATIENT = new NodeTiming(10, 50, 1_000, 2_000);
+  /**
+   * Long timeouts, so that a busy machine does not cause elections. Short ticks, because a leader
+   * keeps its log for a stopped follower for 1,000 of them.
+   */
+  private static final NodeTiming PATIENT = new NodeTiming(2, 50, 1_000, 2_000);
 
   private static final NodeSnapshots OFTEN = new NodeSnapshots(1 << 30, 100);
 

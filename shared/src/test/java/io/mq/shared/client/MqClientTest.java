@@ -340,7 +340,7 @@ class MqClientTest {
   @Test
   void without_sessions_a_put_is_not_retried() {
     FakeNode plain = node().answers(404, "{\"success\":false}").keepsSilent();
-    MqSession session = session(within(400, 10_000), plain.url());
+    MqSession session = session(within(400, 2_000), plain.url());
 
     assertInstanceOf(Unknown.class, session.put("t", "a"));
 
