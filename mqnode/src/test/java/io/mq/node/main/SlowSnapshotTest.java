@@ -31,7 +31,7 @@ final class SlowSnapshotTest {
    * Long timeouts, so that a busy machine does not cause elections. Short ticks, because a leader
    * keeps its log for a stopped follower for 1,000 of them.
    */
-  private static final NodeTiming PATIENT = new NodeTiming(2, 50, 1_000, 2_000);
+  private static final NodeTiming PATIENT = new NodeTiming(5, 50, 1_000, 2_000);
 
   private static final NodeSnapshots OFTEN = new NodeSnapshots(1 << 30, 100);
 

@@ -38,7 +38,7 @@ class SnapshotsTest {
   void start(@TempDir Path directory) throws Exception {
     // Election timeouts of 1 to 2 s, so that a busy machine does not change the leader. Short
     // ticks, because a leader keeps its log for a stopped follower for 1,000 of them.
-    RaftSettings raft = new RaftSettings(2, 25, 500, 1000, 256 << 10, 4L << 20, 64L << 20, 4 << 20);
+    RaftSettings raft = new RaftSettings(5, 10, 200, 400, 256 << 10, 4L << 20, 64L << 20, 4 << 20);
     ReplicaSettings settings =
         ReplicaSettings.of(raft).with(new SnapshotSettings(Long.MAX_VALUE, 100));
     cluster = new LocalCluster(directory, 3, settings);
