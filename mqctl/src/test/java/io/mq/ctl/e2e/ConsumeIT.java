@@ -11,31 +11,46 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that wait for messages, with real nodes. */
 class ConsumeIT {
 
-  private Tool mqctl;
+  private static Tool mqctl;
 
-  @BeforeEach
-  void start() throws Exception {
+  @TempDir private Path folder;
+
+  @BeforeAll
+  static void start() throws Exception {
     mqctl = new Tool();
     mqctl.run("cluster up -n 3").done();
+  }
+
+  @BeforeEach
+  void createTopic() {
+    mqctl.run("start all").done();
     mqctl.run("topic create t").done();
   }
 
   @AfterEach
-  void stop() throws Exception {
+  void deleteTopic() {
+    mqctl.run("topic delete t").done();
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
     mqctl.close();
   }
 
   /** Writes a shell script and returns its path, which contains no spaces. */
   private Path script(String... lines) throws IOException {
-    Path script = mqctl.state().resolve("script");
-    Files.writeString(script, "#!/bin/sh\ncd " + mqctl.state() + "\n" + String.join("\n", lines));
+    Path script = folder.resolve("script");
+    Files.writeString(script, "#!/bin/sh\ncd " + folder + "\n" + String.join("\n", lines));
     assertTrue(script.toFile().setExecutable(true));
     return script;
   }
@@ -98,11 +113,11 @@ class ConsumeIT {
     mqctl.run("put t hello").done();
     Path script = script("touch started", "until [ -e go ]; do sleep 0.1; done", "cat");
     Process consumer = mqctl.begin("consume t -n 1 --lease 2s --exec " + script);
-    Path started = mqctl.state().resolve("started");
+    Path started = folder.resolve("started");
     Wait.until("the command runs", Duration.ofSeconds(60), () -> Files.exists(started));
 
     assertEquals(1, mqctl.run("get t --wait 6s").status());
-    Files.createFile(mqctl.state().resolve("go"));
+    Files.createFile(folder.resolve("go"));
 
     assertEquals("hello", printed(consumer));
     assertEquals(1, mqctl.run("get t").status());
@@ -113,11 +128,11 @@ class ConsumeIT {
     mqctl.run(lines(2), "put", "t", "-").done();
     Path script = script("touch started", "until [ -e go ]; do sleep 0.1; done", "cat");
     Process consumer = mqctl.begin("consume t --exec " + script);
-    Path started = mqctl.state().resolve("started");
+    Path started = folder.resolve("started");
     Wait.until("the command runs", Duration.ofSeconds(60), () -> Files.exists(started));
 
     new ProcessBuilder("sh", "-c", "kill -INT " + consumer.pid()).start().waitFor();
-    Files.createFile(mqctl.state().resolve("go"));
+    Files.createFile(folder.resolve("go"));
 
     assertEquals("1", printed(consumer));
     assertEquals("2", mqctl.run("get t -n 10").done());

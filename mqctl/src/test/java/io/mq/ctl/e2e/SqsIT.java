@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,12 +39,12 @@ class SqsIT {
 
   private static final Path SCRIPTS = Tool.root().resolve("mqctl/src/test/resources/io/mq/ctl/e2e");
 
-  private Tool mqctl;
-  private String endpoint;
-  private SqsClient sqs;
+  private static Tool mqctl;
+  private static String endpoint;
+  private static SqsClient sqs;
 
-  @BeforeEach
-  void start() throws Exception {
+  @BeforeAll
+  static void start() throws Exception {
     mqctl = new Tool();
     mqctl.run("cluster up -n 3 --name demo").done();
     endpoint = "http://127.0.0.1:" + mqctl.written("demo").number("sharedPort");
@@ -51,7 +52,12 @@ class SqsIT {
   }
 
   @AfterEach
-  void stop() throws Exception {
+  void deleteQueues() {
+    sqs.listQueues().queueUrls().forEach(url -> sqs.deleteQueue(queue -> queue.queueUrl(url)));
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
     sqs.close();
     mqctl.close();
   }
