@@ -241,6 +241,8 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
+            <!-- The longest are not the last. -->
+            <runOrder>alphabetical</runOrder>
             <forkCount>3</forkCount>
             <!-- Most tests end before the second compiler pays. -->
             <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
@@ -274,6 +276,15 @@
                 <forkCount>3</forkCount>
                 <!-- What is tested are other processes; the tests themselves have little to do. -->
                 <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
+                <properties>
+                  <!-- Tests that mostly wait are marked CONCURRENT and run beside the others of their class. -->
+                  <configurationParameters>
+                    junit.jupiter.execution.parallel.enabled = true
+                    junit.jupiter.execution.parallel.config.strategy = fixed
+                    junit.jupiter.execution.parallel.config.fixed.parallelism = 2
+                    junit.jupiter.execution.parallel.config.fixed.max-pool-size = 2
+                  </configurationParameters>
+                </properties>
                 <!-- The longest are not the last. -->
                 <runOrder>alphabetical</runOrder>
                 <environmentVariables>

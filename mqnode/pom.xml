@@ -181,7 +181,8 @@
                     <include>**/sim/**/*Test.java</include>
                   </includes>
                   <forkCount>1</forkCount>
-                  <argLine>${test.jvm}</argLine>
+                  <!-- With less inlining, the simulator reaches its full speed much sooner. -->
+                  <argLine>${test.jvm} -XX:FreqInlineSize=50 -XX:InlineSmallCode=1000</argLine>
                 </configuration>
               </execution>
             </executions>

@@ -3,6 +3,7 @@ package io.mq.ctl.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 
 /** Chaos on real processes: sound nodes are found sound, and others convicted. */
 class ChaosIT {
@@ -46,6 +48,7 @@ class ChaosIT {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void a_naive_program_of_another_make_is_convicted_within_a_minute() throws Exception {
     try (Tool mqctl = new Tool()) {
       Ended run =
@@ -165,6 +168,7 @@ class ChaosIT {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void a_run_that_found_something_is_shrunk_to_the_faults_that_it_takes() throws Exception {
     Path schedule =
         schedule(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.mq.shared.check.QueueChecker;
 import io.mq.shared.check.Verdict;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
 
 /**
  * Three nodes of another make, in Python: started, cut, healed and stopped by the same commands as
@@ -171,6 +173,7 @@ class ProgramsIT {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void network_faults_are_refused_if_the_nodes_connect_around_the_proxies() throws Exception {
     Path file = mqctl.state().resolve("around.yaml");
     String right = Files.readString(Tool.naiveProgram());
