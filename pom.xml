@@ -63,6 +63,13 @@
     <!-- JUnit tags of end-to-end tests that take too long for every build; -Psoak runs them too. -->
     <tests.left.out>soak</tests.left.out>
     <test.jvm>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
+    <!-- Tests that mostly wait are marked CONCURRENT and run beside the others of their class. -->
+    <test.concurrency>
+      junit.jupiter.execution.parallel.enabled = true
+      junit.jupiter.execution.parallel.config.strategy = fixed
+      junit.jupiter.execution.parallel.config.fixed.parallelism = 2
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size = 2
+    </test.concurrency>
   </properties>
 
   <dependencyManagement>
@@ -241,8 +248,6 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
-            <!-- The longest are not the last. -->
-            <runOrder>alphabetical</runOrder>
             <forkCount>3</forkCount>
             <!-- Most tests end before the second compiler pays. -->
             <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
@@ -277,13 +282,7 @@
                 <!-- What is tested are other processes; the tests themselves have little to do. -->
                 <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
                 <properties>
-                  <!-- Tests that mostly wait are marked CONCURRENT and run beside the others of their class. -->
-                  <configurationParameters>
-                    junit.jupiter.execution.parallel.enabled = true
-                    junit.jupiter.execution.parallel.config.strategy = fixed
-                    junit.jupiter.execution.parallel.config.fixed.parallelism = 2
-                    junit.jupiter.execution.parallel.config.fixed.max-pool-size = 2
-                  </configurationParameters>
+                  <configurationParameters>${test.concurrency}</configurationParameters>
                 </properties>
                 <!-- The longest are not the last. -->
                 <runOrder>alphabetical</runOrder>

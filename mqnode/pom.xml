@@ -169,6 +169,11 @@
                   <excludes>
                     <exclude>**/sim/**</exclude>
                   </excludes>
+                  <!-- The longest are not the last. -->
+                  <runOrder>reversealphabetical</runOrder>
+                  <properties>
+                    <configurationParameters>${test.concurrency}</configurationParameters>
+                  </properties>
                 </configuration>
               </execution>
               <execution>
