@@ -43,7 +43,7 @@ class ExamplesIT {
   private Path onFreePorts(Path file) throws IOException {
     String text = Files.readString(file);
     Matcher ports = PORT.matcher(text);
-    Iterator<Integer> free = FreePorts.find((int) ports.results().count()).iterator();
+    Iterator<Integer> free = RealCluster.freePorts((int) ports.results().count()).iterator();
     String changed = ports.replaceAll(found -> found.group(1) + free.next());
     return Files.writeString(temporary.resolve(file.getFileName()), changed);
   }

@@ -2,6 +2,7 @@ package io.mq.ctl.e2e;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.mq.ctl.cluster.FreePorts;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.FaultJson;
 import io.mq.shared.fault.FaultSpec;
@@ -21,6 +22,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -71,7 +74,7 @@ public final class RealCluster implements AutoCloseable {
     Path folder = Files.createTempDirectory("mq-e2e-");
     RealCluster cluster = new RealCluster(folder);
     try {
-      List<Integer> ports = FreePorts.find(2 * size);
+      List<Integer> ports = freePorts(2 * size);
       Path config = folder.resolve("cluster.json");
       Files.writeString(config, config(size, ports, fields));
       for (int number = 1; number <= size; number++) {
@@ -295,5 +298,9 @@ public final class RealCluster implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  static List<Integer> freePorts(int count) {
+    return FreePorts.find(count, Set.of("127.0.0.1"), Set.of(), RandomGenerator.getDefault());
   }
 }

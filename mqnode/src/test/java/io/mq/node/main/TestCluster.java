@@ -17,7 +17,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -25,6 +27,7 @@ import java.util.concurrent.ThreadLocalRandom;
 final class TestCluster implements AutoCloseable {
 
   private static final long DEADLINE_MILLIS = 20_000;
+  private static final Set<Integer> ASSIGNED_PORTS = ConcurrentHashMap.newKeySet();
 
   final List<String> log = new CopyOnWriteArrayList<>();
 
@@ -166,6 +169,9 @@ final class TestCluster implements AutoCloseable {
   private static int freePort() throws IOException {
     while (true) {
       int port = ThreadLocalRandom.current().nextInt(10_000, 32_000);
+      if (!ASSIGNED_PORTS.add(port)) {
+        continue;
+      }
       try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         return port;
       } catch (BindException e) {
