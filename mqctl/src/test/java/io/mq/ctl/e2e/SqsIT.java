@@ -29,6 +29,7 @@ import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 import software.amazon.awssdk.services.sqs.model.QueueAttributeName;
 import software.amazon.awssdk.services.sqs.model.QueueDoesNotExistException;
+import software.amazon.awssdk.services.sqs.model.ReceiveMessageRequest;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchResponse;
 import software.amazon.awssdk.services.sqs.model.SendMessageResponse;
@@ -133,6 +134,22 @@ class SqsIT {
     sqs.purgeQueue(purge -> purge.queueUrl(orders));
     assertThrows(
         QueueDoesNotExistException.class, () -> sqs.getQueueUrl(get -> get.queueName("none")));
+  }
+
+  @Test
+  void given_a_new_leader_then_a_retried_receive_gets_the_same_messages() throws Exception {
+    String orders = create("orders.fifo", Map.of(QueueAttributeName.FIFO_QUEUE, "true"));
+    sqs.sendMessage(
+        send ->
+            send.queueUrl(orders).messageBody("a").messageGroupId("g").messageDeduplicationId("1"));
+    ReceiveMessageRequest receive =
+        ReceiveMessageRequest.builder().queueUrl(orders).receiveRequestAttemptId("first").build();
+    Message first = sqs.receiveMessage(receive).messages().getFirst();
+
+    mqctl.run("kill-leader").done();
+    mqctl.run("start all").done();
+
+    assertEquals(List.of(first), sqs.receiveMessage(receive).messages());
   }
 
   @Test

@@ -70,6 +70,11 @@ public final class ListeningPort implements AutoCloseable {
     return channel.socket().getLocalPort();
   }
 
+  /** Returns true if only this machine can reach the port. */
+  public boolean isLoopback() {
+    return channel.socket().getInetAddress().isLoopbackAddress();
+  }
+
   ServerSocketChannel channel() {
     return channel;
   }

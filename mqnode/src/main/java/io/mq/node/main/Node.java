@@ -141,7 +141,10 @@ final class Node {
     connections.start(this::onLinkRefused);
     this.sqs =
         new SqsApi(
-            config.limits().requestTimeoutMillis(), config.sharedPort(), options.sqsCredentials());
+            config.limits().requestTimeoutMillis(),
+            config.sharedPort(),
+            options.sqsCredentials(),
+            ports.clients().isLoopback());
     this.clientApi =
         new ClientApi(
             ports.clients(),

@@ -35,8 +35,7 @@ final class NodeUsage {
             "Environment:",
             "  MQ_CLUSTER_SECRET  authenticates peers; without it, only loopback is accepted",
             "  MQ_ADMIN_TOKEN     authenticates /admin requests; without it, all are rejected",
-            "  MQ_SQS_CREDENTIALS ACCESS_KEY:SECRET_KEY of SQS clients; without it, any are"
-                + " accepted",
+            "  MQ_SQS_CREDENTIALS ACCESS_KEY:SECRET_KEY of SQS clients; optional on loopback",
             "",
             "Exit codes: 0 stopped by a signal, 1 failed, 2 usage error.",
             "",

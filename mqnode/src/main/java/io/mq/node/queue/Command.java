@@ -1,5 +1,6 @@
 package io.mq.node.queue;
 
+import io.mq.shared.wire.Formats;
 import java.util.List;
 import java.util.Optional;
 
@@ -58,11 +59,33 @@ public sealed interface Command {
    * that is not acknowledged in time returns to its old place (lessons 30 and 34).
    *
    * @param leaseMillis {@value #OF_TOPIC} for the duration in the topic's settings
+   * @param requestKey the same in all attempts at one request, or {@value #NO_KEY}. For five
+   *     minutes, a retry renews and returns the leases of the first attempt, except those that have
+   *     ended or were extended
    */
-  record Lease(String topic, int max, long leaseMillis) implements TopicCommand {
+  record Lease(String topic, int max, long leaseMillis, long requestKey) implements TopicCommand {
 
     /** Selects the duration in the topic's settings. */
     public static final long OF_TOPIC = 0;
+
+    static final long NO_KEY = 0;
+
+    private static final Feature RETRIES = new Feature("retried leases", Formats.RETRIED_LEASES);
+
+    /** Creates a command that takes other messages each time. */
+    public Lease(String topic, int max, long leaseMillis) {
+      this(topic, max, leaseMillis, NO_KEY);
+    }
+
+    /** Returns a copy whose retries are recognized by an id. */
+    public Lease withRequestId(String id) {
+      return new Lease(topic, max, leaseMillis, Hashes.of(id));
+    }
+
+    @Override
+    public Feature feature() {
+      return requestKey == NO_KEY ? Feature.BASE : RETRIES;
+    }
   }
 
   /** Removes leased messages. Stale receipts are rejected individually (lesson 35). */
@@ -194,7 +217,7 @@ public sealed interface Command {
       case DeleteTopic(String topic) -> "delete " + topic;
       case Put(String topic, List<Message> messages) -> "put " + topic + " " + messages;
       case Get(String topic, int max) -> "get " + topic + " up to " + max;
-      case Lease(String topic, int max, long leaseMillis) ->
+      case Lease(String topic, int max, long leaseMillis, _) ->
           "lease " + topic + " up to " + max + " for " + leaseMillis + " ms";
       case Acknowledge(String topic, List<Receipt> receipts) -> "ack " + topic + " " + receipts;
       case Return(String topic, List<Receipt> receipts) -> "return " + topic + " " + receipts;

@@ -53,6 +53,7 @@ public final class CommandCodec {
   private static final byte REMOVE_EXPIRED = 16;
   private static final byte WAITING_IN_SESSION = 17;
   private static final byte CHANGE_FORMAT = 18;
+  private static final byte LEASE_WITH_KEY = 19;
 
   // Which options a message has.
   private static final int GROUP = 1;
@@ -168,7 +169,7 @@ public final class CommandCodec {
             yield bytes;
           }
           case Get _ -> 4;
-          case Lease _ -> 12;
+          case Lease lease -> tag(lease) == LEASE ? 12 : 20;
           case Acknowledge(_, List<Receipt> receipts) -> 4 + 12 * receipts.size();
           case Return(_, List<Receipt> receipts) -> 4 + 12 * receipts.size();
           case Extend(_, List<Receipt> receipts, _) -> 12 + 12 * receipts.size();
@@ -199,7 +200,12 @@ public final class CommandCodec {
         }
       }
       case Get(_, int max) -> out.putInt(max);
-      case Lease(_, int max, long leaseMillis) -> out.putInt(max).putLong(leaseMillis);
+      case Lease lease -> {
+        out.putInt(lease.max()).putLong(lease.leaseMillis());
+        if (tag(lease) == LEASE_WITH_KEY) {
+          out.putLong(lease.requestKey());
+        }
+      }
       case Acknowledge(_, List<Receipt> receipts) -> writeReceipts(receipts, out);
       case Return(_, List<Receipt> receipts) -> writeReceipts(receipts, out);
       case Extend(_, List<Receipt> receipts, long leaseMillis) -> {
@@ -224,7 +230,7 @@ public final class CommandCodec {
       case Purge _ -> PURGE;
       case Redrive _ -> REDRIVE;
       case Get _ -> GET;
-      case Lease _ -> LEASE;
+      case Lease lease -> lease.requestKey() == Lease.NO_KEY ? LEASE : LEASE_WITH_KEY;
       case Acknowledge _ -> ACKNOWLEDGE;
       case Return _ -> RETURN;
     };
@@ -249,6 +255,7 @@ public final class CommandCodec {
       }
       case GET -> new Get(topic, in.getInt());
       case LEASE -> new Lease(topic, in.getInt(), in.getLong());
+      case LEASE_WITH_KEY -> new Lease(topic, in.getInt(), in.getLong(), in.getLong());
       case ACKNOWLEDGE -> new Acknowledge(topic, readReceipts(in));
       case RETURN -> new Return(topic, readReceipts(in));
       case EXTEND -> new Extend(topic, readReceipts(in), in.getLong());

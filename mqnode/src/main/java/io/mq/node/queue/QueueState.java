@@ -176,7 +176,7 @@ public class QueueState {
               .map(Result::deliveredBytes)
               .orElseGet(() -> maxDeliveredBytes(in.command()));
       case Get(String name, int max) -> maxDeliveredBytes(name, max);
-      case Lease(String name, int max, _) -> maxDeliveredBytes(name, max);
+      case Lease(String name, int max, _, _) -> maxDeliveredBytes(name, max);
       case RemoveExpired _,
           ChangeFormat _,
           OpenSession _,
@@ -409,8 +409,7 @@ public class QueueState {
       case CreateTopic _, DeleteTopic _ -> throw new IllegalStateException("handled by the caller");
       case Put(_, List<Message> messages) -> put(topic, messages, index);
       case Get(_, int max) -> topic.get(max, transferFrom(topic));
-      case Lease(_, int max, long leaseMillis) ->
-          topic.lease(max, timeMillis, leaseMillis, format, transferFrom(topic));
+      case Lease lease -> topic.lease(lease, timeMillis, format, transferFrom(topic));
       case Acknowledge(_, List<Receipt> receipts) -> topic.acknowledge(receipts);
       case Return(_, List<Receipt> receipts) -> topic.giveBack(receipts, format);
       case Extend(_, List<Receipt> receipts, long leaseMillis) ->
@@ -493,6 +492,8 @@ public class QueueState {
       case DeleteTopic _, ChangeSettings _, Purge _, Redrive _ -> Optional.empty();
       case Put(_, List<Message> messages) ->
           staysFullFor(topic, messages, atMillis) ? refused(Refusal.TOPIC_FULL) : Optional.empty();
+      case Lease lease when !topic.messages().leasedBy(lease, atMillis).isEmpty() ->
+          Optional.empty();
       case Get _, Lease _ -> emptyAt(topic, atMillis);
       case Acknowledge(_, List<Receipt> receipts) ->
           stale(topic.nothingToAcknowledge(receipts, atMillis), receipts);

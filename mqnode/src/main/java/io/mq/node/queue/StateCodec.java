@@ -2,6 +2,7 @@ package io.mq.node.queue;
 
 import io.mq.node.queue.QueueState.DamagedException;
 import io.mq.node.queue.Result.Reference;
+import io.mq.node.queue.TimedMessages.Request;
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.TopicQueue.Clock;
 import io.mq.shared.wire.Formats;
@@ -40,13 +41,15 @@ final class StateCodec {
 
     private final FrozenState.Sink<E> sink;
     private ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+    private int format;
 
     Writer(FrozenState.Sink<E> sink) {
       this.sink = sink;
     }
 
     void write(FrozenState state) throws E {
-      putInt(state.format());
+      format = state.format();
+      putInt(format);
       putLong(state.timeMillis());
       putLong(state.stateHash());
       putInt(state.topics().size());
@@ -103,7 +106,17 @@ final class StateCodec {
           (_, timed) -> {
             message(timed.message());
             putLong(timed.untilMillis());
+            if (format >= Formats.RETRIED_LEASES) {
+              request(timed.request());
+            }
           });
+    }
+
+    private void request(Optional<Request> request) throws E {
+      putLong(request.map(Request::key).orElse(Command.Lease.NO_KEY));
+      if (request.isPresent()) {
+        putLong(request.get().timeMillis());
+      }
     }
 
     private void message(QueuedMessage message) throws E {
@@ -258,6 +271,7 @@ final class StateCodec {
     private final QueueState.Source<E> source;
     private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
     private ByteBuffer piece = ByteBuffer.allocate(0);
+    private int format;
 
     Reader(QueueState.Source<E> source) {
       this.source = source;
@@ -265,7 +279,7 @@ final class StateCodec {
 
     QueueState read(int newestFormat) throws E, DamagedException {
       try {
-        int format = getInt();
+        format = getInt();
         if (format < Formats.FIRST) {
           throw new DamagedException("there is no format " + format);
         }
@@ -323,10 +337,10 @@ final class StateCodec {
         }
       }
       for (int left = getCount(); left > 0; left--) {
-        messages.lease(new Timed(message(), getLong()));
+        messages.lease(timed());
       }
       for (int left = getCount(); left > 0; left--) {
-        messages.delay(new Timed(message(), getLong()));
+        messages.delay(timed());
       }
       for (int left = getCount(); left > 0; left--) {
         topic.recent().restore(getLong(), new RecentIds.Recent(getLong(), getLong()));
@@ -353,6 +367,18 @@ final class StateCodec {
                 messages.append(message.message());
                 return true;
               });
+    }
+
+    private Timed timed() throws E, DamagedException {
+      return new Timed(
+          message(), getLong(), format >= Formats.RETRIED_LEASES ? request() : Optional.empty());
+    }
+
+    private Optional<Request> request() throws E, DamagedException {
+      long key = getLong();
+      return key == Command.Lease.NO_KEY
+          ? Optional.empty()
+          : Optional.of(new Request(key, getLong()));
     }
 
     private QueuedMessage message() throws E, DamagedException {

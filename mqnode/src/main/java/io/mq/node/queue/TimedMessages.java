@@ -1,5 +1,8 @@
 package io.mq.node.queue;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -9,26 +12,47 @@ final class TimedMessages {
   /** Approximate heap size of a message. */
   private static final int MESSAGE_BYTES = 300;
 
-  /** A message, and when it is ready. */
-  record Timed(QueuedMessage message, long untilMillis) {}
+  /** Additional heap size of a message with a request. */
+  private static final int REQUEST_BYTES = 100;
 
-  private record Due(long untilMillis, long messageId) implements Comparable<Due> {
+  /** How long the retries of a request are recognized. */
+  private static final long RETRY_MILLIS = 300_000;
+
+  /** The request for a lease: its {@link Command.Lease#requestKey key}, and when it first came. */
+  record Request(long key, long timeMillis) {}
+
+  /** A message, and when it is ready. */
+  record Timed(QueuedMessage message, long untilMillis, Optional<Request> request) {
+
+    Timed(QueuedMessage message, long untilMillis) {
+      this(message, untilMillis, Optional.empty());
+    }
+
+    /** Returns a hash of everything that can affect a later command. */
+    long hash(long seed) {
+      long hash = message.hash(seed, untilMillis);
+      return request.map(each -> Hashes.of(hash, each.key(), each.timeMillis())).orElse(hash);
+    }
+  }
+
+  private record IndexEntry(long key, long messageId) implements Comparable<IndexEntry> {
     @Override
-    public int compareTo(Due other) {
-      int byTime = Long.compare(untilMillis, other.untilMillis);
-      return byTime != 0 ? byTime : Long.compare(messageId, other.messageId);
+    public int compareTo(IndexEntry other) {
+      int byKey = Long.compare(key, other.key);
+      return byKey != 0 ? byKey : Long.compare(messageId, other.messageId);
     }
   }
 
   private final IdMap<Timed> byId = new IdMap<>();
-  private final TreeSet<Due> dues = new TreeSet<>();
+  private final TreeSet<IndexEntry> byTime = new TreeSet<>();
+  private final TreeSet<IndexEntry> byRequest = new TreeSet<>();
 
   long size() {
     return byId.size();
   }
 
   long memoryBytes() {
-    return byId.memoryBytes() + size() * MESSAGE_BYTES;
+    return byId.memoryBytes() + size() * MESSAGE_BYTES + byRequest.size() * (long) REQUEST_BYTES;
   }
 
   /** Returns a message, or null. */
@@ -39,13 +63,30 @@ final class TimedMessages {
   void add(Timed timed) {
     long id = timed.message().id();
     byId.add(id, timed);
-    dues.add(new Due(timed.untilMillis(), id));
+    byTime.add(new IndexEntry(timed.untilMillis(), id));
+    timed.request().ifPresent(request -> byRequest.add(new IndexEntry(request.key(), id)));
   }
 
   Timed remove(long id) {
     Timed removed = byId.remove(id);
-    dues.remove(new Due(removed.untilMillis(), id));
+    byTime.remove(new IndexEntry(removed.untilMillis(), id));
+    removed.request().ifPresent(request -> byRequest.remove(new IndexEntry(request.key(), id)));
     return removed;
+  }
+
+  /** Returns the leases that a retry of a request gets at a log time, in the order of their ids. */
+  List<Timed> ofRequest(long key, long timeMillis) {
+    List<Timed> leases = new ArrayList<>();
+    for (IndexEntry entry = byRequest.higher(new IndexEntry(key, 0));
+        entry != null && entry.key() == key;
+        entry = byRequest.higher(entry)) {
+      Timed lease = byId.get(entry.messageId());
+      long forgottenMillis = lease.request().orElseThrow().timeMillis() + RETRY_MILLIS;
+      if (timeMillis < Math.min(lease.untilMillis(), forgottenMillis)) {
+        leases.add(lease);
+      }
+    }
+    return leases;
   }
 
   /** Returns the lowest id, or {@link IdMap#NONE}. */
@@ -55,22 +96,22 @@ final class TimedMessages {
 
   /** Returns when the next message is ready, or {@link Long#MAX_VALUE}. */
   long nextMillis() {
-    return dues.isEmpty() ? Long.MAX_VALUE : dues.first().untilMillis();
+    return byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().key();
   }
 
   /** Returns the id of the message that is ready next. There must be one. */
   long nextId() {
-    return dues.first().messageId();
+    return byTime.first().messageId();
   }
 
   /** Returns the number of messages that are ready at a log time. */
   long countDue(long timeMillis) {
-    return dues.headSet(new Due(timeMillis, Long.MAX_VALUE), true).size();
+    return byTime.headSet(new IndexEntry(timeMillis, Long.MAX_VALUE), true).size();
   }
 
   /** Visits the messages that are ready at a log time and pass a test. */
   void forEachDue(long timeMillis, Predicate<QueuedMessage> test, MessageQueue.Visitor visitor) {
-    for (Due due : dues.headSet(new Due(timeMillis, Long.MAX_VALUE), true)) {
+    for (IndexEntry due : byTime.headSet(new IndexEntry(timeMillis, Long.MAX_VALUE), true)) {
       QueuedMessage message = byId.get(due.messageId()).message();
       if (test.test(message)) {
         visitor.accept(message);

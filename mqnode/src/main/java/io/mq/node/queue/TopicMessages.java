@@ -71,9 +71,7 @@ final class TopicMessages {
     long[] sum = {0};
     ready.forEach(Integer.MAX_VALUE, _ -> true, message -> sum[0] += message.hash(seed, 0));
     for (TimedMessages timed : List.of(leased, delayed)) {
-      timed
-          .snapshot()
-          .forEach((_, each) -> sum[0] += each.message().hash(seed, each.untilMillis()));
+      timed.snapshot().forEach((_, each) -> sum[0] += each.hash(seed));
     }
     return sum[0];
   }
@@ -101,7 +99,7 @@ final class TopicMessages {
   /** Removes and returns the message that {@link #first} returned. */
   QueuedMessage take() {
     QueuedMessage taken = ready.take();
-    count(taken, 0, -1);
+    count(taken, -1);
     return taken;
   }
 
@@ -112,27 +110,37 @@ final class TopicMessages {
 
   /** Appends a message that was never delivered. It must follow all others that were appended. */
   void append(QueuedMessage message) {
-    count(message, 0, 1);
+    count(message, 1);
     ready.append(message);
   }
 
   /** Adds a message that is ready, in the order of the ids. */
   void add(QueuedMessage message) {
-    count(message, 0, 1);
+    count(message, 1);
     ready.add(message);
   }
 
   /** Adds a message that is ready later. */
   void delay(Timed timed) {
-    count(timed.message(), timed.untilMillis(), 1);
+    count(timed.message(), timed.hash(seed), 1);
     delayed.add(timed);
   }
 
   /** Adds a message on lease, which holds back its group. */
   void lease(Timed lease) {
-    count(lease.message(), lease.untilMillis(), 1);
+    count(lease.message(), lease.hash(seed), 1);
     leased.add(lease);
     ready.hold(lease.message().group());
+  }
+
+  /** See {@link TimedMessages#ofRequest}. */
+  List<Timed> leasedBy(Command.Lease request, long timeMillis) {
+    return leased.ofRequest(request.requestKey(), timeMillis);
+  }
+
+  /** Lets a lease end at another time, and keeps its request. */
+  void renew(Timed lease, long untilMillis) {
+    lease(new Timed(endLease(lease.message().id()), untilMillis, lease.request()));
   }
 
   /** Returns a lease unless the receipt is of an earlier delivery (lesson 35). */
@@ -149,7 +157,7 @@ final class TopicMessages {
   private QueuedMessage endLease(long id) {
     Timed lease = leased.remove(id);
     ready.release(lease.message().group());
-    count(lease.message(), lease.untilMillis(), -1);
+    count(lease.message(), lease.hash(seed), -1);
     return lease.message();
   }
 
@@ -169,7 +177,7 @@ final class TopicMessages {
     found.ifPresent(
         message -> {
           ready.remove(message);
-          count(message, 0, -1);
+          count(message, -1);
         });
     return found;
   }
@@ -181,7 +189,7 @@ final class TopicMessages {
         message -> {
           boolean accepted = accepts.test(message);
           if (accepted) {
-            count(message, 0, -1);
+            count(message, -1);
           }
           return accepted;
         });
@@ -199,14 +207,14 @@ final class TopicMessages {
 
   private QueuedMessage endDelay(long id) {
     Timed due = delayed.remove(id);
-    count(due.message(), due.untilMillis(), -1);
+    count(due.message(), due.hash(seed), -1);
     return due.message();
   }
 
   /** Removes the oldest message that is not on lease. Returns false if there is none. */
   boolean dropOldest() {
     if (ready.oldestId() < delayed.oldestId()) {
-      count(ready.takeOldest(), 0, -1);
+      count(ready.takeOldest(), -1);
     } else if (delayed.size() > 0) {
       endDelay(delayed.oldestId());
     } else {
@@ -232,12 +240,16 @@ final class TopicMessages {
   }
 
   /** Adds a message to the totals, or removes it if {@code sign} is -1. */
-  private void count(QueuedMessage message, long untilMillis, int sign) {
+  private void count(QueuedMessage message, int sign) {
+    count(message, message.hash(seed, 0), sign);
+  }
+
+  private void count(QueuedMessage message, long messageHash, int sign) {
     int size = message.body().size();
     if (sign > 0) {
       largestBytes = size() == 0 ? size : Math.max(largestBytes, size);
     }
     bytes += sign * (long) size;
-    hash += sign * message.hash(seed, untilMillis);
+    hash += sign * messageHash;
   }
 }

@@ -3,6 +3,7 @@ package io.mq.node.queue;
 import io.mq.node.queue.Command.Lease;
 import io.mq.node.queue.Result.Reference;
 import io.mq.node.queue.Result.Refusal;
+import io.mq.node.queue.TimedMessages.Request;
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.TopicSettings.DeadLetters;
 import io.mq.node.queue.TopicSettings.Deduplication;
@@ -311,10 +312,19 @@ final class TopicQueue {
     return delivery.result();
   }
 
-  Result lease(int max, long timeMillis, long leaseMillis, int format, Transfer transfer) {
-    long askedMillis = leaseMillis == Lease.OF_TOPIC ? settings.leaseMillis() : leaseMillis;
+  Result lease(Lease lease, long timeMillis, int format, Transfer transfer) {
+    long askedMillis =
+        lease.leaseMillis() == Lease.OF_TOPIC ? settings.leaseMillis() : lease.leaseMillis();
     long untilMillis = timeMillis + Math.clamp(askedMillis, 1, MAX_WAIT_MILLIS);
-    Delivery delivery = new Delivery(max);
+    Delivery delivery = new Delivery(lease.max());
+    List<Timed> earlier = messages.leasedBy(lease, timeMillis);
+    if (!earlier.isEmpty()) {
+      for (Timed each : earlier.subList(0, Math.min(lease.max(), earlier.size()))) {
+        messages.renew(each, untilMillis);
+        delivery.add(each.message(), each.message().attempts());
+      }
+      return delivery.result();
+    }
     List<QueuedMessage> taken = new ArrayList<>();
     while (hasNext(transfer) && delivery.hasRoomFor(messages.first())) {
       QueuedMessage next = messages.take().delivered();
@@ -325,8 +335,12 @@ final class TopicQueue {
       }
     }
     messages.continueWith(OptionalLong.empty());
+    Optional<Request> request =
+        lease.requestKey() == Lease.NO_KEY
+            ? Optional.empty()
+            : Optional.of(new Request(lease.requestKey(), timeMillis));
     // Last, because a lease holds back its group, of which this client may get several messages.
-    taken.forEach(message -> messages.lease(new Timed(message, untilMillis)));
+    taken.forEach(message -> messages.lease(new Timed(message, untilMillis, request)));
     return delivery.result();
   }
 
@@ -505,7 +519,7 @@ final class TopicQueue {
         name, createdIndex, settings, nextId, clock, messages.snapshot(), recent.snapshot());
   }
 
-  /** Returns the messages, for those that restore the topic from a snapshot or a backup. */
+  /** Returns the messages, to query or restore them. */
   TopicMessages messages() {
     return messages;
   }

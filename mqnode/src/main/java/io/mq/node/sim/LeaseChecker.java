@@ -226,7 +226,7 @@ final class LeaseChecker {
 
   /** Returns the earliest log time at which a lease can have expired. */
   private static long leastEndMillis(Call delivery) {
-    return delivery.command() instanceof Lease(String ignored, int max, long millis)
+    return delivery.command() instanceof Lease(_, _, long millis, _)
         ? delivery.fromLogMillis() + millis
         : 0;
   }

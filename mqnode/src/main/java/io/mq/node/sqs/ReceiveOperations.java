@@ -17,7 +17,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
@@ -31,7 +30,6 @@ final class ReceiveOperations {
   private final ReplicaClient replica;
   private final LongPolling polling;
   private final Queues queues;
-  private final ReceiveAttempts attempts = new ReceiveAttempts();
 
   ReceiveOperations(ReplicaClient replica, LongPolling polling, Queues queues) {
     this.replica = replica;
@@ -51,14 +49,20 @@ final class ReceiveOperations {
                 () -> QueueAttributes.stored(queue.topic().settings(), QueueAttributes.WAIT));
     long leaseMillis =
         visibility.isEmpty() ? Command.Lease.OF_TOPIC : Math.max(1, visibility.getAsInt() * 1000L);
-    Command.Lease lease = new Command.Lease(queue.name(), max, leaseMillis);
     Wanted wanted = Wanted.read(parameters);
-    if (isRepeated(request, queue, wanted, leaseMillis)) {
-      return;
-    }
+    Command.Lease plain = new Command.Lease(queue.name(), max, leaseMillis);
+    Command.Lease lease = plain.withRequestId(attemptId(request, queue));
     // Waiting costs more than a request, so it begins only if there is nothing to receive.
-    List<Delivered> received =
-        messages(() -> replica.execute(request.ctx(), lease, Result.Messages.class));
+    List<Delivered> received;
+    try {
+      received = lease(request, lease);
+    } catch (ApiException e) {
+      if (e.code() != ErrorCode.NOT_UPGRADED) {
+        throw e;
+      }
+      lease = plain;
+      received = lease(request, lease);
+    }
     boolean staysVisible =
         (visibility.isEmpty() ? queue.topic().settings().leaseMillis() : visibility.getAsInt())
             == 0;
@@ -69,8 +73,14 @@ final class ReceiveOperations {
     }
     if (waitSeconds == 0 || !received.isEmpty()) {
       respond(request, queue, wanted, received);
-      return;
+    } else {
+      await(request, queue, wanted, lease, waitSeconds);
     }
+  }
+
+  private void await(
+      Request request, Queue queue, Wanted wanted, Command.Lease lease, int waitSeconds)
+      throws ApiException {
     polling.start(
         request.ctx(),
         lease,
@@ -84,42 +94,19 @@ final class ReceiveOperations {
                 messages(() -> replica.result(answer, Result.Messages.class)));
           } catch (ApiException e) {
             SqsApi.respond(request.ctx(), e);
-          } catch (SqsException e) {
-            request.protocol().respond(request.ctx(), e);
           }
         });
   }
 
-  /**
-   * Sends the messages of an earlier attempt again, if they are still in flight. Returns false if
-   * there are none.
-   */
-  private boolean isRepeated(Request request, Queue queue, Wanted wanted, long leaseMillis)
-      throws SqsException, ApiException {
-    List<Delivered> earlier = attempts.find(queue, attempt(request, queue));
-    if (earlier.isEmpty()) {
-      return false;
-    }
-    List<Receipt> receipts = earlier.stream().map(Delivered::receipt).toList();
-    long millis =
-        leaseMillis == Command.Lease.OF_TOPIC
-            ? queue.topic().settings().leaseMillis()
-            : leaseMillis;
-    List<Receipt> inFlight =
-        replica
-            .execute(new Command.Extend(queue.name(), receipts, millis), ReceiptsChecked.class)
-            .honoured();
-    List<Delivered> repeated =
-        earlier.stream().filter(message -> inFlight.contains(message.receipt())).toList();
-    if (!repeated.isEmpty()) {
-      respond(request, queue, wanted, repeated);
-    }
-    return !repeated.isEmpty();
+  /** Returns what identifies all attempts of a client at one receive. */
+  private static String attemptId(Request request, Queue queue) throws SqsException {
+    return queue.isFifo()
+        ? request.parameters().text("ReceiveRequestAttemptId").orElse(request.id())
+        : request.id();
   }
 
-  /** Returns what identifies all attempts of a client at one receive. Standard queues have none. */
-  private static Optional<String> attempt(Request request, Queue queue) throws SqsException {
-    return queue.isFifo() ? request.parameters().text("ReceiveRequestAttemptId") : Optional.empty();
+  private List<Delivered> lease(Request request, Command.Lease lease) throws ApiException {
+    return messages(() -> replica.execute(request.ctx(), lease, Result.Messages.class));
   }
 
   private interface Source {
@@ -139,8 +126,7 @@ final class ReceiveOperations {
   }
 
   private void respond(Request request, Queue queue, Wanted wanted, List<Delivered> received)
-      throws SqsException, ApiException {
-    attempts.remember(queue, attempt(request, queue), received);
+      throws ApiException {
     List<Map<String, Object>> messages = new ArrayList<>();
     for (Delivered message : received) {
       messages.add(message(queue, message, wanted));

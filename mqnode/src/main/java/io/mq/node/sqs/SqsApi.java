@@ -55,6 +55,7 @@ public final class SqsApi implements AutoCloseable {
   private final int timeoutMillis;
   private final OptionalInt sharedPort;
   private final Optional<Signature> credentials;
+  private final boolean isLoopback;
   private final Http http = new Http(CONNECT_MILLIS, MAX_IDLE_CONNECTIONS);
 
   /**
@@ -62,9 +63,13 @@ public final class SqsApi implements AutoCloseable {
    *
    * @param timeoutMillis how long a request is repeated while there is no leader
    * @param sharedPort the port at which new connections reach any node of this machine
-   * @param credentials {@code ACCESS_KEY:SECRET_KEY} that clients must use; without it, any
+   * @param credentials {@code ACCESS_KEY:SECRET_KEY} that clients must use
+   * @param isLoopback true if only this machine can reach the node, which makes credentials
+   *     optional
    */
-  public SqsApi(int timeoutMillis, OptionalInt sharedPort, Optional<String> credentials) {
+  public SqsApi(
+      int timeoutMillis, OptionalInt sharedPort, Optional<String> credentials, boolean isLoopback) {
+    this.isLoopback = isLoopback;
     this.timeoutMillis = timeoutMillis;
     this.sharedPort = sharedPort;
     this.credentials =
@@ -100,6 +105,11 @@ public final class SqsApi implements AutoCloseable {
                 ctx::header,
                 body,
                 Instant.now());
+      } else if (!isLoopback) {
+        throw new SqsException(
+            SqsError.ACCESS_DENIED,
+            "SQS needs credentials on a node that other machines can reach: start all nodes with"
+                + " MQ_SQS_CREDENTIALS=ACCESS_KEY:SECRET_KEY.");
       }
       Protocol.Call call = protocol.read(ctx);
       String id = ctx.header(INVOCATION);

@@ -30,6 +30,7 @@ final class RandomCommands {
   private final List<Receipt> receipts = new ArrayList<>();
   private final List<Long> sessions = new ArrayList<>(List.of(77L));
   private int values;
+  private int format = Formats.FIRST;
 
   RandomCommands(RandomGenerator random) {
     this.random = random;
@@ -63,7 +64,13 @@ final class RandomCommands {
 
   Command next() {
     return switch (random.nextInt(14)) {
-      case 13 -> new Command.ChangeFormat(Formats.FIRST + random.nextInt(2));
+      case 13 -> {
+        // Rarely, so that each format gets its share of commands and snapshots.
+        if (format < Formats.NEWEST && random.nextInt(30) == 0) {
+          format++;
+        }
+        yield new Command.ChangeFormat(format);
+      }
       case 12 -> new Command.RemoveExpired();
       case 0 -> new Command.OpenSession(200 + random.nextInt(2000));
       case 1 -> new Command.CloseSession(anySession());
@@ -117,7 +124,12 @@ final class RandomCommands {
               1 + random.nextInt(3));
       case 4, 5, 6, 7, 8 -> new Command.Put(topic, messages());
       case 9, 10, 11 -> new Command.Get(topic, 1 + random.nextInt(3));
-      case 12, 13, 14, 15 -> new Command.Lease(topic, 1 + random.nextInt(3), random.nextInt(300));
+      case 12, 13, 14, 15 ->
+          new Command.Lease(
+              topic,
+              1 + random.nextInt(3),
+              random.nextInt(300),
+              format >= Formats.RETRIED_LEASES ? random.nextInt(3) : Command.Lease.NO_KEY);
       case 16, 17 -> new Command.Acknowledge(topic, someReceipts());
       case 18 -> new Command.Extend(topic, someReceipts(), random.nextInt(300));
       default -> new Command.Return(topic, someReceipts());

@@ -26,6 +26,7 @@ final class ReferenceQueues {
     private final long sinceMillis;
     private final Optional<DeadLetter> deadLetter;
     private int attempts;
+    private long requestKey;
     private Optional<Long> leasedUntil = Optional.empty();
     private Optional<Long> delayedUntil = Optional.empty();
 
@@ -262,17 +263,7 @@ final class ReferenceQueues {
         List<Entry> taken = take(topic, max, false);
         yield messagesOrEmpty(taken.stream().map(entry -> entry.delivered(0)).toList());
       }
-      case Command.Lease(String ignored, int max, long leaseMillis) -> {
-        long millis = leaseMillis == 0 ? topic.settings.leaseMillis() : leaseMillis;
-        List<Entry> taken = take(topic, max, isLikeSqs);
-        for (Entry entry : taken) {
-          entry.attempts++;
-          entry.leasedUntil = Optional.of(now + millis);
-          topic.entries.add(entry);
-        }
-        topic.entries.sort(Comparator.comparingLong(entry -> entry.id));
-        yield messagesOrEmpty(taken.stream().map(e -> e.delivered(e.attempts)).toList());
-      }
+      case Command.Lease lease -> lease(topic, lease);
       case Command.Acknowledge(String ignored, List<Receipt> receipts) ->
           check(topic, receipts, acceptsExpired(topic), topic.entries::remove);
       case Command.Return(String ignored, List<Receipt> receipts) -> extend(topic, receipts, 0);
@@ -304,12 +295,36 @@ final class ReferenceQueues {
     };
   }
 
+  private Result lease(Topic topic, Command.Lease lease) {
+    long millis = lease.leaseMillis() == 0 ? topic.settings.leaseMillis() : lease.leaseMillis();
+    List<Entry> leased =
+        topic.entries.stream()
+            .filter(entry -> entry.leasedUntil.isPresent() && entry.requestKey != 0)
+            .filter(entry -> entry.requestKey == lease.requestKey())
+            .limit(lease.max())
+            .toList();
+    if (leased.isEmpty()) {
+      leased = take(topic, lease.max(), isLikeSqs);
+      leased.forEach(entry -> entry.attempts++);
+      topic.entries.addAll(leased);
+      topic.entries.sort(Comparator.comparingLong(entry -> entry.id));
+    }
+    for (Entry entry : leased) {
+      entry.leasedUntil = Optional.of(now + millis);
+      entry.requestKey = lease.requestKey();
+    }
+    return messagesOrEmpty(leased.stream().map(entry -> entry.delivered(entry.attempts)).toList());
+  }
+
   private Result extend(Topic topic, List<Receipt> receipts, long leaseMillis) {
     return check(
         topic,
         receipts,
         isLikeSqs && acceptsExpired(topic),
-        entry -> entry.leasedUntil = Optional.of(now + leaseMillis).filter(until -> until > now));
+        entry -> {
+          entry.leasedUntil = Optional.of(now + leaseMillis).filter(until -> until > now);
+          entry.requestKey = 0;
+        });
   }
 
   private Result change(Topic topic, TopicSettings expected, TopicSettings settings) {

@@ -44,7 +44,7 @@ class ReferenceQueuesTest {
       sinceFreeze.add(step);
       compareQueries(reference, state, now, "seed " + seed + " after " + step);
       if (random.nextInt(60) == 0) {
-        QueueState restored = QueueState.restore(cut(written(frozen), random), Formats.FIRST + 1);
+        QueueState restored = QueueState.restore(cut(written(frozen), random), Formats.NEWEST);
         assertEquals(frozen.stateHash(), restored.stateHash());
         sinceFreeze.forEach(
             missed -> restored.apply(missed.command(), missed.index(), missed.timeMillis()));

@@ -58,6 +58,20 @@ class TopicSettingsTest {
   }
 
   @Test
+  void a_retried_lease_gets_the_same_message_for_five_minutes() {
+    create("t", Map.of());
+    put("t", message("a"));
+    Command lease = new Command.Lease("t", 1, 600_000).withRequestId("first");
+    Result first = apply(lease);
+
+    now += 299_999;
+    assertEquals(Optional.empty(), preview(lease, 0));
+    assertEquals(first, apply(lease));
+    now += 1;
+    assertEquals(refused(Refusal.QUEUE_EMPTY), apply(lease));
+  }
+
+  @Test
   void a_time_to_live_that_is_set_later_counts_from_then() {
     create("t", Map.of());
     put("t", message("a"));

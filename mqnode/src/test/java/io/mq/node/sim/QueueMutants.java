@@ -195,13 +195,13 @@ final class QueueMutants {
   }
 
   private static TopicCommand forADay(TopicCommand command) {
-    return command instanceof Lease(String topic, int max, long ignored)
+    return command instanceof Lease(String topic, int max, _, _)
         ? new Lease(topic, max, Long.MAX_VALUE)
         : command;
   }
 
   private static TopicCommand forHalf(TopicCommand command) {
-    return command instanceof Lease(String topic, int max, long leaseMillis)
+    return command instanceof Lease(String topic, int max, long leaseMillis, _)
         ? new Lease(topic, max, leaseMillis / 2)
         : command;
   }

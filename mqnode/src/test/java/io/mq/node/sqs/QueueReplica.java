@@ -19,7 +19,6 @@ import io.mq.node.runtime.ReplicaStatus;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
-import io.mq.shared.wire.Formats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +34,8 @@ final class QueueReplica implements ReplicaPort {
   private long timeMillis;
   private int lostAnswers;
 
-  QueueReplica() {
-    queues.apply(new Command.ChangeFormat(Formats.NEWEST), 0, 0);
+  QueueReplica(int format) {
+    queues.apply(new Command.ChangeFormat(format), 0, 0);
   }
 
   /** Lets log time pass. */
@@ -51,6 +50,9 @@ final class QueueReplica implements ReplicaPort {
 
   @Override
   public synchronized CompletableFuture<Answer> execute(Command command) {
+    if (command.feature().format() > queues.format()) {
+      return CompletableFuture.completedFuture(Answer.failed(ErrorCode.NOT_UPGRADED));
+    }
     Optional<Result> preview = queues.preview(command, timeMillis);
     if (preview.isPresent()) {
       return done(preview.get());

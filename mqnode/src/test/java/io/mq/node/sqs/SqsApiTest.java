@@ -9,6 +9,7 @@ import io.mq.node.http.ListeningPort;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
@@ -30,21 +31,22 @@ import org.junit.jupiter.api.Test;
 /** Requests and responses in the form in which AWS SDKs exchange them with SQS. */
 final class SqsApiTest {
 
-  private final QueueReplica replica = new QueueReplica();
+  private QueueReplica replica = new QueueReplica(Formats.NEWEST);
   private SqsApi sqs;
   private ClientApi api;
   private HttpCaller http;
 
   @BeforeEach
   void start() throws Exception {
-    start(Optional.empty());
+    start("127.0.0.1", Optional.empty());
   }
 
-  private void start(Optional<String> credentials) throws IOException {
-    sqs = new SqsApi(1_000, OptionalInt.empty(), credentials);
+  private void start(String ip, Optional<String> credentials) throws IOException {
+    ListeningPort port = ListeningPort.bind(ip, 0);
+    sqs = new SqsApi(1_000, OptionalInt.empty(), credentials, port.isLoopback());
     api =
         new ClientApi(
-            ListeningPort.bind("127.0.0.1", 0),
+            port,
             Set.of(),
             replica,
             NodeLimits.DEFAULT,
@@ -499,7 +501,7 @@ final class SqsApiTest {
   @Test
   void a_configured_pair_of_credentials_is_verified() throws Exception {
     stop();
-    start(Optional.of("AKID:secret"));
+    start("127.0.0.1", Optional.of("AKID:secret"));
 
     HttpResponse<String> unsigned = call("ListQueues", "{}");
     assertEquals(403, unsigned.statusCode());
@@ -507,13 +509,41 @@ final class SqsApiTest {
   }
 
   @Test
+  void credentials_are_required_if_other_machines_can_reach_the_node() throws Exception {
+    stop();
+    start("0.0.0.0", Optional.empty());
+
+    HttpResponse<String> refused = call("ListQueues", "{}");
+    assertEquals(403, refused.statusCode());
+    assertTrue(refused.body().contains("MQ_SQS_CREDENTIALS"), refused.body());
+  }
+
+  @Test
+  void given_a_lost_answer_then_a_receive_still_gets_its_message() throws Exception {
+    String queue = create("orders", "");
+    query("Action=SendMessage&MessageBody=a&QueueUrl=" + queue);
+    replica.loseAnswers(1);
+
+    assertEquals("a", receive(queue).getFirst().text("Body"));
+  }
+
+  @Test
+  void given_nodes_that_are_not_upgraded_then_a_receive_works() throws Exception {
+    stop();
+    replica = new QueueReplica(Formats.LIKE_SQS);
+    start();
+    String queue = create("orders", "");
+    query("Action=SendMessage&MessageBody=a&QueueUrl=" + queue);
+
+    assertEquals("a", receive(queue).getFirst().text("Body"));
+  }
+
+  @Test
   void the_documentation_names_all_operations() throws Exception {
     String page = Files.readString(Path.of("../docs/sqs.md"));
-    List<String> missing =
-        new Operations(null, null)
-            .names().stream().filter(name -> !page.contains("`" + name + "`")).toList();
+    List<String> names = List.copyOf(new Operations(null, null).names());
 
-    assertEquals(List.of(), missing);
-    assertEquals(23, new Operations(null, null).names().size());
+    assertEquals(List.of(), names.stream().filter(n -> !page.contains("`" + n + "`")).toList());
+    assertEquals(23, names.size());
   }
 }

@@ -22,8 +22,11 @@ public record Formats(int current, int newest) {
    */
   public static final int LIKE_SQS = 7;
 
+  /** From this format on, a lease remembers its request, so that a retry gets the same messages. */
+  public static final int RETRIED_LEASES = 8;
+
   /** The newest format that this version supports. */
-  public static final int NEWEST = LIKE_SQS;
+  public static final int NEWEST = RETRIED_LEASES;
 
   private static final Pattern TEXT =
       Pattern.compile("\\(formats? ([0-9]{1,9})(?: to ([0-9]{1,9}))?\\)$");
