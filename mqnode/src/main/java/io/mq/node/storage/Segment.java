@@ -16,6 +16,9 @@ final class Segment implements Closeable {
 
   private static final int ZERO_CHUNK_BYTES = 64 << 10;
 
+  /** A new log starts small, because opening it reads the whole file into memory. */
+  private static final int NEW_LOG_BYTES = 64 << 10;
+
   private final long number;
   private final Disk disk;
   private final DiskFile file;
@@ -56,9 +59,13 @@ final class Segment implements Closeable {
     String temporary = name + FileNames.TEMPORARY;
     ByteBuffer head = RecordCodec.encode(header);
     int size = head.remaining();
+    int step =
+        header.previousBatch() == 0
+            ? Math.min(NEW_LOG_BYTES, settings.growBytes())
+            : settings.growBytes();
     checkRoom(disk, settings.reserveBytes(), Math.max(size, settings.growBytes()));
     try (DiskFile file = disk.create(temporary)) {
-      grow(disk, file, 0, Math.max(size, settings.growBytes()));
+      grow(disk, file, 0, Math.max(size, step));
       file.write(0, List.of(head));
       file.force();
     } catch (DiskFullException e) {
