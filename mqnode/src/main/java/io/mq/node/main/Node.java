@@ -102,19 +102,12 @@ final class Node {
     this.events = events;
     this.faults = faults;
     this.loop = loop(data, parts);
-    PeerIdentity identity =
-        new PeerIdentity(
-            config.self(),
-            config.clusterId(),
-            config.selfAddress().peerUrl(),
-            data.origin().incarnationText(),
-            () -> loop.status().formats(),
-            options.clusterSecret());
     PeerLinks links = new PeerLinks();
     this.memberLinks =
         new MemberLinks(
             config.self(), data.origin().initial(), data.peers(), links, book, this::onDiskFailure);
-    this.connections = new PeerConnections(identity, memberLinks, links, faults, loop, log);
+    this.connections =
+        new PeerConnections(identity(options), memberLinks, links, faults, loop, log);
     loop.onThreadDeath(this::onThreadDeath);
     loop.start(parts.links(connections.messages()), connections.snapshots(), faults.clock());
     AdminApi admin =
@@ -156,6 +149,16 @@ final class Node {
             sqs::addTo,
             log);
     config.sharedPort().ifPresent(this::listenAtShared);
+  }
+
+  private PeerIdentity identity(Options options) {
+    return new PeerIdentity(
+        config.self(),
+        config.clusterId(),
+        config.selfAddress().peerUrl(),
+        data.origin().incarnationText(),
+        () -> loop.status().formats(),
+        options.clusterSecret());
   }
 
   /** Other nodes accept connections at this port, so the node can do without. */
