@@ -292,10 +292,8 @@ class ChaosIT {
           mqctl.begin("chaos run --rate 100 --schedule " + schedule + " --runs " + folder);
       try {
         Wait.until("both faults", Duration.ofSeconds(30), () -> isCut(mqctl) && isPaused(mqctl));
-        long longerThanALease = System.nanoTime() + Duration.ofSeconds(8).toNanos();
-        while (System.nanoTime() < longerThanALease) {
-          assertFalse(hasEnded(mqctl), "a fault ended before its time");
-        }
+        Wait.throughout(
+            "both faults outlast a lease", Duration.ofSeconds(8), () -> !hasEnded(mqctl));
         Wait.until(
             "both faults still", Duration.ofSeconds(5), () -> isCut(mqctl) && isPaused(mqctl));
       } finally {
@@ -308,7 +306,7 @@ class ChaosIT {
   }
 
   /** Whether a node says so: one that is too busy to answer in time says nothing. */
-  private static boolean hasEnded(Tool mqctl) throws Exception {
+  private static boolean hasEnded(Tool mqctl) {
     Ended faults = mqctl.run("fault list");
     boolean allSay = !faults.err().matches("(?s).*n[12] does not say.*");
     boolean cutHasEnded = allSay && !faults.out().contains("block");

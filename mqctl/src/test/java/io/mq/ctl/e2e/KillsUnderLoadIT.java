@@ -1,7 +1,6 @@
 package io.mq.ctl.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
@@ -20,25 +19,22 @@ class KillsUnderLoadIT {
       ClientSettings.DEFAULT.withDeadlineMillis(60_000).withMaxIdleConnections(16);
 
   @Test
-  void given_the_leader_killed_every_four_seconds_then_each_put_comes_out_once_and_in_order()
+  void given_the_leader_killed_five_times_then_each_put_comes_out_once_and_in_order()
       throws Exception {
     try (RealCluster cluster = RealCluster.start(5);
         MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
       createTopic(client);
       Producers producers = Producers.start(client, TOPIC, 8);
       for (int round = 1; round <= 5; round++) {
-        Thread.sleep(Duration.ofSeconds(3));
+        awaitPuts(producers, 500);
         RealNode leader = cluster.awaitLeader();
         leader.kill();
-        Thread.sleep(Duration.ofSeconds(1));
+        awaitPuts(producers, 200);
         leader.start();
       }
       producers.stop();
       assertEquals(List.of(), producers.refusals(), "a patient client is never refused here");
       assertEquals(List.of(), producers.unknowns(), "retries in a session end in an answer");
-      assertTrue(
-          producers.acknowledgedCount() > 200,
-          "too few puts to tell anything: " + producers.acknowledgedCount());
       producers.assertAllCameThrough(client, TOPIC);
       cluster.awaitConvergence();
       System.out.println(
@@ -55,18 +51,11 @@ class KillsUnderLoadIT {
         MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
       createTopic(client);
       Producers producers = Producers.start(client, TOPIC, 8);
-      Wait.until(
-          "2000 acknowledged puts",
-          Duration.ofSeconds(60),
-          () -> producers.acknowledgedCount() >= 2_000);
+      awaitPuts(producers, 2_000);
       cluster.killAll();
       cluster.startAll();
       cluster.awaitLeader();
-      int before = producers.acknowledgedCount();
-      Wait.until(
-          "puts acknowledged after the restart",
-          Duration.ofSeconds(30),
-          () -> producers.acknowledgedCount() > before + 8);
+      awaitPuts(producers, 10);
       producers.stop();
       assertEquals(List.of(), producers.refusals(), "a patient client is never refused here");
       producers.assertAllCameThrough(client, TOPIC);
@@ -76,6 +65,12 @@ class KillsUnderLoadIT {
               + producers.acknowledgedCount()
               + " acknowledged puts are there");
     }
+  }
+
+  private static void awaitPuts(Producers producers, int count) throws InterruptedException {
+    int total = producers.acknowledgedCount() + count;
+    Wait.until(
+        count + " more puts", Duration.ofSeconds(60), () -> producers.acknowledgedCount() >= total);
   }
 
   private static void createTopic(MqClient client) {

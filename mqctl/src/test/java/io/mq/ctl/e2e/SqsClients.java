@@ -230,6 +230,11 @@ final class SqsClients {
     return sent.size();
   }
 
+  /** Returns true if the SDK for Java and every program have sent a message. */
+  boolean haveAllSent() {
+    return sent.stream().map(body -> body.split("[0-9]")[0]).distinct().count() > programs.size();
+  }
+
   int buriedCount() {
     return buried.size();
   }

@@ -114,7 +114,7 @@ class SqsIT {
     sqs.changeMessageVisibility(
         change ->
             change.queueUrl(orders).receiptHandle(again.receiptHandle()).visibilityTimeout(0));
-    assertEquals(List.of(), receive(orders));
+    assertEquals(List.of(), sqs.receiveMessage(receive -> receive.queueUrl(orders)).messages());
     Message letter = receive(dead).getFirst();
     assertEquals(sent.messageId(), letter.messageId());
     sqs.deleteMessage(delete -> delete.queueUrl(dead).receiptHandle(letter.receiptHandle()));
@@ -181,24 +181,24 @@ class SqsIT {
   }
 
   @Test
-  void given_the_leader_killed_every_few_seconds_then_no_sdk_loses_or_repeats_a_message()
+  void given_the_leader_killed_four_times_then_no_sdk_loses_or_repeats_a_message()
       throws Exception {
-    killLeaders(sdks(), 4);
+    killLeaders(sdks(), 4, Duration.ZERO);
   }
 
   @Test
   @Tag("soak")
   void given_the_leader_killed_every_five_seconds_for_two_minutes_then_no_sdk_notices()
       throws Exception {
-    killLeaders(sdks(), 24);
+    killLeaders(sdks(), 24, Duration.ofSeconds(4));
   }
 
   @Test
-  void given_the_leader_killed_every_few_seconds_then_groups_stay_in_order() throws Exception {
+  void given_the_leader_killed_four_times_then_groups_stay_in_order() throws Exception {
     String orders = create("orders.fifo", Map.of(QueueAttributeName.FIFO_QUEUE, "true"));
     SqsClients clients = new SqsClients(sqs, orders, null);
     clients.start(4);
-    killLeaders(clients, 4);
+    killLeaders(clients, 4, Duration.ZERO);
     assertEquals(Set.of(), clients.outOfOrder());
   }
 
@@ -230,8 +230,9 @@ class SqsIT {
     return clients;
   }
 
-  private void killLeaders(SqsClients clients, int times) throws Exception {
+  private void killLeaders(SqsClients clients, int times, Duration minPause) throws Exception {
     try {
+      Wait.until("all SDKs send", Duration.ofSeconds(60), clients::haveAllSent);
       for (int kill = 1; kill <= times; kill++) {
         long begun = System.nanoTime();
         int before = clients.sentCount();
@@ -240,7 +241,7 @@ class SqsIT {
             Duration.ofSeconds(60),
             () ->
                 clients.sentCount() > before + 100
-                    && System.nanoTime() - begun > Duration.ofSeconds(4).toNanos());
+                    && System.nanoTime() - begun > minPause.toNanos());
         mqctl.run("kill-leader").done();
         mqctl.run("start all").done();
       }

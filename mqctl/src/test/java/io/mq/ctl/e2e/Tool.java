@@ -200,12 +200,11 @@ final class Tool implements AutoCloseable {
   /** Without the tool, which is what is being tested; a state that it lost need not be read. */
   private void endAll() {
     String clusters = state.resolve("mqctl/clusters").toString();
-    ProcessHandle.allProcesses()
-        .filter(process -> process.info().commandLine().orElse("").contains(clusters))
-        .forEach(
-            process -> {
-              process.destroyForcibly();
-              process.onExit().join();
-            });
+    List<ProcessHandle> nodes =
+        ProcessHandle.allProcesses()
+            .filter(process -> process.info().commandLine().orElse("").contains(clusters))
+            .toList();
+    nodes.forEach(ProcessHandle::destroyForcibly);
+    nodes.forEach(node -> node.onExit().join());
   }
 }
