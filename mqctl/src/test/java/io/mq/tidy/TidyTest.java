@@ -1,6 +1,7 @@
 package io.mq.tidy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.source.tree.MethodTree;
@@ -10,7 +11,9 @@ import io.mq.tidy.ImportRules.Rule;
 import io.mq.tidy.SourceTree.Source;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -37,6 +40,7 @@ class TidyTest {
               + " Random\\(|Thread\\.|Instant\\.now|UUID\\.randomUUID|ThreadLocalRandom");
   private static final Pattern VIRTUAL = Pattern.compile("newVirtualThread|ofVirtual|startVirtual");
   private static final Pattern LEFTOVER = Pattern.compile("\\b(FIXME|TODO|XXX)\\b");
+  private static final Pattern PACKAGE_BOX = Pattern.compile("  ([a-z.]+)\\[.*](?: --> (.*))?");
 
   private static final List<String> SHORT_LIVED =
       List.of(
@@ -155,7 +159,7 @@ class TidyTest {
   }
 
   @Test
-  void docs_list_the_packages_that_each_package_uses() throws IOException {
+  void the_diagrams_show_the_packages_that_each_package_uses() throws IOException {
     SortedMap<String, SortedSet<String>> uses = new TreeMap<>();
     for (Source source : sources) {
       if (source.isMain()) {
@@ -166,23 +170,39 @@ class TidyTest {
           if (own.matches()
               && !own.group(1).equals(name)
               && (name.startsWith("shared") || !own.group(1).startsWith("shared"))) {
-            used.add(own.group(1).replaceFirst("^[a-z]+[.]", ""));
+            used.add(own.group(1));
           }
         }
       }
     }
 
-    SortedMap<String, SortedSet<String>> listed = new TreeMap<>();
+    SortedMap<String, SortedSet<String>> arrows = new TreeMap<>();
     for (String line : Files.readAllLines(SourceTree.root().resolve("docs/architecture.md"))) {
-      String[] cells = line.split("\\|");
-      if (line.matches("\\| `(node|ctl|shared)\\..*")) {
-        String used = cells.length > 3 ? cells[3].replace("`", "").strip() : "";
-        listed.put(
-            cells[1].replace("`", "").strip(),
-            new TreeSet<>(used.isEmpty() ? List.of() : List.of(used.split(" +"))));
+      Matcher box = PACKAGE_BOX.matcher(line);
+      if (box.matches()) {
+        List<String> targets =
+            box.group(2) == null ? List.of() : List.of(box.group(2).split(" & "));
+        arrows.put(box.group(1), new TreeSet<>(targets));
       }
     }
-    assertEquals(uses, listed);
+
+    assertEquals(uses.keySet(), arrows.keySet());
+    for (String name : uses.keySet()) {
+      assertFalse(reachable(name, uses).contains(name), name + " is part of a cycle");
+      assertEquals(reachable(name, uses), reachable(name, arrows), name);
+    }
+  }
+
+  private static SortedSet<String> reachable(String start, Map<String, SortedSet<String>> edges) {
+    SortedSet<String> reached = new TreeSet<>();
+    Deque<String> pending = new ArrayDeque<>(edges.get(start));
+    while (!pending.isEmpty()) {
+      String next = pending.pop();
+      if (reached.add(next)) {
+        pending.addAll(edges.get(next));
+      }
+    }
+    return reached;
   }
 
   @Test
