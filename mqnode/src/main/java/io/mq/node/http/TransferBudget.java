@@ -1,8 +1,8 @@
 package io.mq.node.http;
 
 import io.javalin.http.Context;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -69,10 +69,13 @@ public final class TransferBudget {
   void closeSlowest() {
     if (isLow()) {
       long now = System.nanoTime();
+      // Each start is read once: sorting fails if a key changes meanwhile.
       List<Transfer> slowest =
           active.stream()
               .filter(transfer -> transfer.isSlow(now))
-              .sorted(Comparator.comparingLong(transfer -> transfer.stepStart() - now))
+              .map(transfer -> Map.entry(transfer, transfer.stepStart() - now))
+              .sorted(Map.Entry.comparingByValue())
+              .map(Map.Entry::getKey)
               .toList();
       for (Transfer transfer : slowest) {
         if (isLow() && active.remove(transfer)) {
