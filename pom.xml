@@ -412,6 +412,8 @@
                   <!-- The second compiler would cost more processor time than it saves. -->
                   <arg>-J-XX:+UseSerialGC</arg>
                   <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <!-- javac starts with 8 MiB, and would spend a sixth of its time growing its heap. -->
+                  <arg>-J-Xms768m</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

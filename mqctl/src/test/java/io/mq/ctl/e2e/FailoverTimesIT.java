@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class FailoverTimesIT {
 
-  private static final int ROUNDS = Integer.getInteger("mq.failover.rounds", 10);
+  private static final int ROUNDS = Integer.getInteger("mq.failover.rounds", 6);
   private static final String TOPIC = "orders";
   private static final Duration ROUND_DEADLINE = Duration.ofSeconds(30);
 

@@ -32,8 +32,8 @@ final class MutantProgram {
       throw new AssertionError(bugs + " is missing; mvn package makes it");
     }
     // The start-up cache fits as long as the class path begins with what it was made of.
-    return ("'%s' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx256m -XX:AOTCache='%s'"
-            + " -Xlog:disable -cp '%s:%s' %s")
+    return ("'%s' -XX:+UseSerialGC -Xmx256m -XX:AOTCache='%s' -Xlog:disable $MQ_JAVA_OPTS"
+            + " -cp '%s:%s' %s")
         .formatted(
             Path.of(System.getProperty("java.home"), "bin", "java"),
             target.resolve("mqnode.aot"),

@@ -56,24 +56,6 @@ class RollingRestartIT {
     }
   }
 
-  @Test
-  void leadership_goes_where_it_is_sent() throws Exception {
-    try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 3").done();
-      String leader = mqctl.run("select leader").done();
-      String other = leader.equals("n2") ? "n3" : "n2";
-
-      mqctl.run("transfer-leader " + other).done();
-      assertEquals(other, mqctl.run("select leader").done());
-
-      mqctl.run("transfer-leader").done();
-      assertNotEquals(other, mqctl.run("select leader").done());
-
-      assertEquals(2, mqctl.run("transfer-leader n9").status());
-      assertEquals(2, mqctl.run("transfer-leader all").status());
-    }
-  }
-
   private static long longestPutMillis(List<Acknowledged> puts) {
     return puts.stream().mapToLong(put -> put.answeredNanos() - put.sentNanos()).max().orElse(0)
         / 1_000_000;

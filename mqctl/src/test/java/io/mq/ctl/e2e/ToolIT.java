@@ -74,6 +74,24 @@ class ToolIT {
   }
 
   @Test
+  void leadership_goes_where_it_is_sent() throws Exception {
+    try (Tool mqctl = new Tool()) {
+      mqctl.run("cluster up -n 3").done();
+      String leader = mqctl.run("select leader").done();
+      String other = leader.equals("n2") ? "n3" : "n2";
+
+      mqctl.run("transfer-leader " + other).done();
+      assertEquals(other, mqctl.run("select leader").done());
+
+      mqctl.run("transfer-leader").done();
+      assertNotEquals(other, mqctl.run("select leader").done());
+
+      assertEquals(2, mqctl.run("transfer-leader n9").status());
+      assertEquals(2, mqctl.run("transfer-leader all").status());
+    }
+  }
+
+  @Test
   void topics_have_settings_and_messages_have_options() throws Exception {
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -n 3").done();
