@@ -8,12 +8,14 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -22,6 +24,7 @@ import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.MessageNotInflightException;
+import software.amazon.awssdk.services.sqs.model.QueueAttributeName;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
 /**
@@ -111,9 +114,7 @@ final class SqsClients {
         }
       }
     } catch (IOException e) {
-      if (consuming) {
-        throw new UncheckedIOException(e);
-      }
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -232,14 +233,37 @@ final class SqsClients {
 
   /** Returns true if the SDK for Java and every program have sent a message. */
   boolean haveAllSent() {
-    return sent.stream().map(body -> body.split("[0-9]")[0]).distinct().count() > programs.size();
+    return sent.stream().map(SqsClients::sdk).distinct().count() > programs.size();
   }
 
-  int buriedCount() {
-    return buried.size();
+  /** Returns the totals of each SDK. */
+  String summary() {
+    return sent.stream()
+        .map(SqsClients::sdk)
+        .distinct()
+        .sorted()
+        .map(
+            sdk ->
+                "%s: %d sent, %d dead letters, %d lost, %d processed twice"
+                    .formatted(
+                        sdk,
+                        count(sent, sdk),
+                        count(buried.keySet(), sdk),
+                        count(missing(), sdk),
+                        count(processedTwice(), sdk)))
+        .collect(Collectors.joining("; "));
   }
 
-  /** Stops the senders, and the consumers when everything that was sent has come out. */
+  private static long count(Collection<String> bodies, String sdk) {
+    return bodies.stream().filter(body -> sdk(body).equals(sdk)).count();
+  }
+
+  /** Returns the SDK that has sent a message. */
+  private static String sdk(String body) {
+    return body.split("[0-9]")[0];
+  }
+
+  /** Stops the senders, and the consumers when the queues are empty. */
   void finish(Duration most) throws Exception {
     sending = false;
     for (Process program : programs) {
@@ -250,10 +274,24 @@ final class SqsClients {
     }
     try {
       Wait.until("the senders", most, () -> stoppedPrograms.get() == programs.size());
-      Wait.until("every sent message", most, () -> missing().isEmpty());
+      Wait.until("empty queues", most, () -> isEmpty(queue) && (dead == null || isEmpty(dead)));
     } finally {
       stop();
     }
+  }
+
+  private boolean isEmpty(String url) {
+    return sqs
+        .getQueueAttributes(
+            get ->
+                get.queueUrl(url)
+                    .attributeNames(
+                        QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES,
+                        QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES_NOT_VISIBLE))
+        .attributes()
+        .values()
+        .stream()
+        .allMatch("0"::equals);
   }
 
   /** Returns the messages that were sent, and neither processed nor received as dead letters. */
@@ -291,7 +329,8 @@ final class SqsClients {
   void stop() throws InterruptedException {
     sending = false;
     consuming = false;
-    programs.forEach(Process::destroyForcibly);
+    // Unlike the process, its handle leaves the last lines of output readable.
+    programs.forEach(program -> program.toHandle().destroyForcibly());
     for (Thread consumer : consumers) {
       consumer.join();
     }

@@ -1,6 +1,7 @@
 package io.mq.ctl.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -63,8 +64,13 @@ class SqsIT {
     mqctl.close();
   }
 
-  private String create(String name, Map<QueueAttributeName, String> attributes) {
-    return sqs.createQueue(queue -> queue.queueName(name).attributes(attributes)).queueUrl();
+  private static String create(String name, Map<QueueAttributeName, String> attributes) {
+    return create(sqs, name, attributes);
+  }
+
+  private static String create(
+      SqsClient client, String name, Map<QueueAttributeName, String> attributes) {
+    return client.createQueue(queue -> queue.queueName(name).attributes(attributes)).queueUrl();
   }
 
   private List<Message> receive(String queue) {
@@ -183,14 +189,34 @@ class SqsIT {
   @Test
   void given_the_leader_killed_four_times_then_no_sdk_loses_or_repeats_a_message()
       throws Exception {
-    killLeaders(sdks(), 4, Duration.ZERO);
+    assertKillsGoUnnoticed(sdks(sqs, endpoint), 4, Duration.ZERO);
   }
 
   @Test
   @Tag("soak")
   void given_the_leader_killed_every_five_seconds_for_two_minutes_then_no_sdk_notices()
       throws Exception {
-    killLeaders(sdks(), 24, Duration.ofSeconds(4));
+    assertKillsGoUnnoticed(sdks(sqs, endpoint), 24, Duration.ofSeconds(4));
+  }
+
+  /** The control experiment: the same clients notice what the cluster hides from them. */
+  @Test
+  @Tag("soak")
+  @Timeout(900)
+  void given_an_emulator_killed_as_often_then_the_sdks_notice() throws Exception {
+    Path example = Tool.root().resolve("examples/systems/sqs");
+    assumeTrue(Files.exists(example.resolve("lib")), "no ElasticMQ");
+    try (Tool tool = new Tool()) {
+      tool.run("cluster up -f " + example.resolve("cluster.yaml")).done();
+      String url = tool.clientUrls("sqs").getFirst();
+      try (SqsClient emulator = SqsClients.client(url)) {
+        SqsClients clients = sdks(emulator, url);
+
+        killLeaders(tool, clients, 24, Duration.ofSeconds(4));
+
+        assertNotEquals(Set.of(), clients.failures());
+      }
+    }
   }
 
   @Test
@@ -198,31 +224,27 @@ class SqsIT {
     String orders = create("orders.fifo", Map.of(QueueAttributeName.FIFO_QUEUE, "true"));
     SqsClients clients = new SqsClients(sqs, orders, null);
     clients.start(4);
-    killLeaders(clients, 4, Duration.ZERO);
+    assertKillsGoUnnoticed(clients, 4, Duration.ZERO);
     assertEquals(Set.of(), clients.outOfOrder());
   }
 
   /** Starts clients with the SDKs for Java, Python and, if it is installed, JavaScript. */
-  private SqsClients sdks() throws IOException {
+  private static SqsClients sdks(SqsClient client, String url) throws IOException {
     assumeTrue(Files.exists(Path.of("/usr/lib/python3/dist-packages/boto3")), "no boto3");
-    String dead = create("dead", Map.of());
+    String dead = create(client, "dead", Map.of());
     String policy =
         "{\"deadLetterTargetArn\":\"arn:aws:sqs:us-east-1:000000000000:dead\","
             + "\"maxReceiveCount\":3}";
-    String orders = create("orders", Map.of(QueueAttributeName.REDRIVE_POLICY, policy));
-    SqsClients clients = new SqsClients(sqs, orders, dead);
+    String orders = create(client, "orders", Map.of(QueueAttributeName.REDRIVE_POLICY, policy));
+    SqsClients clients = new SqsClients(client, orders, dead);
     clients.start(2);
     clients.start(
         new ProcessBuilder(
-            "/usr/bin/python3",
-            SCRIPTS.resolve("sqs-clients.py").toString(),
-            endpoint,
-            orders,
-            dead));
+            "/usr/bin/python3", SCRIPTS.resolve("sqs-clients.py").toString(), url, orders, dead));
     Path modules = Tool.root().resolve("target/npm/node_modules");
     if (Files.exists(modules.resolve("sqs-consumer"))) {
       String script = SCRIPTS.resolve("sqs-clients.cjs").toString();
-      ProcessBuilder node = new ProcessBuilder("node", script, endpoint, orders, dead);
+      ProcessBuilder node = new ProcessBuilder("node", script, url, orders, dead);
       node.environment().put("NODE_PATH", modules.toString());
       node.environment().put("NODE_NO_WARNINGS", "1");
       clients.start(node);
@@ -230,7 +252,16 @@ class SqsIT {
     return clients;
   }
 
-  private void killLeaders(SqsClients clients, int times, Duration minPause) throws Exception {
+  private static void assertKillsGoUnnoticed(SqsClients clients, int kills, Duration minPause)
+      throws Exception {
+    killLeaders(mqctl, clients, kills, minPause);
+    assertEquals(Set.of(), clients.failures(), "the SDKs hide all failovers");
+    assertEquals(Set.of(), clients.missing());
+    assertEquals(List.of(), clients.processedTwice());
+  }
+
+  private static void killLeaders(Tool tool, SqsClients clients, int times, Duration minPause)
+      throws Exception {
     try {
       Wait.until("all SDKs send", Duration.ofSeconds(60), clients::haveAllSent);
       for (int kill = 1; kill <= times; kill++) {
@@ -242,17 +273,12 @@ class SqsIT {
             () ->
                 clients.sentCount() > before + 100
                     && System.nanoTime() - begun > minPause.toNanos());
-        mqctl.run("kill-leader").done();
-        mqctl.run("start all").done();
+        tool.run("kill-leader").done();
+        tool.run("start all").done();
       }
       // Longer than the visibility timeout, for messages whose response was lost.
       clients.finish(Duration.ofMinutes(2));
-      assertEquals(Set.of(), clients.failures(), "the SDKs hide all failovers");
-      assertEquals(List.of(), clients.processedTwice());
-      System.out.printf(
-          "%d leaders killed under SQS clients: %,d messages sent, %d of them dead letters; each"
-              + " was processed once%n",
-          times, clients.sentCount(), clients.buriedCount());
+      System.out.println(times + " leaders killed under SQS clients; " + clients.summary());
     } finally {
       clients.stop();
     }
