@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.e2e.Producers.Acknowledged;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
-import io.mq.shared.json.Json;
-import io.mq.shared.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +37,7 @@ class MembershipIT {
         mqctl.run("cluster scale 7").done();
         long grown = System.nanoTime();
         assertEquals(List.of("n1", "n2", "n3", "n4", "n5", "n6", "n7"), mqctl.nodes("default"));
-        assertEquals(7, voters(mqctl));
+        assertEquals(7, mqctl.voters());
         awaitPuts(producers, producers.acknowledgedCount() + 200);
         mqctl.run("transfer-leader n7").done();
 
@@ -65,7 +63,7 @@ class MembershipIT {
         assertEquals(List.of(), producers.unknowns());
         assertTrue(during.size() > 200, "there was load: " + during.size());
         assertEquals(List.of("n1", "n2", "n3"), mqctl.nodes("default"));
-        assertEquals(3, voters(mqctl));
+        assertEquals(3, mqctl.voters());
         producers.assertAllCameThrough(client, "t");
       }
     }
@@ -97,10 +95,10 @@ class MembershipIT {
       String exported = mqctl.run("cluster export").done();
       String heap = "20" + lost.substring(1) + "m";
       assertTrue(exported.contains(heap), "it has its own settings still: " + exported);
-      assertEquals(3, voters(mqctl));
+      assertEquals(3, mqctl.voters());
       mqctl.run("cluster down").done();
       mqctl.run("cluster up").done();
-      assertEquals(3, voters(mqctl));
+      assertEquals(3, mqctl.voters());
       assertEquals("kept", mqctl.run("get t").done());
     }
   }
@@ -110,19 +108,6 @@ class MembershipIT {
         count + " acknowledged puts",
         Duration.ofSeconds(60),
         () -> producers.acknowledgedCount() >= count);
-  }
-
-  /** Of the rows of {@code status} those that are up and have a vote. */
-  private static long voters(Tool mqctl) throws Exception {
-    JsonObject all = Json.parse("{\"rows\":" + mqctl.run("-o json status").done() + "}");
-    long voters = 0;
-    for (JsonObject row : all.objects("rows")) {
-      if (row.text("state").equals("up")
-          && List.of("leader", "follower").contains(row.text("role"))) {
-        voters++;
-      }
-    }
-    return voters;
   }
 
   private static void delete(Path folder) throws Exception {

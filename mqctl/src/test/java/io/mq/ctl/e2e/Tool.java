@@ -146,7 +146,7 @@ final class Tool implements AutoCloseable {
     return Json.parse(read(folder(cluster).resolve("cluster.json")));
   }
 
-  /** The pid of the process between nodes of another make. */
+  /** Returns the pid of the proxies between the nodes of another program. */
   long proxiesPid(String cluster) throws IOException {
     return written(cluster).object("program").number("pid", -1);
   }
@@ -172,6 +172,14 @@ final class Tool implements AutoCloseable {
       names.add(node.text("node"));
     }
     return names;
+  }
+
+  /** Returns the number of running nodes that have a vote. */
+  long voters() throws IOException {
+    return Json.parse("{\"rows\":" + run("-o json status").done() + "}").objects("rows").stream()
+        .filter(row -> row.text("state", "").equals("up"))
+        .filter(row -> List.of("leader", "follower").contains(row.text("role", "")))
+        .count();
   }
 
   /** The pids of a cluster's nodes, in their order. */
