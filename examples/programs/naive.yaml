@@ -1,4 +1,4 @@
-# Three nodes of a program of another make, which stands beside this file and deserves no trust.
+# Three nodes of naive.py, a program with deliberate bugs.
 #
 #   mqctl cluster up -f examples/programs/naive.yaml
 #   mqctl partition "n1 | n2 n3"

@@ -1,4 +1,4 @@
-# OK: one node of the naive program has nobody to disagree with.
+# OK: one node of the naive program has no peers to disagree with.
 name: single
 nodes: 1
 command: [python3, naive.py, "{config}", "{index}"]

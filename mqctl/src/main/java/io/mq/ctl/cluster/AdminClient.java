@@ -101,7 +101,7 @@ public final class AdminClient implements AutoCloseable {
    */
   public record LogExcerpt(long after, List<Cell> entries) {}
 
-  /** Returns up to {@code max} log entries after an index, as far as the log still has them. */
+  /** Returns up to {@code max} log entries after an index, except for compacted ones. */
   public LogExcerpt log(NodeRecord node, long after, int max) throws IOException {
     String path = "/admin/log?after=" + after + "&max=" + max;
     JsonObject json = send(node, HttpRequest.of("GET", path));

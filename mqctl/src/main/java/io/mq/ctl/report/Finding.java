@@ -69,7 +69,7 @@ record Finding(
         : List.of();
   }
 
-  /** Returns when an operation ended, or began if nobody knows its end. */
+  /** Returns when an operation ended, or when it began if its end is unknown. */
   static long end(Operation operation) {
     return operation.returnNanos() == Operation.NEVER
         ? operation.callNanos()

@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
  */
 final class ClusterObserver implements AutoCloseable {
 
-  /** How far back the journal begins, as far as the nodes remember. */
+  /** Maximum age of the first events in the journal. */
   static final Duration PAST = Duration.ofMinutes(5);
 
   private static final String FAULT = "!!";
@@ -277,7 +277,7 @@ final class ClusterObserver implements AutoCloseable {
   }
 
   /**
-   * Notes a command that somebody gave on the page.
+   * Records a command from the page.
    *
    * @param cell what it does as a client; empty for other commands
    * @return the number for {@link #ended}

@@ -11,7 +11,7 @@ import io.mq.shared.journal.JournalEvent.NodeState;
 import java.util.Collection;
 import java.util.List;
 
-/** What the journal says about events, and why they happened as far as that is certain. */
+/** What the journal says about events, and their causes where these are certain. */
 final class Sentences {
 
   /** The role of a node whose process does not run. */

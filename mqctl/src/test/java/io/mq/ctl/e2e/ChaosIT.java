@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
-/** Chaos on real processes: sound nodes are found sound, and others convicted. */
+/** Chaos runs on real processes: correct nodes pass, and faulty ones fail. */
 class ChaosIT {
 
   @TempDir Path folder;
 
   @Test
-  void sound_nodes_under_kills_pauses_and_partitions_are_found_sound() throws Exception {
+  void correct_nodes_pass_under_kills_pauses_and_partitions() throws Exception {
     try (Tool mqctl = new Tool()) {
       Ended run =
           mqctl.run(
@@ -49,7 +49,7 @@ class ChaosIT {
 
   @Test
   @Execution(CONCURRENT)
-  void a_naive_program_of_another_make_is_convicted_within_a_minute() throws Exception {
+  void a_naive_program_fails_within_a_minute() throws Exception {
     try (Tool mqctl = new Tool()) {
       Ended run =
           mqctl.run(

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What each port lets nobody, and everybody, reach; and how a node goes down when asked to. */
+/** What each port exposes, and how a node shuts down. */
 @Timeout(60)
 class PortsIT {
 

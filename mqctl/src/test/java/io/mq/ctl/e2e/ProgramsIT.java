@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 
 /**
- * Three nodes of another make, in Python: started, cut, healed and stopped by the same commands as
- * mqnode, and convicted of what they do wrong.
+ * Three nodes of a Python program: the same commands as for mqnode start, partition, heal and stop
+ * them, and expose their bugs.
  */
 @Timeout(90)
 class ProgramsIT {
@@ -84,7 +84,7 @@ class ProgramsIT {
     put("b");
     awaitRole("n1", "leader");
 
-    // The others take n1 for dead, and n1 goes on undisturbed.
+    // The others consider n1 dead, while n1 continues to serve.
     mqctl.run("", "partition", "n1 | n2 n3").done();
     awaitRole("n2", "leader");
     assertEquals("a", get("n1"));

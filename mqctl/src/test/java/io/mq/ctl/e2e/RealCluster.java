@@ -240,7 +240,7 @@ public final class RealCluster implements AutoCloseable {
     }
   }
 
-  /** Lifts all faults of {@code node}. */
+  /** Clears all faults of {@code node}. */
   void heal(RealNode node) {
     HttpResponse<String> response = admin(node, "DELETE", "/admin/faults", "");
     if (response.statusCode() / 100 != 2) {

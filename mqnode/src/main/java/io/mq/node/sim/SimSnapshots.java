@@ -115,7 +115,7 @@ final class SimSnapshots implements SnapshotPort {
     return kept.view();
   }
 
-  /** Reads bodies while the snapshots go on. */
+  /** Reads bodies concurrently with snapshots. */
   void readMessages(List<BodyRef> bodies, Consumer<List<StoredMessage>> whenRead) {
     KeptEntries.View view = kept.view();
     boolean isSlow = random.nextInt(50) == 0;

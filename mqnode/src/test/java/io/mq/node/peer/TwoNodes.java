@@ -38,7 +38,7 @@ final class TwoNodes {
 
   private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
-  /** Decides whom n2 accepts. */
+  /** Decides which peers n2 accepts. */
   final FakeAuthorizer authorizer = new FakeAuthorizer();
 
   final List<String> visits = Collections.synchronizedList(new ArrayList<>());

@@ -150,7 +150,7 @@ final class LinearizationSearch {
     };
   }
 
-  /** Returns false if the order can do without an operation because nobody saw its effect. */
+  /** Returns false if an operation can be omitted because its effect was never observed. */
   private static boolean leavesTrace(Operation operation, Set<String> seen) {
     String value = newValue(operation);
     return value == null ? operation.kind() != Kind.READ : seen.contains(value);

@@ -140,7 +140,7 @@ class Live {
     fill('mend', '');
   }
 
-  /** Lists what is broken, each with the command that mends it. */
+  /** Lists what is broken, each with the command that repairs it. */
   offerRepairs() {
     const {nodes, cut, slow, impaired} = this.state;
     const names = this.now.nodes.filter((name) => nodes[name]);

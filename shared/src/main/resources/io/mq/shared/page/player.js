@@ -24,7 +24,7 @@ export class Player {
     this.selected = null;
     this.shown = -1;
     this.stop = Infinity;
-    /** Whether somebody else tells the words, as stories do. */
+    /** True if a story supplies the captions. */
     this.quiet = false;
     this.listen();
     this.play(false);

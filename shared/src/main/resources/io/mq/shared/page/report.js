@@ -258,7 +258,7 @@ class Report {
     document.fonts.ready.then(() => this.draw());
   }
 
-  /** Draws everything anew, for another size or other colours. */
+  /** Redraws everything after a change of size or colours. */
   draw() {
     const {from, to} = this.timeline;
     this.layout();

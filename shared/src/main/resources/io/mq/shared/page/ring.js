@@ -223,7 +223,7 @@ export class Ring {
       drawing += `<text class="note" x="${left - width / 2 - z * 0.25}" y="${y + this.text * 0.3}" text-anchor="end" style="font-size:${this.text}px">${escape(name)}</text>`;
       operations.forEach((operation, i) => drawing += clientCell(left + i * (width + 2), y, brief(operation), z, width));
     });
-    // Redrawn only if needed: whoever clicks it must find the same thing twice.
+    // Redrawn only if needed: a click is lost if the element is replaced meanwhile.
     if (drawing !== this.clientsDrawn) this.clientLayer.innerHTML = this.clientsDrawn = drawing;
   }
 

@@ -33,7 +33,7 @@ final class SimulatedClients {
   /**
    * Prepares idle clients.
    *
-   * @param unknown the share of operations whose outcome nobody hears
+   * @param unknown the share of operations with an unknown outcome
    */
   SimulatedClients(
       RandomGenerator random,
