@@ -10,9 +10,11 @@ import java.util.Deque;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -89,18 +91,20 @@ final class Load implements AutoCloseable {
     return timeoutLimits.stream().reduce(usual, Math::min);
   }
 
-  synchronized void start() {
+  /** Starts the clients and waits until all have connected, so that no fault passes unnoticed. */
+  void start() throws InterruptedException {
+    List<Callable<Worker>> connecting = new ArrayList<>();
     for (int i = 0; i < plan.clients(); i++) {
       int number = i;
-      // Connects in its own thread, because some clients take seconds to start.
-      threads.execute(
-          () -> {
-            Worker worker = new Worker("c" + (number + 1), number);
-            synchronized (this) {
-              pausable.add(worker.client);
-            }
-            worker.work(() -> !stopping, true);
-          });
+      // In parallel, because some clients take seconds to start.
+      connecting.add(() -> new Worker("c" + (number + 1), number));
+    }
+    for (Future<Worker> connected : threads.invokeAll(connecting)) {
+      Worker worker = connected.resultNow();
+      synchronized (this) {
+        pausable.add(worker.client);
+      }
+      threads.execute(() -> worker.work(() -> !stopping, true));
     }
     system
         .connectReader()

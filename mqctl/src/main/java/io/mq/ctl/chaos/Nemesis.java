@@ -84,8 +84,9 @@ final class Nemesis {
    * @throws InterruptedException if interrupted
    */
   void run(long stallMillis) throws InterruptedException {
+    RunClock scheduleClock = RunClock.startNow();
     long disturbedMillis = 0;
-    while (clock.millis() < schedule.durationMillis()) {
+    while (scheduleClock.millis() < schedule.durationMillis()) {
       disturbedMillis = active.isEmpty() ? disturbedMillis : clock.millis();
       target.load().adapt(clock.millis() - disturbedMillis > CALM_MILLIS);
       long servedMillis = target.load().counts().lastDoneNanos() / 1_000_000;
@@ -95,10 +96,10 @@ final class Nemesis {
         return;
       }
       clearExpired();
-      injectDue();
+      injectDue(scheduleClock);
       Thread.sleep(POLL_MILLIS);
     }
-    injectDue(); // On a busy machine the time may have passed before the last faults.
+    injectDue(scheduleClock); // On a busy machine the time may have passed before the last faults.
   }
 
   /** Clears all active faults. */
@@ -139,12 +140,12 @@ final class Nemesis {
     }
   }
 
-  private void injectDue() throws InterruptedException {
+  private void injectDue(RunClock scheduleClock) throws InterruptedException {
     for (PlannedFault plan : List.copyOf(waiting)) {
       boolean due =
-          clock.millis() >= plan.atMillis()
+          scheduleClock.millis() >= plan.atMillis()
               && plan.trigger().map(trigger -> conditions.test(trigger.condition())).orElse(true)
-              && (plan.trigger().isEmpty() || clock.millis() < schedule.durationMillis())
+              && (plan.trigger().isEmpty() || scheduleClock.millis() < schedule.durationMillis())
               && (target.mayStopNodes() || !FaultKinds.stopsNodes(plan));
       if (due) {
         waiting.remove(plan);
@@ -171,8 +172,8 @@ final class Nemesis {
       }
       long op = recorder.beginFault(beganNanos, plan.kind(), injected.detail(), nodes);
       log.accept(plan.kind() + ": " + nodes + " " + injected.detail());
-      long endMillis = beganNanos / 1_000_000 + plan.forMillis();
-      active.add(new Active(plan, injected, op, endMillis, false));
+      // Counts from now: on a busy machine, injecting can take as long as the fault should last.
+      active.add(new Active(plan, injected, op, clock.millis() + plan.forMillis(), false));
     } catch (ClusterException e) {
       log.accept(plan.describe() + " failed: " + e.getMessage());
       results.add(new Result(plan, List.of(), e.getMessage()));

@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * One fault of a schedule.
  *
- * @param atMillis when it begins, since the start of the run; with a trigger, the earliest time
+ * @param atMillis when it begins, since the clients were ready; with a trigger, the earliest time
  * @param kind the name of a {@link FaultKind}
  * @param nodes selectors of the victims, or groups such as {@code n1 n2 | rest}
  * @param settings specific to the kind, such as {@code delayMillis: 50}

@@ -142,6 +142,26 @@ class ChaosRunTest {
   }
 
   @Test
+  void the_schedule_begins_when_slow_clients_have_connected() throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    system.setupMillis = 100;
+
+    var _ = run(system, 30, CUT);
+
+    assertEquals(1 + PLAN.clients(), system.clientsAtFault, "one more creates the topics");
+  }
+
+  @Test
+  void a_fault_that_is_slow_to_inject_lasts_as_long_as_planned() throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    system.setupMillis = 100;
+
+    var _ = run(system, 1_500, PlannedFault.at(0, "partition", "n1 | rest", 100));
+
+    assertTrue(system.faultMillis >= 99, "in effect for " + system.faultMillis + " ms");
+  }
+
+  @Test
   void only_a_minority_is_stopped_if_the_nodes_forget() throws Exception {
     FakeSystem system = new FakeSystem(false);
 

@@ -5,6 +5,7 @@ import io.mq.ctl.cluster.ClusterHealth;
 import io.mq.ctl.cluster.NodeHealth;
 import io.mq.ctl.cluster.NodeHealth.Condition;
 import io.mq.ctl.cluster.NodeRecord;
+import io.mq.ctl.cluster.Threads;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -52,6 +54,7 @@ final class FakeSystem implements SystemUnderTest {
   private final Set<NodeId> stopped = new TreeSet<>();
   private final Set<NodeId> paused = new TreeSet<>();
   private final Set<FaultPlan> faults = new HashSet<>();
+  private final AtomicInteger clients = new AtomicInteger();
   private int deliveries;
   private int failuresToClear;
   private boolean hadFault;
@@ -59,6 +62,15 @@ final class FakeSystem implements SystemUnderTest {
 
   /** How long each operation takes. */
   volatile int answerMillis = 1;
+
+  /** How long it takes to connect a client, and to inject a fault. */
+  volatile int setupMillis;
+
+  /** The clients that were connected when the last fault was injected. */
+  int clientsAtFault;
+
+  /** How long the last fault was in effect. */
+  long faultMillis;
 
   /** The most nodes that have been stopped at the same time. */
   int mostStopped;
@@ -104,6 +116,8 @@ final class FakeSystem implements SystemUnderTest {
 
   @Override
   public Client connect(String name, int firstNode, boolean withSession) {
+    Threads.sleep(setupMillis);
+    clients.incrementAndGet();
     return new Client() {
       @Override
       public Reply invoke(Operation.Kind kind, String key, String value, int timeoutMillis) {
@@ -202,9 +216,15 @@ final class FakeSystem implements SystemUnderTest {
 
   @Override
   public synchronized Runnable inject(FaultPlan plan) {
+    clientsAtFault = clients.get();
+    Threads.sleep(setupMillis);
     faults.add(plan);
     hadFault = true;
-    return () -> clear(plan);
+    RunClock inEffect = RunClock.startNow();
+    return () -> {
+      clear(plan);
+      faultMillis = inEffect.millis();
+    };
   }
 
   private synchronized void clear(FaultPlan plan) {
