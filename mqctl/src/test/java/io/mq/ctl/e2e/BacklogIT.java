@@ -102,18 +102,20 @@ class BacklogIT {
   }
 
   private void measureRestart(Tool mqctl) {
-    expectAtMost(5, restartSeconds(mqctl, "n1"), "seconds until a killed node serves again");
-    System.out.printf(Locale.ROOT, "the same for all nodes: %.2f%n", restartSeconds(mqctl, "all"));
+    mqctl.run("kill n1").done();
+    // Only the leader serves.
+    double one = secondsOf(mqctl, "start n1", "transfer-leader n1", "get " + TOPIC);
+    expectAtMost(5, one, "seconds until a killed node serves again");
+    mqctl.run("kill all").done();
+    double all = secondsOf(mqctl, "start all", "get " + TOPIC);
+    System.out.printf(Locale.ROOT, "the same for all nodes: %.2f%n", all);
   }
 
-  private static double restartSeconds(Tool mqctl, String nodes) {
-    mqctl.run("kill " + nodes).done();
+  private static double secondsOf(Tool mqctl, String... commands) {
     long startNanos = System.nanoTime();
-    mqctl.run("start " + nodes).done();
-    if (nodes.equals("n1")) {
-      mqctl.run("transfer-leader n1").done(); // Only the leader serves.
+    for (String command : commands) {
+      mqctl.run(command).done();
     }
-    mqctl.run("get " + TOPIC).done();
     return secondsSince(startNanos);
   }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.Outcome;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,10 +25,10 @@ class KillsUnderLoadIT {
       createTopic(client);
       Producers producers = Producers.start(client, TOPIC, 8);
       for (int round = 1; round <= 5; round++) {
-        awaitPuts(producers, 500);
+        producers.awaitMorePuts(500);
         RealNode leader = cluster.awaitLeader();
         leader.kill();
-        awaitPuts(producers, 200);
+        producers.awaitMorePuts(200);
         leader.start();
       }
       producers.stop();
@@ -51,11 +50,11 @@ class KillsUnderLoadIT {
         MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
       createTopic(client);
       Producers producers = Producers.start(client, TOPIC, 8);
-      awaitPuts(producers, 2_000);
+      producers.awaitMorePuts(2_000);
       cluster.killAll();
       cluster.startAll();
       cluster.awaitLeader();
-      awaitPuts(producers, 10);
+      producers.awaitMorePuts(10);
       producers.stop();
       assertEquals(List.of(), producers.refusals(), "a patient client is never refused here");
       producers.assertAllCameThrough(client, TOPIC);
@@ -65,12 +64,6 @@ class KillsUnderLoadIT {
               + producers.acknowledgedCount()
               + " acknowledged puts are there");
     }
-  }
-
-  private static void awaitPuts(Producers producers, int count) throws InterruptedException {
-    int total = producers.acknowledgedCount() + count;
-    Wait.until(
-        count + " more puts", Duration.ofSeconds(60), () -> producers.acknowledgedCount() >= total);
   }
 
   private static void createTopic(MqClient client) {

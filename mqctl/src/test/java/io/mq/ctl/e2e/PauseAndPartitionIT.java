@@ -30,7 +30,7 @@ class PauseAndPartitionIT {
         old.pause();
         RealNode successor = cluster.awaitLeader();
         assertNotEquals(old.id(), successor.id());
-        awaitMorePuts(producers);
+        producers.awaitMorePuts(100);
         old.resume();
         Wait.until(
             "the old leader follows",
@@ -62,7 +62,7 @@ class PauseAndPartitionIT {
           assertInstanceOf(Outcome.Refused.class, stubborn.session().put(TOPIC, "p99-1"));
         }
         assertNotEquals(old.id(), cluster.awaitLeader().id());
-        awaitMorePuts(producers);
+        producers.awaitMorePuts(100);
         cluster.heal(old);
         cluster.awaitLeader();
       }
@@ -71,13 +71,5 @@ class PauseAndPartitionIT {
       producers.assertAllCameThrough(client, TOPIC);
       cluster.awaitConvergence();
     }
-  }
-
-  private static void awaitMorePuts(Producers producers) throws InterruptedException {
-    int before = producers.acknowledgedCount();
-    Wait.until(
-        "puts acknowledged by the new leader",
-        Duration.ofSeconds(30),
-        () -> producers.acknowledgedCount() > before + 100);
   }
 }

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -57,6 +59,12 @@ final class Producers {
     }
   }
 
+  /** Waits until {@code count} more puts are acknowledged. */
+  void awaitMorePuts(int count) throws InterruptedException {
+    int total = acknowledged.size() + count;
+    Wait.until(count + " more puts", Duration.ofSeconds(60), () -> acknowledged.size() >= total);
+  }
+
   int acknowledgedCount() {
     return acknowledged.size();
   }
@@ -67,7 +75,7 @@ final class Producers {
   }
 
   /** The first put that was sent after {@code nanos} and has been acknowledged, if any has. */
-  java.util.Optional<Acknowledged> firstSentAfter(long nanos) {
+  Optional<Acknowledged> firstSentAfter(long nanos) {
     return acknowledged.stream()
         .filter(a -> a.sentNanos() - nanos > 0)
         .min((a, b) -> Long.compare(a.answeredNanos(), b.answeredNanos()));
