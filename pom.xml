@@ -325,6 +325,26 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>${exec-maven-plugin.version}</version>
+          <executions>
+            <execution>
+              <!-- Both programs run it before their jar is written, so that a jar has all it needs. -->
+              <id>libraries</id>
+              <phase>none</phase>
+              <goals>
+                <goal>exec</goal>
+              </goals>
+              <configuration>
+                <executable>java</executable>
+                <arguments>
+                  <argument>-XX:+UseSerialGC</argument>
+                  <argument>-XX:TieredStopAtLevel=1</argument>
+                  <argument>${maven.multiModuleProjectDirectory}/build/Libraries.java</argument>
+                  <classpath/>
+                  <argument>${project.basedir}/target/lib</argument>
+                </arguments>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-toolchains-plugin</artifactId>

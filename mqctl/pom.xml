@@ -100,63 +100,13 @@
         </configuration>
       </plugin>
       <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Before the jar is written, so that a jar that is there has all it needs. -->
-            <id>lib</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.basedir}/target/lib</outputDirectory>
-              <includeScope>runtime</includeScope>
-            </configuration>
-          </execution>
-          <execution>
-            <id>picocli-sources</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>info.picocli</groupId>
-                  <artifactId>picocli</artifactId>
-                  <version>${picocli.version}</version>
-                  <classifier>sources</classifier>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.basedir}/target</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- Here, since only now both programs are complete; the end-to-end tests start them trained. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- picocli's own classes are too old for the cache of a fast start (see Recompile). -->
-            <id>recompile-picocli</id>
+            <id>libraries</id>
             <phase>prepare-package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>java</executable>
-              <arguments>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>${maven.multiModuleProjectDirectory}/build/Recompile.java</argument>
-                <argument>${project.basedir}/target/lib/picocli-${picocli.version}.jar</argument>
-                <argument>${project.basedir}/target/picocli-${picocli.version}-sources.jar</argument>
-                <argument>${maven.multiModuleProjectDirectory}/target/picocli-${picocli.version}-recompiled.jar</argument>
-              </arguments>
-            </configuration>
           </execution>
           <execution>
             <id>train</id>

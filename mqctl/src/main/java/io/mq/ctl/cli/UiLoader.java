@@ -17,6 +17,9 @@ final class UiLoader extends URLClassLoader {
 
   private static final String PACKAGE = "io.mq.ctl.ui.";
 
+  /** The build removes from mqctl's copy the functions that only the server calls. */
+  private static final String KOTLIN = "kotlin.";
+
   /** Creates a loader for the libraries in the project's or installation's folder. */
   UiLoader(Path home) throws IOException {
     super(urls(home.resolve("mqnode/target/lib")), UiLoader.class.getClassLoader());
@@ -35,7 +38,7 @@ final class UiLoader extends URLClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith(PACKAGE)) {
+    if (!name.startsWith(PACKAGE) && !name.startsWith(KOTLIN)) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {
