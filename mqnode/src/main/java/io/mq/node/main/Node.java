@@ -71,6 +71,9 @@ final class Node {
   private static final long LAST_REQUESTS_MILLIS = 500;
   private static final long PAUSE_MILLIS = 1_000;
 
+  /** A node that has had little to do uses less. */
+  private static final long IDLE_HEAP_BYTES = 16 << 20;
+
   private final NodeConfig config;
   private final Consumer<String> log;
   private final CompletableFuture<String> failure = new CompletableFuture<>();
@@ -316,21 +319,22 @@ final class Node {
         removed(config.self() + " was removed from the cluster and can be stopped");
       }
     }
-    if (event instanceof ReplicaEvent.SnapshotTaken) {
-      collectCompactedEntries();
+    if (needsFullCollection(event)) {
+      System.gc();
+      usedHeapAfterCollection = usedHeap();
     }
   }
 
   /**
-   * Frees the log entries that a snapshot has just replaced, if the heap has doubled since the last
-   * time. The JVM would first let the heap grow to its limit. Now few objects are left, which makes
-   * the pause short.
+   * The JVM would wait until the heap has grown to its limit. But after a snapshot, the log entries
+   * that it has replaced can be freed, and few objects are left, which makes the pause short. And
+   * only a full collection enlarges the young generation, which starts at the size for an idle
+   * node.
    */
-  private void collectCompactedEntries() {
-    if (usedHeap() > 2 * usedHeapAfterCollection) {
-      System.gc();
-      usedHeapAfterCollection = usedHeap();
-    }
+  private boolean needsFullCollection(ReplicaEvent event) {
+    return event instanceof ReplicaEvent.SnapshotTaken
+        ? usedHeap() > 2 * usedHeapAfterCollection
+        : usedHeapAfterCollection == 0 && usedHeap() > IDLE_HEAP_BYTES;
   }
 
   private static long usedHeap() {
