@@ -27,12 +27,13 @@ final class UiLoader extends URLClassLoader {
 
   private static URL[] urls(Path libraries) throws IOException {
     List<URL> urls = new ArrayList<>();
-    urls.add(UiLoader.class.getProtectionDomain().getCodeSource().getLocation());
     try (Stream<Path> jars = Files.list(libraries)) {
       for (Path jar : jars.sorted().toList()) {
         urls.add(jar.toUri().toURL());
       }
     }
+    // Last, because its manifest adds the libraries of mqctl.
+    urls.add(UiLoader.class.getProtectionDomain().getCodeSource().getLocation());
     return urls.toArray(URL[]::new);
   }
 
