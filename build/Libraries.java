@@ -40,7 +40,7 @@ import java.util.zip.ZipOutputStream;
  *
  * <p>The cache leaves out class files as old as picocli's, which makes every command start a third
  * slower, so they get a newer version. And every process holds the whole cache in memory, so this
- * drops what only compilers and debuggers read, and the thousands of Kotlin's functions that no
+ * drops what only compilers and debuggers read, and the thousands of Kotlin functions that no
  * library calls. Line numbers stay.
  *
  * <p>Usage: {@code java Libraries.java CLASS_PATH FOLDER}
@@ -66,7 +66,7 @@ final class Libraries {
     Set<String> unused = unusedKotlinFunctions(jars);
     ClassFile format = format(jars);
     for (Path jar : jars) {
-      // A changed library may call other functions of Kotlin than before.
+      // A changed library may call different Kotlin functions.
       if (changed.contains(jar) || jar.getFileName().toString().startsWith("kotlin")) {
         copy(jar, folder.resolve(jar.getFileName()), format, unused);
       }
@@ -79,7 +79,7 @@ final class Libraries {
     return copied > jar.toFile().lastModified() && copied > thisProgram.lastModified();
   }
 
-  /** The stack maps are computed anew, which takes the superclasses from all libraries. */
+  /** Rewriting a method recomputes its stack map, which needs the libraries' class hierarchy. */
   private static ClassFile format(List<Path> jars) throws IOException {
     URL[] urls = new URL[jars.size()];
     for (int i = 0; i < urls.length; i++) {

@@ -84,11 +84,7 @@ class FailoverTimesIT {
       Producers producers = Producers.start(client, TOPIC, 1);
       for (int round = 0; round < rounds; round++) {
         RealNode leader = awaitOneLeaderAndAllCaughtUp(cluster);
-        int before = producers.acknowledgedCount();
-        Wait.until(
-            "puts before the fault",
-            ROUND_DEADLINE,
-            () -> producers.acknowledgedCount() > before + 20);
+        producers.awaitMorePuts(21, ROUND_DEADLINE);
         producers.takeAcknowledged();
         long struck = System.nanoTime();
         fault.strike(leader);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.Outcome;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,10 +26,10 @@ class KillsUnderLoadIT {
       createTopic(client);
       Producers producers = Producers.start(client, TOPIC, 8);
       for (int round = 1; round <= 5; round++) {
-        producers.awaitMorePuts(500);
+        producers.awaitMorePuts(500, Duration.ofSeconds(60));
         RealNode leader = cluster.awaitLeader();
         leader.kill();
-        producers.awaitMorePuts(200);
+        producers.awaitMorePuts(200, Duration.ofSeconds(60));
         leader.start();
       }
       producers.stop();
@@ -50,11 +51,11 @@ class KillsUnderLoadIT {
         MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
       createTopic(client);
       Producers producers = Producers.start(client, TOPIC, 8);
-      producers.awaitMorePuts(2_000);
+      producers.awaitMorePuts(2_000, Duration.ofSeconds(60));
       cluster.killAll();
       cluster.startAll();
       cluster.awaitLeader();
-      producers.awaitMorePuts(10);
+      producers.awaitMorePuts(10, Duration.ofSeconds(60));
       producers.stop();
       assertEquals(List.of(), producers.refusals(), "a patient client is never refused here");
       producers.assertAllCameThrough(client, TOPIC);

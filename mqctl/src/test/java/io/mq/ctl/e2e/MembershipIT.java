@@ -10,6 +10,7 @@ import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,20 +31,20 @@ class MembershipIT {
       mqctl.run("topic create t").done();
       try (MqClient client = new MqClient(mqctl.clientUrls("default"), ClientSettings.DEFAULT)) {
         Producers producers = Producers.start(client, "t", CLIENTS);
-        producers.awaitMorePuts(200);
+        producers.awaitMorePuts(200, Duration.ofSeconds(60));
 
         long start = System.nanoTime();
         mqctl.run("cluster scale 7").done();
         long grown = System.nanoTime();
         assertEquals(List.of("n1", "n2", "n3", "n4", "n5", "n6", "n7"), mqctl.nodes("default"));
         assertEquals(7, mqctl.voters());
-        producers.awaitMorePuts(200);
+        producers.awaitMorePuts(200, Duration.ofSeconds(60));
         mqctl.run("transfer-leader n7").done();
 
         long shrinking = System.nanoTime();
         mqctl.run("cluster scale 3").done();
         long end = System.nanoTime();
-        producers.awaitMorePuts(200);
+        producers.awaitMorePuts(200, Duration.ofSeconds(60));
         producers.stop();
 
         List<Acknowledged> during =

@@ -30,7 +30,7 @@ class PauseAndPartitionIT {
         old.pause();
         RealNode successor = cluster.awaitLeader();
         assertNotEquals(old.id(), successor.id());
-        producers.awaitMorePuts(100);
+        producers.awaitMorePuts(101, Duration.ofSeconds(30));
         old.resume();
         Wait.until(
             "the old leader follows",
@@ -62,7 +62,7 @@ class PauseAndPartitionIT {
           assertInstanceOf(Outcome.Refused.class, stubborn.session().put(TOPIC, "p99-1"));
         }
         assertNotEquals(old.id(), cluster.awaitLeader().id());
-        producers.awaitMorePuts(100);
+        producers.awaitMorePuts(101, Duration.ofSeconds(30));
         cluster.heal(old);
         cluster.awaitLeader();
       }

@@ -60,9 +60,9 @@ final class Producers {
   }
 
   /** Waits until {@code count} more puts are acknowledged. */
-  void awaitMorePuts(int count) throws InterruptedException {
+  void awaitMorePuts(int count, Duration deadline) throws InterruptedException {
     int total = acknowledged.size() + count;
-    Wait.until(count + " more puts", Duration.ofSeconds(60), () -> acknowledged.size() >= total);
+    Wait.until(count + " more puts", deadline, () -> acknowledged.size() >= total);
   }
 
   int acknowledgedCount() {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.e2e.Producers.Acknowledged;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +24,7 @@ class RollingRestartIT {
       final List<Long> pids = mqctl.pids("default");
       try (MqClient client = new MqClient(mqctl.clientUrls("default"), ClientSettings.DEFAULT)) {
         Producers producers = Producers.start(client, "t", CLIENTS);
-        producers.awaitMorePuts(100);
+        producers.awaitMorePuts(101, Duration.ofSeconds(30));
 
         long before = System.nanoTime();
         mqctl.run("cluster restart --rolling").done();

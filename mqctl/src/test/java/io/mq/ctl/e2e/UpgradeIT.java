@@ -36,7 +36,7 @@ class UpgradeIT {
       mqctl.run("topic create old").done();
       try (MqClient client = new MqClient(mqctl.clientUrls("default"), ClientSettings.DEFAULT)) {
         Producers producers = Producers.start(client, "t", 4);
-        Wait.until("load", DEADLINE, () -> producers.acknowledgedCount() > 100);
+        producers.awaitMorePuts(101, DEADLINE);
 
         MutantProgram.install(installed, MutantProgram.java("io.mq.node.main.NextVersionNode"));
         mqctl.run("transfer-leader n2").done();

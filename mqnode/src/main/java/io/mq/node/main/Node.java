@@ -71,7 +71,7 @@ final class Node {
   private static final long LAST_REQUESTS_MILLIS = 500;
   private static final long PAUSE_MILLIS = 1_000;
 
-  /** A node that has had little to do uses less. */
+  /** An idle node uses less heap than this. */
   private static final long IDLE_HEAP_BYTES = 16 << 20;
 
   private final NodeConfig config;
@@ -326,10 +326,9 @@ final class Node {
   }
 
   /**
-   * The JVM would wait until the heap has grown to its limit. But after a snapshot, the log entries
-   * that it has replaced can be freed, and few objects are left, which makes the pause short. And
-   * only a full collection enlarges the young generation, which starts at the size for an idle
-   * node.
+   * The JVM runs a full collection only at the heap's limit. We want one after a snapshot, when the
+   * replaced log entries can be freed in a short pause, and one when the load begins, because only
+   * a full collection enlarges the young generation.
    */
   private boolean needsFullCollection(ReplicaEvent event) {
     return event instanceof ReplicaEvent.SnapshotTaken
