@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.jline.utils.ScreenTerminal;
 
@@ -106,17 +107,22 @@ final class Screen implements AutoCloseable {
 
   /** Waits until the screen shows this text. */
   void await(String shown) throws InterruptedException {
-    await(shown, cell -> true);
+    await(shown, () -> text().contains(shown));
   }
 
   /** Waits until the screen shows this text in red. */
   void awaitRed(String shown) throws InterruptedException {
-    await(shown, Screen::isRed);
+    await(shown, () -> text(Screen::isRed).contains(shown));
   }
 
-  private void await(String shown, LongPredicate matching) throws InterruptedException {
+  /** Waits until this text is the last on the screen. */
+  void awaitAtEnd(String shown) throws InterruptedException {
+    await(shown, () -> text().stripTrailing().endsWith(shown));
+  }
+
+  private void await(String shown, BooleanSupplier isShown) throws InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!text(matching).contains(shown)) {
+    while (!isShown.getAsBoolean()) {
       if (System.nanoTime() > deadline) {
         throw new AssertionError(
             "timed out waiting for \"" + shown + "\" on the screen:\n" + text());

@@ -26,6 +26,13 @@ class TerminalIT {
         arguments);
   }
 
+  /** Waits for an empty prompt first: as in bash, a Ctrl-D between two prompts is lost. */
+  private static void endSession(Screen screen) throws Exception {
+    screen.awaitAtEnd(")>");
+    screen.type("C-d");
+    assertEquals(0, screen.awaitExit());
+  }
+
   @Test
   void a_session_completes_remembers_cancels_and_shows_that_nobody_leads() throws Exception {
     try (Tool mqctl = new Tool()) {
@@ -62,21 +69,19 @@ class TerminalIT {
         screen.type("q");
         screen.type("version", "Enter");
         screen.await("mqctl 0.");
-        screen.type("C-d");
-        assertEquals(0, screen.awaitExit());
+        screen.type("sleep 300ms", "Enter");
+        screen.await("> sleep 300ms");
+        endSession(screen);
       }
       Path history = mqctl.state().resolve("mqctl/history");
       assertEquals(
           "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(history)));
       try (Screen second = open(mqctl, "repl")) {
         second.await("mqctl demo (n");
-        second.type("Up", "Up", "Up", "Up", "Up");
+        second.type("Up", "Up", "Up", "Up", "Up", "Up");
         second.await("> kill followers");
         second.type("C-c");
-        // Between two prompts the terminal is not the session's, and keys would be lost.
-        second.await("> kill followers\nmqctl demo (n");
-        second.type("C-d");
-        assertEquals(0, second.awaitExit());
+        endSession(second);
       }
       assertEquals("two\nlines", mqctl.run("get orders").done());
     }
@@ -102,13 +107,11 @@ class TerminalIT {
             The default cluster is now demo.
             mqctl demo (n1\
             """);
-        screen.type("C-d");
-        assertEquals(0, screen.awaitExit());
+        endSession(screen);
       }
       try (Screen second = open(mqctl)) {
         second.await("mqctl demo (n1, t");
-        second.type("C-d");
-        assertEquals(0, second.awaitExit());
+        endSession(second);
       }
     }
   }
