@@ -57,6 +57,9 @@ public final class KeptEntries {
   /** The current view, and earlier ones that are still in use, oldest first. */
   private final ArrayDeque<View> views = new ArrayDeque<>();
 
+  /** Files that no view has any more and that are not deleted yet. */
+  private final ArrayDeque<KeptFile> unused = new ArrayDeque<>();
+
   private long lastNumber;
 
   private KeptEntries(Disk disk, List<KeptFile> files) {
@@ -119,16 +122,24 @@ public final class KeptEntries {
     deleteUnused();
   }
 
-  /** Deletes files that are no longer in use, one at a time: other threads must not wait for it. */
+  /**
+   * Deletes the next unused file; call this regularly. Deleting hundreds of megabytes at once can
+   * stall every fsync on the disk. To keep up with fast consumers, deletes one percent of the
+   * unused files if that is more.
+   */
   public void deleteUnused() throws IOException {
-    List<KeptFile> unused = new ArrayList<>();
+    List<KeptFile> next = new ArrayList<>();
     synchronized (this) {
       while (views.size() > 1 && views.getFirst().users == 0) {
         unused.addAll(views.removeFirst().obsolete);
       }
-      unused.forEach(this::forget);
+      for (int count = (unused.size() + 99) / 100; count > 0; count--) {
+        next.add(unused.removeFirst());
+      }
+      next.forEach(this::forget);
     }
-    for (KeptFile file : unused) {
+    // Outside the lock, so that readers do not wait for the disk.
+    for (KeptFile file : next) {
       disk.delete(file.name());
     }
   }

@@ -103,6 +103,29 @@ final class KeptEntriesTest {
   }
 
   @Test
+  void givenAFewUnusedFiles_whenDeleting_thenOneGoesAtATime() throws IOException {
+    SnapshotStore store = open();
+    take(store, 100, List.of(), sparse(4, 200_000));
+
+    take(store, 101, List.of(), List.of());
+
+    for (int left = 3; left >= 0; left--) {
+      assertEquals(left, files());
+      store.kept().deleteUnused();
+    }
+  }
+
+  @Test
+  void givenHundredsOfUnusedFiles_whenDeleting_thenMoreGoAtATime() throws IOException {
+    SnapshotStore store = SnapshotStore.open(disk, N1, new LogSettings(1024, 1024, 0));
+    take(store, 1_000, List.of(), sparse(300, 900));
+
+    take(store, 1_001, List.of(), List.of());
+
+    assertEquals(297, files());
+  }
+
+  @Test
   void givenFilesThatNoSnapshotNames_whenOpened_thenTheyAreDeleted() throws IOException {
     SnapshotStore store = open();
     take(store, 10, List.of(), List.of(entry(1, 3)));
