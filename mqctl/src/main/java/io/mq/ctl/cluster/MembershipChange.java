@@ -6,7 +6,6 @@ import io.mq.shared.config.ClusterFile.NodeOverrides;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -52,8 +51,7 @@ final class MembershipChange {
     }
     Set<Integer> taken = NewCluster.pinned(cluster.home());
     String ip = state.nodes().getFirst().ip();
-    Iterator<Integer> ports =
-        FreePorts.find(2 * count, Set.of(ip), taken, new SecureRandom()).iterator();
+    Iterator<Integer> ports = FreePorts.find(2 * count, Set.of(ip), taken).iterator();
     List<NodeRecord> added = new ArrayList<>();
     for (int i = 1; i <= count; i++) {
       NodeId id = new NodeId(state.lastNumber() + i);

@@ -45,7 +45,7 @@ final class NewCluster {
     }
     int count =
         1 + 2 * file.nodes().size() + file.program().map(each -> proxyPorts(file)).orElse(0);
-    Iterator<Integer> free = FreePorts.find(count, ips, taken, random).iterator();
+    Iterator<Integer> free = FreePorts.find(count, ips, taken).iterator();
     Optional<ProgramState> program = file.program().map(each -> program(each, file, free));
     String id = name + "-" + hex(ID_BYTES);
     return state(name, id, hex(SECRET_BYTES), hex(SECRET_BYTES), file, program, free::next);

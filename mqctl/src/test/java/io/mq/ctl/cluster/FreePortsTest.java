@@ -8,17 +8,17 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.List;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FreePortsTest {
 
   private static final String IP = "127.0.0.1";
 
-  private final int port =
-      FreePorts.find(1, Set.of(IP), Set.of(), new SplittableRandom(System.nanoTime())).getFirst();
+  private final int port = FreePorts.find(1, Set.of(IP), Set.of()).getFirst();
 
   private ServerSocket listen() throws IOException {
     ServerSocket socket = new ServerSocket();
@@ -34,6 +34,20 @@ class FreePortsTest {
       assertTrue(FreePorts.isListening(IP, port));
       assertFalse(FreePorts.isFree(IP, port));
     }
+  }
+
+  /** Nobody binds a chosen port before its node starts, or while the node is down. */
+  @Test
+  void clusters_that_do_not_know_each_other_get_different_ports() {
+    long different =
+        IntStream.range(0, 100)
+            .parallel()
+            .mapToObj(_ -> FreePorts.find(20, Set.of(IP), Set.of()))
+            .flatMap(List::stream)
+            .distinct()
+            .count();
+
+    assertEquals(100 * 20, different);
   }
 
   /** {@code mqctl} polls the ports of processes that start. */

@@ -23,7 +23,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -301,6 +300,6 @@ public final class RealCluster implements AutoCloseable {
   }
 
   static List<Integer> freePorts(int count) {
-    return FreePorts.find(count, Set.of("127.0.0.1"), Set.of(), RandomGenerator.getDefault());
+    return FreePorts.find(count, Set.of("127.0.0.1"), Set.of());
   }
 }
