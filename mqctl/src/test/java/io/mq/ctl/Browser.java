@@ -159,7 +159,8 @@ public final class Browser implements AutoCloseable {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!Boolean.TRUE.equals(evaluate("!!(" + expression + ")"))) {
       if (System.nanoTime() > deadline) {
-        fail("not true in time: " + expression + errors);
+        Object text = evaluate("document.body.innerText");
+        fail("not true in time: %s%s; the page shows:\n%s".formatted(expression, errors, text));
       }
       Thread.sleep(20);
     }

@@ -36,6 +36,8 @@ class UiIT {
 
   private static final String SAYS = "document.getElementById('says').textContent";
   private static final String LEADS = "/ leads /.test(" + SAYS + ")";
+  private static final String TOLD = "document.getElementById('told').textContent";
+  private static final String TO_MEND = "document.getElementById('mend').textContent";
   private static final String NOTHING_TO_MEND = "!document.querySelector('#mend button')";
 
   private final OkHttpClient http =
@@ -130,18 +132,36 @@ class UiIT {
       page.key("k");
       page.awaitTrue(LEADS + " && !" + SAYS + ".startsWith('" + old + "')");
       mend(page);
+      page.awaitTrue(TOLD + " !== '…'");
 
       page.drag(500, 420, 1390, 420);
       page.click("#menu button");
-      page.awaitTrue("/6 links are cut/.test(document.getElementById('mend').textContent)");
+      // The links show as cut before all nodes have the fault, and a heal could overtake it.
+      page.awaitTrue("/^Cut /.test(%s) && /6 links are cut/.test(%s)".formatted(TOLD, TO_MEND));
       mend(page);
 
       page.click("#client");
       page.awaitTrue("!document.getElementById('menu').hidden");
       page.key("Enter");
-      page.awaitTrue("/Put 1 message/.test(document.getElementById('told').textContent)");
+      page.awaitTrue("/Put 1 message/.test(%s)".formatted(TOLD));
       assertEquals("hello", mqctl.run("get orders").done());
       assertEquals(Optional.empty(), page.error());
+    }
+  }
+
+  @Test
+  void when_the_text_beside_a_button_changes_then_the_button_keeps_the_focus() throws Exception {
+    try (Browser page = Browser.open(link.toString(), 1440, 900)) {
+      mqctl.run("fault add block --from n1 --to n2").done();
+      page.awaitTrue("/1 link is cut/.test(%s)".formatted(TO_MEND));
+      page.evaluate("document.querySelector('#mend button').focus()");
+
+      mqctl.run("fault add block --from n1 --to n3").done();
+      page.awaitTrue("/2 links are cut/.test(%s)".formatted(TO_MEND));
+
+      assertEquals(true, page.evaluate("document.activeElement.matches('#mend button')"));
+    } finally {
+      mqctl.run("heal").done();
     }
   }
 

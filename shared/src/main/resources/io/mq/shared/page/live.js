@@ -16,13 +16,15 @@ const MOST_TOPICS = 3;
 /** Whoever looks at the last seconds looks at the present. */
 const PRESENT_MILLIS = 2500;
 
-/** Changes an element only if needed, so that focus and selection stay. */
+/** Changes an element only if needed, so that a selection stays. A button keeps its focus. */
 function fill(id, html) {
   const element = byId(id);
-  if (element.filled !== html) {
-    element.filled = html;
-    element.innerHTML = html;
-  }
+  if (element.filled === html) return;
+  const focused = element.contains(document.activeElement) && document.activeElement;
+  element.filled = html;
+  element.innerHTML = html;
+  const twin = focused && [...element.querySelectorAll('button')].find((button) => button.isEqualNode(focused));
+  if (twin) twin.focus({preventScroll: true});
 }
 
 const and = (names) => names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names[names.length - 1]}`;
