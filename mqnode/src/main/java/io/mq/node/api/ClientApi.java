@@ -28,6 +28,7 @@ public final class ClientApi implements AutoCloseable {
   private final InFlightLimit inFlight;
   private final TransferBudget transfers;
   private final Deadlines deadlines = new Deadlines();
+  private final LongPolling polling;
   private final HttpServer server;
   private final AtomicReference<Shared> shared = new AtomicReference<>();
 
@@ -53,6 +54,7 @@ public final class ClientApi implements AutoCloseable {
     this.transfers = new TransferBudget(maxTransferBytes);
     ReplicaClient client =
         new ReplicaClient(replica, limits.requestTimeoutMillis(), inFlight, deadlines, clientUrls);
+    this.polling = new LongPolling(replica, transfers, limits.requestTimeoutMillis());
     this.server =
         HttpServer.start(
             "client",
@@ -72,8 +74,6 @@ public final class ClientApi implements AutoCloseable {
               Routes ownRoutes = new Routes(config, direct, limits.maxBodyBytes());
               RrmqRoutes rrmq = new RrmqRoutes(client);
               rrmq.addTo(ownRoutes);
-              LongPolling polling =
-                  new LongPolling(replica, transfers, limits.requestTimeoutMillis());
               Subscriptions subscriptions = new Subscriptions(replica, client, transfers);
               new V1Routes(client, polling, subscriptions).addTo(ownRoutes);
               String subscribe = "/v1/topics/{topic}/subscribe";
@@ -240,6 +240,14 @@ public final class ClientApi implements AutoCloseable {
       ending.port().close();
     }
     return inFlight.drain(timeoutMillis);
+  }
+
+  /**
+   * Waits for the responses to requests that wait for messages, which {@link #drain} does not
+   * count. Call this when the replica has ended their waits. Returns false on timeout.
+   */
+  public boolean awaitLongPolls(long timeoutMillis) throws InterruptedException {
+    return polling.awaitResponses(timeoutMillis);
   }
 
   @Override

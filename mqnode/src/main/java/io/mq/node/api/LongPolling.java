@@ -11,6 +11,7 @@ import io.mq.node.runtime.ReplicaPort;
 import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -34,6 +35,9 @@ public final class LongPolling {
   private final ReplicaPort replica;
   private final TransferBudget transfers;
   private final int timeoutMillis;
+
+  /** Each request holds a permit until its response is sent. */
+  private final Semaphore unanswered = new Semaphore(Integer.MAX_VALUE);
 
   /**
    * Creates the object for all requests.
@@ -62,19 +66,36 @@ public final class LongPolling {
             .execute(command, transfer::reserve, waitMillis)
             .completeOnTimeout(NO_ANSWER, waitMillis + timeoutMillis, TimeUnit.MILLISECONDS);
     DisconnectWatch watch = DisconnectWatch.start(ctx, () -> answer.complete(NO_ANSWER));
-    return answer.thenComposeAsync(
-        received -> {
-          try (transfer) {
-            if (!watch.stop()) {
-              return new CompletableFuture<>(); // Jetty has ended the request.
-            }
-            response.write(received);
-            transfer.send();
-            return CompletableFuture.completedFuture(null);
-          } catch (ApiException e) {
-            return CompletableFuture.failedFuture(e);
-          }
-        },
-        Thread::startVirtualThread);
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    unanswered.acquireUninterruptibly();
+    var _ =
+        answer.thenAcceptAsync(
+            received -> {
+              try {
+                try (transfer) {
+                  if (!watch.stop()) {
+                    return; // Jetty has ended the request.
+                  }
+                  response.write(received);
+                  transfer.send();
+                }
+                done.complete(null); // Sends the rest of the response.
+              } catch (ApiException | RuntimeException | Error e) {
+                done.completeExceptionally(e);
+              } finally {
+                unanswered.release();
+              }
+            },
+            Thread::startVirtualThread);
+    return done;
+  }
+
+  /** Waits until all requests have their responses. Returns false on timeout. */
+  boolean awaitResponses(long timeoutMillis) throws InterruptedException {
+    if (!unanswered.tryAcquire(Integer.MAX_VALUE, timeoutMillis, TimeUnit.MILLISECONDS)) {
+      return false;
+    }
+    unanswered.release(Integer.MAX_VALUE);
+    return true;
   }
 }

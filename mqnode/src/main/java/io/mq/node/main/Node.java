@@ -69,6 +69,7 @@ final class Node {
   static final long DRAIN_MILLIS = 5_000;
 
   private static final long LAST_REQUESTS_MILLIS = 500;
+  private static final long LAST_RESPONSES_MILLIS = 2_000;
   private static final long PAUSE_MILLIS = 1_000;
 
   /** An idle node uses less heap than this. */
@@ -298,6 +299,9 @@ final class Node {
     }
     faults.close(); // A slow disk must not delay the shutdown.
     loop.close(LAST_REQUESTS_MILLIS);
+    if (!clientApi.awaitLongPolls(LAST_RESPONSES_MILLIS)) {
+      log.accept("waiting clients still without a response after " + LAST_RESPONSES_MILLIS + " ms");
+    }
     connections.close();
     clientApi.close();
     sqs.close();

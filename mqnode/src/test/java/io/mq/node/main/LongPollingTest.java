@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,11 @@ final class LongPollingTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new TestCluster(folder, 3);
+    start(folder, 3);
+  }
+
+  private void start(Path data, int size) throws Exception {
+    cluster = new TestCluster(data, size);
     cluster.startAll();
     leader = cluster.awaitLeader();
     client = cluster.client(leader);
@@ -107,15 +112,47 @@ final class LongPollingTest {
 
   @Test
   void given_the_leader_stops_then_waiting_clients_know_where_to_go_on() throws Exception {
-    Socket waiting = send(take(30_000));
+    List<Socket> waiting = waitingClients(10);
 
     cluster.stop(leader);
 
-    String response =
-        new String(waiting.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-    // On a busy machine, the node may stop before it knows the next leader.
-    assertTrue(
-        response.startsWith("HTTP/1.1 307") || response.contains("Mq-Error: STOPPING"), response);
+    for (Socket each : waiting) {
+      String response = response(each);
+      // On a busy machine, the node may stop before it knows the next leader.
+      assertTrue(
+          response.startsWith("HTTP/1.1 307") || response.contains("Mq-Error: STOPPING"), response);
+    }
+  }
+
+  @Test
+  void given_the_only_node_stops_then_every_waiting_client_gets_a_response() throws Exception {
+    client.close();
+    cluster.close();
+    start(Files.createDirectory(folder.resolve("alone")), 1);
+    List<Socket> waiting = waitingClients(2_000);
+
+    cluster.stop(leader);
+
+    long told = waiting.stream().filter(each -> response(each).contains("STOPPING")).count();
+    assertEquals(2_000, told);
+  }
+
+  private List<Socket> waitingClients(int count) throws Exception {
+    List<Socket> waiting = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      waiting.add(send(take(30_000)));
+    }
+    // This request arrives behind the others, so they all wait when it has ended.
+    assertEquals(404, client.call("POST", TAKE + 300, null).statusCode());
+    return waiting;
+  }
+
+  private static String response(Socket socket) {
+    try {
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      return e.toString();
+    }
   }
 
   @Test
@@ -156,8 +193,7 @@ final class LongPollingTest {
 
     put("hello");
 
-    String responses =
-        new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+    String responses = response(socket);
     assertTrue(responses.contains("hello"), responses);
     assertTrue(responses.contains("\"role\":\"Leader\""), responses);
   }
