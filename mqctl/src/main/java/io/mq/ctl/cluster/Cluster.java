@@ -18,6 +18,9 @@ public final class Cluster {
 
   private static final long TRANSFER_POLL_MILLIS = 10;
 
+  /** Longer than the default election timeout, so that clients are served between two attempts. */
+  private static final long TRANSFER_RETRY_MILLIS = 1_000;
+
   /** Enough to reach several nodes before the first of them starts its election. */
   private static final long ELECTION_DELAY_MILLIS = 300;
 
@@ -93,10 +96,7 @@ public final class Cluster {
           before.id() + " does not transfer leadership: it " + e.getMessage() + ".");
     }
     NodeHealth leader =
-        Threads.poll(
-                TRANSFER_POLL_MILLIS,
-                timeoutMillis,
-                () -> health().leader().filter(now -> now.term() > before.term()))
+        awaitSuccessor(before, next, timeoutMillis)
             .orElseThrow(
                 () ->
                     ClusterException.failed(
@@ -108,6 +108,25 @@ public final class Cluster {
               .formatted(leader.id(), target.get()));
     }
     return leader;
+  }
+
+  /** Repeats the request, for a leader gives up if the target needs long to catch up. */
+  private Optional<NodeHealth> awaitSuccessor(NodeHealth leader, NodeId next, long timeoutMillis) {
+    for (long leftMillis = timeoutMillis; ; leftMillis -= TRANSFER_RETRY_MILLIS) {
+      Optional<NodeHealth> successor =
+          Threads.poll(
+              TRANSFER_POLL_MILLIS,
+              Math.min(leftMillis, TRANSFER_RETRY_MILLIS),
+              () -> health().leader().filter(now -> now.term() > leader.term()));
+      if (successor.isPresent() || leftMillis <= TRANSFER_RETRY_MILLIS) {
+        return successor;
+      }
+      try {
+        admin(state()).transfer(leader.node(), Optional.of(next));
+      } catch (IOException e) {
+        // It may have stepped down just now, which the next poll shows.
+      }
+    }
   }
 
   /**

@@ -80,7 +80,9 @@ class ToolIT {
       String leader = mqctl.run("select leader").done();
       String other = leader.equals("n2") ? "n3" : "n2";
 
-      mqctl.run("transfer-leader " + other).done();
+      // The leader abandons a transfer after an election timeout, so this takes several.
+      mqctl.run("isolate " + other + " --lease 1500ms").done();
+      mqctl.run("transfer-leader " + other + " --timeout 15s").done();
       assertEquals(other, mqctl.run("select leader").done());
 
       mqctl.run("transfer-leader").done();
