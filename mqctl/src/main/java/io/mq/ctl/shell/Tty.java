@@ -17,6 +17,8 @@ public final class Tty implements AutoCloseable {
 
   /** Opens the terminal. */
   public static Tty open() throws IOException {
+    // Otherwise JLine delivers one Ctrl-C twice: as a key and as a signal.
+    System.setProperty(TerminalBuilder.PROP_SOFTWARE_SIGNALS, "false");
     return new Tty(TerminalBuilder.builder().system(true).dumb(true).build(), true);
   }
 

@@ -117,6 +117,18 @@ class TerminalIT {
   }
 
   @Test
+  void each_ctrl_c_discards_exactly_one_line() throws Exception {
+    try (Tool mqctl = new Tool();
+        Screen screen = open(mqctl)) {
+      screen.await("mqctl>");
+
+      screen.type("typo\u0003".repeat(20) + "last");
+
+      screen.await("mqctl> typo\n".repeat(20) + "mqctl> last");
+    }
+  }
+
+  @Test
   void a_terminal_that_can_do_nothing_is_enough_for_a_session() throws Exception {
     try (Tool mqctl = new Tool();
         Screen screen = open("dumb", mqctl, "repl")) {
