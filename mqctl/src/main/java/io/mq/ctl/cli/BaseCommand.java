@@ -173,8 +173,7 @@ abstract class BaseCommand implements Callable<Integer> {
   }
 
   NodeSelector selectors(Cluster cluster) {
-    return new NodeSelector(
-        cluster.state().nodeIds(), cluster::health, RandomGenerator.getDefault());
+    return new NodeSelector(cluster, RandomGenerator.getDefault());
   }
 
   static String names(List<NodeId> nodes) {

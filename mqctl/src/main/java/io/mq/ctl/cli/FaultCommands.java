@@ -119,7 +119,7 @@ final class FaultCommands extends CommandGroup {
     @Override
     ExitCode run() {
       Cluster cluster = cluster();
-      return isolate(cluster, List.of(cluster.health().requireLeader().id()));
+      return isolate(cluster, List.of(cluster.leader().id()));
     }
   }
 

@@ -230,7 +230,7 @@ final class NodeCommands extends CommandGroup {
     @Override
     ExitCode run() {
       Cluster cluster = cluster();
-      NodeHealth leader = cluster.health().requireLeader();
+      NodeHealth leader = cluster.leader();
       cluster.kill(List.of(leader.id()));
       note("Killed " + leader.id() + ", leader of term " + leader.term() + ".");
       return ExitCode.OK;
@@ -245,7 +245,7 @@ final class NodeCommands extends CommandGroup {
     @Override
     ExitCode run() {
       Cluster cluster = cluster();
-      NodeHealth leader = cluster.health().requireLeader();
+      NodeHealth leader = cluster.leader();
       cluster.pause(List.of(leader.id()));
       note("Paused " + leader.id() + ", leader of term " + leader.term() + ".");
       return ExitCode.OK;

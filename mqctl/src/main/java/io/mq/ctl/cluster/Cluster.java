@@ -16,10 +16,13 @@ import java.util.function.Function;
 /** An existing cluster. Not thread-safe. */
 public final class Cluster {
 
-  private static final long TRANSFER_POLL_MILLIS = 10;
+  private static final long POLL_MILLIS = 10;
 
   /** Longer than the default election timeout, so that clients are served between two attempts. */
   private static final long TRANSFER_RETRY_MILLIS = 1_000;
+
+  /** Enough for several split votes. */
+  private static final long ELECTION_WAIT_MILLIS = 3_000;
 
   /** Enough to reach several nodes before the first of them starts its election. */
   private static final long ELECTION_DELAY_MILLIS = 300;
@@ -69,6 +72,20 @@ public final class Cluster {
     return ClusterHealth.of(state, admin(state));
   }
 
+  /**
+   * Returns the leader. Waits a moment if an election may be in progress.
+   *
+   * @throws ClusterException if there is none
+   */
+  public NodeHealth leader() {
+    return Threads.poll(
+            POLL_MILLIS,
+            ELECTION_WAIT_MILLIS,
+            () -> Optional.of(health()).filter(now -> !now.mayElect()))
+        .orElseGet(this::health)
+        .requireLeader();
+  }
+
   /** Returns true if the node serves linearizable reads. */
   public boolean servesReads(NodeHealth node) {
     return admin(state()).servesReads(node.node());
@@ -84,7 +101,7 @@ public final class Cluster {
   public NodeHealth transferLeader(Optional<NodeId> target, long timeoutMillis) {
     ClusterState state = state();
     target.ifPresent(state::node);
-    NodeHealth before = health().requireLeader();
+    NodeHealth before = leader();
     if (target.equals(Optional.of(before.id()))) {
       return before;
     }
@@ -115,7 +132,7 @@ public final class Cluster {
     for (long leftMillis = timeoutMillis; ; leftMillis -= TRANSFER_RETRY_MILLIS) {
       Optional<NodeHealth> successor =
           Threads.poll(
-              TRANSFER_POLL_MILLIS,
+              POLL_MILLIS,
               Math.min(leftMillis, TRANSFER_RETRY_MILLIS),
               () -> health().leader().filter(now -> now.term() > leader.term()));
       if (successor.isPresent() || leftMillis <= TRANSFER_RETRY_MILLIS) {
@@ -150,7 +167,7 @@ public final class Cluster {
   public List<NodeId> add(int count, long timeoutMillis, Progress progress) {
     try (ClusterLock _ = ClusterLock.take(folder)) {
       MembershipChange change = change(timeoutMillis, progress);
-      health().requireLeader();
+      leader();
       change.plan(count);
       return change.complete();
     }
@@ -173,7 +190,7 @@ public final class Cluster {
   /** Adds or removes nodes. Removes nodes that are down first, then those with high numbers. */
   public Scaled scale(int size, long graceMillis, long timeoutMillis, Progress progress) {
     try (ClusterLock _ = ClusterLock.take(folder)) {
-      health().requireLeader();
+      leader();
       int missing = size - state().nodes().size();
       List<NodeId> removed = List.of();
       if (missing < 0) {

@@ -50,6 +50,15 @@ public record ClusterHealth(List<NodeHealth> nodes) {
         .max(Comparator.comparingLong(NodeHealth::term));
   }
 
+  /** Returns true if there is no leader, but enough nodes answer to elect one. */
+  boolean mayElect() {
+    return leader().isEmpty() && 2 * countUp() > nodes.size();
+  }
+
+  private long countUp() {
+    return nodes.stream().filter(node -> node.condition() == Condition.UP).count();
+  }
+
   /** Returns what waits for the upgrade of which nodes, if they run different versions. */
   public Optional<String> pendingUpgrade() {
     Optional<AdminState> upgraded =
@@ -101,10 +110,8 @@ public record ClusterHealth(List<NodeHealth> nodes) {
   public NodeHealth requireLeader() {
     return leader()
         .orElseThrow(
-            () -> {
-              long up = nodes.stream().filter(node -> node.condition() == Condition.UP).count();
-              return ClusterException.unreachable(
-                  "there is no leader; " + up + " of " + nodes.size() + " nodes answer.");
-            });
+            () ->
+                ClusterException.unreachable(
+                    "there is no leader; " + countUp() + " of " + nodes.size() + " nodes answer."));
   }
 }

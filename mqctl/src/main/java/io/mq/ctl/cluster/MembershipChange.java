@@ -78,7 +78,7 @@ final class MembershipChange {
    * @return the nodes that were no voters before
    */
   List<NodeId> complete() {
-    AdminState leader = cluster.health().requireLeader().state().orElseThrow();
+    AdminState leader = cluster.leader().state().orElseThrow();
     List<NodeRecord> added =
         cluster.state().nodes().stream()
             .filter(node -> !leader.suffrage(node.id().toString()).equals("voter"))
@@ -131,7 +131,7 @@ final class MembershipChange {
 
   /** Removes nodes from the members only. Moves leadership to another node first. */
   void removeMembers(List<NodeId> nodes) {
-    NodeHealth leader = cluster.health().requireLeader();
+    NodeHealth leader = cluster.leader();
     if (nodes.contains(leader.id())) {
       Optional<NodeId> target = transferTarget(leader.state().orElseThrow(), nodes);
       if (target.isPresent()) {

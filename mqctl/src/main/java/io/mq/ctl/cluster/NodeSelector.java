@@ -23,12 +23,27 @@ public final class NodeSelector {
 
   private final List<NodeId> all;
   private final Supplier<ClusterHealth> look;
+  private final Supplier<NodeHealth> awaitLeader;
   private final RandomGenerator random;
   private ClusterHealth health;
 
   /** Creates a resolver that calls {@code look} only if a word needs the current status. */
   public NodeSelector(List<NodeId> all, Supplier<ClusterHealth> look, RandomGenerator random) {
+    this(all, look, Optional.empty(), random);
+  }
+
+  /** Creates a resolver whose words for the leader and its followers wait for an election. */
+  public NodeSelector(Cluster cluster, RandomGenerator random) {
+    this(cluster.state().nodeIds(), cluster::health, Optional.of(cluster::leader), random);
+  }
+
+  private NodeSelector(
+      List<NodeId> all,
+      Supplier<ClusterHealth> look,
+      Optional<Supplier<NodeHealth>> awaitLeader,
+      RandomGenerator random) {
     this.all = all;
+    this.awaitLeader = awaitLeader.orElse(() -> health().requireLeader());
     this.look = look;
     this.random = random;
   }
@@ -51,9 +66,9 @@ public final class NodeSelector {
   private List<NodeId> resolve(String word) {
     return switch (word) {
       case "all" -> all;
-      case "leader" -> List.of(health().requireLeader().id());
+      case "leader" -> List.of(leader());
       case "followers" -> {
-        NodeId leader = health().requireLeader().id();
+        NodeId leader = leader();
         yield all.stream().filter(id -> !id.equals(leader)).toList();
       }
       case "random" -> List.of(any());
@@ -79,6 +94,10 @@ public final class NodeSelector {
           "there is no node " + id + ", only " + ClusterState.names(all) + ".");
     }
     return id;
+  }
+
+  private NodeId leader() {
+    return health().leader().orElseGet(awaitLeader).id();
   }
 
   private NodeId any() {

@@ -35,7 +35,7 @@ final class RollingRestart {
   /** Leadership moves only once this way. */
   private List<NodeId> leaderLast() {
     List<NodeId> order = new ArrayList<>(cluster.state().nodeIds());
-    NodeId leader = cluster.health().requireLeader().id();
+    NodeId leader = cluster.leader().id();
     order.remove(leader);
     order.addLast(leader);
     return order;
@@ -44,7 +44,7 @@ final class RollingRestart {
   private void restart(NodeId node) {
     ClusterHealth before = cluster.health();
     requireOthersUp(before, node);
-    if (before.requireLeader().id().equals(node) && before.nodes().size() > 1) {
+    if (cluster.leader().id().equals(node) && before.nodes().size() > 1) {
       NodeHealth next = cluster.transferLeader(Optional.empty(), timeoutMillis);
       progress.node(next.id(), "is the new leader instead of " + node);
     }

@@ -83,7 +83,7 @@ public final class ProgramChecks {
 
   /** Returns how the leader answers. */
   private static List<CheckResult> answers(Cluster cluster) {
-    String url = cluster.health().requireLeader().node().clientUrl();
+    String url = cluster.leader().node().clientUrl();
     Map<String, HttpRequest> requests = new LinkedHashMap<>();
     requests.put("create topic", HttpRequest.json("PUT", "/topic", "{\"topic\":\"t\"}"));
     requests.put(

@@ -88,6 +88,10 @@ class ToolIT {
       mqctl.run("transfer-leader").done();
       assertNotEquals(other, mqctl.run("select leader").done());
 
+      mqctl.run("pause leader").done();
+      // The others notice that only after an election timeout.
+      assertTrue(mqctl.run("select leader").done().matches("n[123]"));
+
       assertEquals(2, mqctl.run("transfer-leader n9").status());
       assertEquals(2, mqctl.run("transfer-leader all").status());
     }
