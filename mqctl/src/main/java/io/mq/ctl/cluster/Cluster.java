@@ -73,9 +73,9 @@ public final class Cluster {
   }
 
   /**
-   * Returns the leader. Waits a moment if an election may be in progress.
+   * Returns the leader. Waits briefly if an election may be in progress.
    *
-   * @throws ClusterException if there is none
+   * @throws ClusterException if no leader is elected in time
    */
   public NodeHealth leader() {
     return Threads.poll(
@@ -127,7 +127,7 @@ public final class Cluster {
     return leader;
   }
 
-  /** Repeats the request, for a leader gives up if the target needs long to catch up. */
+  /** Retries the transfer, because the leader gives up if the target is slow to catch up. */
   private Optional<NodeHealth> awaitSuccessor(NodeHealth leader, NodeId next, long timeoutMillis) {
     for (long leftMillis = timeoutMillis; ; leftMillis -= TRANSFER_RETRY_MILLIS) {
       Optional<NodeHealth> successor =

@@ -60,7 +60,7 @@ public final class FreePorts {
       }
       return found;
     } catch (IOException e) {
-      return search(anywhere, count, ips, taken); // Without the cursor, a clash is only unlikely.
+      return search(anywhere, count, ips, taken); // A random start makes a conflict unlikely.
     }
   }
 

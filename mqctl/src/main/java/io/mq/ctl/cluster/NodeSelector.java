@@ -32,7 +32,7 @@ public final class NodeSelector {
     this(all, look, Optional.empty(), random);
   }
 
-  /** Creates a resolver whose words for the leader and its followers wait for an election. */
+  /** Creates a resolver that waits out an election for {@code leader} and {@code followers}. */
   public NodeSelector(Cluster cluster, RandomGenerator random) {
     this(cluster.state().nodeIds(), cluster::health, Optional.of(cluster::leader), random);
   }

@@ -36,7 +36,7 @@ class FreePortsTest {
     }
   }
 
-  /** Nobody binds a chosen port before its node starts, or while the node is down. */
+  /** A chosen port looks free whenever its node is not running. */
   @Test
   void clusters_that_do_not_know_each_other_get_different_ports() {
     long different =
