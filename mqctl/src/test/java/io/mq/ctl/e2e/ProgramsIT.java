@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,8 @@ class ProgramsIT {
   void start() throws Exception {
     mqctl = new Tool();
     mqctl.run("cluster up -f " + Tool.naiveProgram()).done();
+    // A node leads as long as the nodes before it, or the proxies to them, are still starting.
+    awaitOnlyLeader("n1");
     mqctl.run("topic create t").done();
   }
 
@@ -65,6 +68,15 @@ class ProgramsIT {
     Wait.until(node + " is a " + role, PATIENCE, () -> status(node).contains(" " + role + " "));
   }
 
+  private void awaitOnlyLeader(String node) throws Exception {
+    Wait.until(node + " is the only leader", PATIENCE, () -> leaders().equals(List.of(node)));
+  }
+
+  private List<String> leaders() {
+    Stream<String> rows = mqctl.run("status").out().lines();
+    return rows.filter(row -> row.contains(" leader ")).map(row -> row.split(" ")[0]).toList();
+  }
+
   private String status(String node) {
     return mqctl.run("status").out().lines().filter(l -> l.startsWith(node)).findAny().orElse("");
   }
@@ -82,7 +94,6 @@ class ProgramsIT {
     final long proxies = mqctl.proxiesPid("naive");
     put("a");
     put("b");
-    awaitRole("n1", "leader");
 
     // The others consider n1 dead, while n1 continues to serve.
     mqctl.run("", "partition", "n1 | n2 n3").done();
@@ -109,7 +120,6 @@ class ProgramsIT {
 
   @Test
   void what_one_node_says_to_another_is_cut_and_the_other_way_goes_on() throws Exception {
-    awaitRole("n1", "leader");
     mqctl.run("fault add block --from n1 --to n2").done();
     // Laid at both ends, of which each would do.
     List<String> laid = faults();
@@ -139,7 +149,6 @@ class ProgramsIT {
   @Test
   void links_are_slow_or_lossy_until_they_are_healed_and_streams_are_not_reordered()
       throws Exception {
-    awaitRole("n1", "leader");
     // Each is enough for n2 to hear from n1 too late, or not at all.
     for (String fault : List.of("delay --delay 2s", "drop --rate 100%", "reset --rate 100%")) {
       mqctl.run("fault add " + fault + " --from n1 --to n2").done();
@@ -159,6 +168,7 @@ class ProgramsIT {
   void a_leader_is_killed_and_a_cut_ends_with_its_lease() throws Exception {
     mqctl.run("kill-leader").done();
     mqctl.run("wait leader").done();
+    awaitOnlyLeader("n2");
     assertEquals("n2", mqctl.run("select leader").done());
     put("a");
     mqctl.run("start all").done();
