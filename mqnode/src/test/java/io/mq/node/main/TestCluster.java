@@ -17,17 +17,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Runs nodes in this process, on free loopback ports. */
 final class TestCluster implements AutoCloseable {
 
   private static final long DEADLINE_MILLIS = 20_000;
-  private static final Set<Integer> ASSIGNED_PORTS = ConcurrentHashMap.newKeySet();
+  private static final int PORTS_PER_BLOCK = 1_000;
+
+  /** The port of a stopped node looks free, so parallel test JVMs choose from separate blocks. */
+  private static final ServerSocket PORT_BLOCK = reservePortBlock();
+
+  private static int lastOffset;
 
   final List<String> log = new CopyOnWriteArrayList<>();
 
@@ -165,18 +167,28 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Returns a free port outside the range that the system uses for outgoing connections. */
-  private static int freePort() throws IOException {
+  /** Returns a free port of this JVM's block. */
+  private static synchronized int freePort() throws IOException {
     while (true) {
-      int port = ThreadLocalRandom.current().nextInt(10_000, 32_000);
-      if (!ASSIGNED_PORTS.add(port)) {
-        continue;
-      }
+      lastOffset = lastOffset % (PORTS_PER_BLOCK - 1) + 1;
+      int port = PORT_BLOCK.getLocalPort() + lastOffset;
       try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         return port;
       } catch (BindException e) {
         // In use.
       }
     }
+  }
+
+  /** Binds the first port of a block below the range that outgoing connections use. */
+  private static ServerSocket reservePortBlock() {
+    for (int first = 10_000; first < 32_000; first += PORTS_PER_BLOCK) {
+      try {
+        return new ServerSocket(first, 1, InetAddress.getLoopbackAddress());
+      } catch (IOException e) {
+        // Another JVM has this block.
+      }
+    }
+    throw new AssertionError("no free block of ports");
   }
 }
