@@ -205,14 +205,25 @@ final class Tool implements AutoCloseable {
     }
   }
 
-  /** Without the tool, which is what is being tested; a state that it lost need not be read. */
+  /** Kills all nodes without the help of the tool under test. */
   private void endAll() {
     String clusters = state.resolve("mqctl/clusters").toString();
     List<ProcessHandle> nodes =
         ProcessHandle.allProcesses()
-            .filter(process -> process.info().commandLine().orElse("").contains(clusters))
+            .filter(
+                process ->
+                    process.info().commandLine().orElse("").contains(clusters)
+                        || workingDirectory(process).startsWith(clusters))
             .toList();
     nodes.forEach(ProcessHandle::destroyForcibly);
     nodes.forEach(node -> node.onExit().join());
+  }
+
+  private static String workingDirectory(ProcessHandle process) {
+    try {
+      return Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/cwd")).toString();
+    } catch (IOException e) {
+      return ""; // It has exited, or belongs to another user.
+    }
   }
 }
