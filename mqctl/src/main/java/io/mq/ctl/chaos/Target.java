@@ -80,7 +80,9 @@ public final class Target {
   }
 
   private List<NodeId> resolve(List<String> words) {
-    return new NodeSelector(all(), system::health, random).resolve(words);
+    // A schedule does not wait for an election.
+    return new NodeSelector(all(), system::health, () -> system.health().requireLeader(), random)
+        .resolve(words);
   }
 
   /** Injects a fault into nodes. */

@@ -173,7 +173,8 @@ abstract class BaseCommand implements Callable<Integer> {
   }
 
   NodeSelector selectors(Cluster cluster) {
-    return new NodeSelector(cluster, RandomGenerator.getDefault());
+    return new NodeSelector(
+        cluster.state().nodeIds(), cluster::health, cluster::leader, RandomGenerator.getDefault());
   }
 
   static String names(List<NodeId> nodes) {

@@ -27,24 +27,20 @@ public final class NodeSelector {
   private final RandomGenerator random;
   private ClusterHealth health;
 
-  /** Creates a resolver that calls {@code look} only if a word needs the current status. */
-  public NodeSelector(List<NodeId> all, Supplier<ClusterHealth> look, RandomGenerator random) {
-    this(all, look, Optional.empty(), random);
-  }
-
-  /** Creates a resolver that waits out an election for {@code leader} and {@code followers}. */
-  public NodeSelector(Cluster cluster, RandomGenerator random) {
-    this(cluster.state().nodeIds(), cluster::health, Optional.of(cluster::leader), random);
-  }
-
-  private NodeSelector(
+  /**
+   * Creates a selector.
+   *
+   * @param look called only if a word needs the current status
+   * @param awaitLeader called only if a word needs the leader and that status shows none
+   */
+  public NodeSelector(
       List<NodeId> all,
       Supplier<ClusterHealth> look,
-      Optional<Supplier<NodeHealth>> awaitLeader,
+      Supplier<NodeHealth> awaitLeader,
       RandomGenerator random) {
     this.all = all;
-    this.awaitLeader = awaitLeader.orElse(() -> health().requireLeader());
     this.look = look;
+    this.awaitLeader = awaitLeader;
     this.random = random;
   }
 

@@ -44,7 +44,8 @@ final class RollingRestart {
   private void restart(NodeId node) {
     ClusterHealth before = cluster.health();
     requireOthersUp(before, node);
-    if (cluster.leader().id().equals(node) && before.nodes().size() > 1) {
+    NodeId leader = before.leader().orElseGet(cluster::leader).id();
+    if (leader.equals(node) && before.nodes().size() > 1) {
       NodeHealth next = cluster.transferLeader(Optional.empty(), timeoutMillis);
       progress.node(next.id(), "is the new leader instead of " + node);
     }

@@ -75,7 +75,8 @@ class NodeSelectorTest {
     ClusterState cluster = cluster(size);
     ClusterHealth health = leader == 0 ? health(cluster) : health(cluster, leader);
     List<NodeId> nodes =
-        new NodeSelector(cluster.nodeIds(), () -> health, RANDOM).resolve(List.of(words));
+        new NodeSelector(cluster.nodeIds(), () -> health, health::requireLeader, RANDOM)
+            .resolve(List.of(words));
     return String.join(" ", nodes.stream().map(NodeId::toString).toList());
   }
 
@@ -104,7 +105,10 @@ class NodeSelectorTest {
         new NodeSelector(
             cluster(3).nodeIds(),
             () -> {
-              throw new AssertionError("nobody asked for a leader");
+              throw new AssertionError("asked for the status");
+            },
+            () -> {
+              throw new AssertionError("asked for the leader");
             },
             RANDOM);
 

@@ -72,14 +72,9 @@ public final class LongPolling {
         answer.thenAcceptAsync(
             received -> {
               try {
-                try (transfer) {
-                  if (!watch.stop()) {
-                    return; // Jetty has ended the request.
-                  }
-                  response.write(received);
-                  transfer.send();
+                if (send(received, response, transfer, watch)) {
+                  done.complete(null); // Sends the rest of the response.
                 }
-                done.complete(null); // Sends the rest of the response.
               } catch (ApiException | RuntimeException | Error e) {
                 done.completeExceptionally(e);
               } finally {
@@ -88,6 +83,20 @@ public final class LongPolling {
             },
             Thread::startVirtualThread);
     return done;
+  }
+
+  /** Returns false if Jetty has already ended the request. */
+  private static boolean send(
+      Answer answer, Response response, Transfer transfer, DisconnectWatch watch)
+      throws ApiException {
+    try (transfer) {
+      if (!watch.stop()) {
+        return false;
+      }
+      response.write(answer);
+      transfer.send();
+      return true;
+    }
   }
 
   /** Waits until all requests have their responses. Returns false on timeout. */
