@@ -11,7 +11,7 @@
   <name>mq</name>
   <description>A durable FIFO message queue replicated by Raft, and the tool that runs and tests it.</description>
 
-  <!-- mqnode before mqctl: the end-to-end tests of mqctl start the built mqnode. -->
+  <!-- Two modules are built at a time (.mvn/maven.config). -->
   <modules>
     <module>shared</module>
     <module>mqnode</module>
@@ -52,7 +52,7 @@
     <maven-toolchains-plugin.version>3.3.0</maven-toolchains-plugin.version>
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
 
-    <output.directory>${project.basedir}/target</output.directory>
+    <output.directory>target</output.directory>
 
     <!-- "check" fails on ill-formatted files, "write" rewrites them (see .ci/format). -->
     <format>check</format>
@@ -199,7 +199,7 @@
   </dependencies>
 
   <build>
-    <directory>${output.directory}</directory>
+    <directory>${project.basedir}/${output.directory}</directory>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -392,6 +392,18 @@
       </modules>
     </profile>
     <profile>
+      <!-- Not with -Dtest, which would run a test in both this module and mqnode. -->
+      <id>simulations</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <modules>
+        <module>mqnode/simulations</module>
+      </modules>
+    </profile>
+    <profile>
       <id>page-wanted</id>
       <activation>
         <property>
@@ -410,6 +422,9 @@
           <name>!quick</name>
         </property>
       </activation>
+      <modules>
+        <module>.ci</module>
+      </modules>
       <build>
         <pluginManagement>
           <plugins>
@@ -456,66 +471,6 @@
             </plugin>
           </plugins>
         </pluginManagement>
-        <plugins>
-          <!-- Once for all modules, in the root, so that one JVM looks at all files. -->
-          <plugin>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <inherited>false</inherited>
-            <executions>
-              <execution>
-                <id>formatter</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>copy</goal>
-                </goals>
-                <configuration>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>com.google.googlejavaformat</groupId>
-                      <artifactId>google-java-format</artifactId>
-                      <version>${google-java-format.version}</version>
-                      <classifier>all-deps</classifier>
-                    </artifactItem>
-                  </artifactItems>
-                  <outputDirectory>${project.build.directory}</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <inherited>false</inherited>
-            <executions>
-              <execution>
-                <id>format</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>java</executable>
-                  <arguments>
-                    <argument>-XX:+UseSerialGC</argument>
-                    <argument>-XX:TieredStopAtLevel=1</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
-                    <argument>-cp</argument>
-                    <argument>${project.build.directory}/google-java-format-${google-java-format.version}-all-deps.jar</argument>
-                    <argument>.ci/Format.java</argument>
-                    <argument>${format}</argument>
-                    <argument>${project.basedir}</argument>
-                    <argument>${project.build.directory}/formatted-${google-java-format.version}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
       </build>
     </profile>
     <profile>
@@ -549,7 +504,7 @@
         </property>
       </activation>
       <properties>
-        <output.directory>${project.basedir}/target/quick</output.directory>
+        <output.directory>target/quick</output.directory>
       </properties>
     </profile>
     <profile>

@@ -28,7 +28,7 @@ final class Format {
       System.err.println("-Dformat is either check or write, not " + args[0]);
       System.exit(2);
     }
-    Path root = Path.of(args[1]);
+    Path root = Path.of(args[1]).normalize();
     Path memory = Path.of(args[2]);
     Set<String> known = new HashSet<>();
     if (Files.exists(memory)) {
@@ -81,14 +81,9 @@ final class Format {
 
   private static List<Path> javaFiles(Path root) throws Exception {
     List<Path> found = new ArrayList<>();
-    try (Stream<Path> modules = Files.list(root)) {
-      for (Path module : modules.sorted().toList()) {
-        Path sources = module.resolve("src");
-        if (Files.isDirectory(sources)) {
-          try (Stream<Path> files = Files.walk(sources)) {
-            files.filter(file -> file.toString().endsWith(".java")).sorted().forEach(found::add);
-          }
-        }
+    for (String module : List.of("shared", "mqnode", "mqnode/page", "mqctl")) {
+      try (Stream<Path> files = Files.walk(root.resolve(module).resolve("src"))) {
+        files.filter(file -> file.toString().endsWith(".java")).sorted().forEach(found::add);
       }
     }
     return found;

@@ -95,55 +95,22 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- The module in simulations/ runs these. -->
+          <excludes>
+            <exclude>**/sim/**</exclude>
+          </excludes>
+          <!-- Many tests wait for timers. -->
+          <forkCount>4</forkCount>
+          <!-- The longest are not the last. -->
+          <runOrder>reversealphabetical</runOrder>
+          <properties>
+            <configurationParameters>${test.concurrency}</configurationParameters>
+          </properties>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- The tests of the simulator share one JVM, which compiles it once, with both compilers. They
-           use all cores by themselves. Not with -Dtest, which would run the tests twice. -->
-      <id>simulator-apart</id>
-      <activation>
-        <property>
-          <name>!test</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <excludes>
-                    <exclude>**/sim/**</exclude>
-                  </excludes>
-                  <!-- The longest are not the last. -->
-                  <runOrder>reversealphabetical</runOrder>
-                  <properties>
-                    <configurationParameters>${test.concurrency}</configurationParameters>
-                  </properties>
-                </configuration>
-              </execution>
-              <execution>
-                <id>simulator</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <includes combine.self="override">
-                    <include>**/sim/**/*Test.java</include>
-                  </includes>
-                  <forkCount>1</forkCount>
-                  <!-- With less inlining, the simulator reaches its full speed much sooner. -->
-                  <argLine>${test.jvm} -XX:FreqInlineSize=50 -XX:InlineSmallCode=1000</argLine>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>
