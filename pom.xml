@@ -11,11 +11,14 @@
   <name>mq</name>
   <description>A durable FIFO message queue replicated by Raft, and the tool that runs and tests it.</description>
 
-  <!-- Two modules are built at a time (.mvn/maven.config). -->
+  <!-- Two modules are built at a time (.mvn/maven.config). Maven would warn that the toolchains plugin is not marked
+       as thread-safe (.mvn/jvm.config). It writes its cache in this module, before any other starts. -->
   <modules>
     <module>shared</module>
     <module>mqnode</module>
+    <module>mqnode/simulations</module>
     <module>mqctl</module>
+    <module>mqctl/e2e</module>
   </modules>
 
   <properties>
@@ -56,12 +59,6 @@
 
     <!-- "check" fails on ill-formatted files, "write" rewrites them (see .ci/format). -->
     <format>check</format>
-    <!-- "forbidden" fails the build if a test was skipped, as .ci/run does. -->
-    <skipping>allowed</skipping>
-    <!-- -Dtrain.skip leaves out the training runs behind the caches for a fast start. -->
-    <train.skip>false</train.skip>
-    <!-- JUnit tags of end-to-end tests that take too long for every build; -Psoak runs them too. -->
-    <tests.left.out>soak</tests.left.out>
     <test.jvm>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
     <!-- Tests that mostly wait are marked CONCURRENT and run beside the others of their class. -->
     <test.concurrency>
@@ -255,66 +252,6 @@
           </configuration>
         </plugin>
         <plugin>
-          <artifactId>maven-failsafe-plugin</artifactId>
-          <version>${maven-surefire.version}</version>
-          <configuration>
-            <includes>
-              <include>**/*IT.java</include>
-            </includes>
-            <argLine>${test.jvm}</argLine>
-            <trimStackTrace>false</trimStackTrace>
-            <excludedGroups>${tests.left.out}</excludedGroups>
-            <systemPropertyVariables>
-              <!-- As the launchers set it; the end-to-end tests find the launchers there. -->
-              <mq.home>${maven.multiModuleProjectDirectory}</mq.home>
-            </systemPropertyVariables>
-          </configuration>
-          <executions>
-            <execution>
-              <!-- They wait more than they compute, so more at a time than there are cores. -->
-              <id>end-to-end</id>
-              <goals>
-                <goal>integration-test</goal>
-                <goal>verify</goal>
-              </goals>
-              <configuration>
-                <forkCount>3</forkCount>
-                <!-- What is tested are other processes; the tests themselves have little to do. -->
-                <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
-                <properties>
-                  <configurationParameters>${test.concurrency}</configurationParameters>
-                </properties>
-                <!-- The longest are not the last. -->
-                <runOrder>alphabetical</runOrder>
-                <environmentVariables>
-                  <!-- Most nodes here live for seconds, in which the second compiler never pays, and neither
-                       does compiling early what was hot in the training run. -->
-                  <MQ_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</MQ_JAVA_OPTS>
-                </environmentVariables>
-                <excludes>
-                  <exclude>**/FailoverTimesIT.java</exclude>
-                  <exclude>**/RollingRestartIT.java</exclude>
-                </excludes>
-              </configuration>
-            </execution>
-            <execution>
-              <!-- What is judged by the time it takes has the machine to itself. -->
-              <id>times</id>
-              <goals>
-                <goal>integration-test</goal>
-                <goal>verify</goal>
-              </goals>
-              <configuration>
-                <includes combine.self="override">
-                  <include>**/FailoverTimesIT.java</include>
-                  <include>**/RollingRestartIT.java</include>
-                </includes>
-                <summaryFile>${project.build.directory}/failsafe-reports/failsafe-times.xml</summaryFile>
-              </configuration>
-            </execution>
-          </executions>
-        </plugin>
-        <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>${maven-dependency-plugin.version}</version>
           <configuration>
@@ -372,9 +309,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-      </plugin>
     </plugins>
   </build>
 
@@ -389,18 +323,6 @@
       </activation>
       <modules>
         <module>mqnode/page</module>
-      </modules>
-    </profile>
-    <profile>
-      <!-- Not with -Dtest, which would run a test in both this module and mqnode. -->
-      <id>simulations</id>
-      <activation>
-        <property>
-          <name>!test</name>
-        </property>
-      </activation>
-      <modules>
-        <module>mqnode/simulations</module>
       </modules>
     </profile>
     <profile>
@@ -472,28 +394,6 @@
           </plugins>
         </pluginManagement>
       </build>
-    </profile>
-    <profile>
-      <!-- The long tests too. Those of SoakIT alone: mvn verify -Psoak -Dit.test=SoakIT -->
-      <id>soak</id>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-failsafe-plugin</artifactId>
-              <configuration>
-                <systemPropertyVariables>
-                  <mq.soak.messages>${soak.messages}</mq.soak.messages>
-                </systemPropertyVariables>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-      <properties>
-        <soak.messages>2000000</soak.messages>
-        <tests.left.out/>
-      </properties>
     </profile>
     <profile>
       <!-- Its classes are kept apart: the whole check must not take unchecked ones as up to date. -->

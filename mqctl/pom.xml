@@ -67,20 +67,6 @@
       <artifactId>url-connection-client</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <!-- Only to have mqnode built before the training run and the tests that start it. -->
-      <groupId>io.mq</groupId>
-      <artifactId>mqnode</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
   </dependencies>
 
   <build>
@@ -114,7 +100,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- Here, since only now both programs are complete; the end-to-end tests start them trained. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
@@ -122,98 +107,8 @@
             <id>libraries</id>
             <phase>prepare-package</phase>
           </execution>
-          <execution>
-            <id>train</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${maven.multiModuleProjectDirectory}/build/train</executable>
-              <skip>${train.skip}</skip>
-              <arguments>
-                <argument>${maven.multiModuleProjectDirectory}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- In the last module, after all tests. -->
-            <id>skipped</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>java</executable>
-              <arguments>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>${maven.multiModuleProjectDirectory}/.ci/Skipped.java</argument>
-                <argument>${skipping}</argument>
-                <argument>${maven.multiModuleProjectDirectory}</argument>
-                <argument>${maven.build.timestamp}</argument>
-              </arguments>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Only to have the playground built before the tests that open it. -->
-      <id>page</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>io.mq</groupId>
-          <artifactId>mq-page</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-    <profile>
-      <!-- mvn -Pdist package: one archive that needs no JDK. -->
-      <id>dist</id>
-      <properties>
-        <!-- The archive's own Java runtime needs caches of its own. -->
-        <train.skip>true</train.skip>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>archive</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${maven.multiModuleProjectDirectory}/build/dist</executable>
-                  <arguments>
-                    <argument>${project.version}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -14,7 +14,7 @@
   <artifactId>mq-simulations</artifactId>
   <packaging>pom</packaging>
   <name>simulations</name>
-  <description>Runs mqnode's simulation tests, while the page and mqctl compile.</description>
+  <description>Runs mqnode's simulation tests, while the page compiles.</description>
 
   <dependencies>
     <dependency>
@@ -51,4 +51,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- mqnode itself runs the tests that -Dtest names. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
+  </profiles>
 </project>
