@@ -88,11 +88,13 @@ class FailoverTimesIT {
         producers.takeAcknowledged();
         long struck = System.nanoTime();
         fault.strike(leader);
+        // The old leader can still acknowledge a put while the signal is on its way.
+        long inEffect = System.nanoTime();
         Producers.Acknowledged first =
             Wait.value(
                 "an acknowledged put after the fault",
                 ROUND_DEADLINE,
-                () -> producers.firstSentAfter(struck));
+                () -> producers.firstSentAfter(inEffect));
         gaps.add((first.answeredNanos() - struck) / 1_000_000);
         fault.lift(leader);
       }
