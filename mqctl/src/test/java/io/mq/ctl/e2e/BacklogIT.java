@@ -12,6 +12,7 @@ import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,8 +34,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BacklogIT {
 
   private static final String TOPIC = "backlog";
-  private static final int ROUNDS = 5;
+  private static final int ROUNDS = 9;
   private static final int FILL_BYTES = 200_000_000;
+  private static final Duration IDLE_TIME = Duration.ofMillis(500);
 
   private final List<Executable> limits = new ArrayList<>();
 
@@ -70,7 +72,7 @@ class BacklogIT {
   }
 
   /** The clusters take turns, because the speed of the machine varies. */
-  private void compareLatency(Tool full, Tool empty, int bytes) throws IOException {
+  private void compareLatency(Tool full, Tool empty, int bytes) throws Exception {
     for (Tool cold : List.of(full, empty)) {
       bench(cold, "put -c 16 -d 8s", bytes);
       bench(cold, "get -c 16 -d 8s --prefill 0", bytes);
@@ -82,14 +84,35 @@ class BacklogIT {
       puts.add(latencyRatio(full, empty, "put -c 16 --warmup 1s -d 2s", bytes));
       gets.add(latencyRatio(full, empty, "get -c 16 --warmup 0s -d 2s --prefill 0", bytes));
     }
+    System.out.println("ratios of all rounds: puts " + puts + ", gets " + gets);
     expectAtMost(1.2, median(puts), "p50 of a put, relative to an empty queue");
     expectAtMost(1.2, median(gets), "p50 of a get, relative to an empty queue");
   }
 
   private static double latencyRatio(Tool full, Tool empty, String options, int bytes)
-      throws IOException {
-    return bench(full, options, bytes).number("p50_us")
-        / (double) bench(empty, options, bytes).number("p50_us");
+      throws Exception {
+    awaitIdle(empty);
+    long fullMicros = bench(full, options, bytes).number("p50_us");
+    awaitIdle(full);
+    long emptyMicros = bench(empty, options, bytes).number("p50_us");
+    return (double) fullMicros / emptyMicros;
+  }
+
+  /** Waits until a cluster stops writing and deleting files, which would slow down the other. */
+  private static void awaitIdle(Tool mqctl) throws InterruptedException {
+    File folder = mqctl.folder("default").toFile();
+    long before;
+    do {
+      before = sizeOf(folder);
+      Thread.sleep(IDLE_TIME);
+    } while (sizeOf(folder) != before);
+  }
+
+  private static long sizeOf(File file) {
+    File[] children = file.listFiles();
+    return children == null
+        ? file.length()
+        : Stream.of(children).mapToLong(BacklogIT::sizeOf).sum();
   }
 
   private static double median(List<Double> values) {
@@ -127,9 +150,8 @@ class BacklogIT {
     Thread.sleep(Duration.ofSeconds(30)); // The limit applies at this time.
     long diskBytes = 0;
     for (String node : mqctl.nodes("default")) {
-      try (Stream<Path> files = Files.walk(mqctl.folder("default").resolve(node + "/data"))) {
-        diskBytes = Math.max(diskBytes, files.mapToLong(file -> file.toFile().length()).sum());
-      }
+      File data = mqctl.folder("default").resolve(node + "/data").toFile();
+      diskBytes = Math.max(diskBytes, sizeOf(data));
     }
     double liveBytes = (double) ready(mqctl) * bytes;
     expectAtMost(1.3, diskBytes / liveBytes, "disk use after half was taken, relative to the rest");
