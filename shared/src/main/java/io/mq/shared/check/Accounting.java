@@ -38,7 +38,7 @@ public record Accounting(
 
   public static final int MAX_VALUES = 100;
 
-  /** Returns the accounting of a set of which so many elements were lost. */
+  /** Returns the accounting of a set that lost this number of elements. */
   static Accounting ofLost(int elements) {
     Counter counter = new Counter();
     counter.lost = elements;
