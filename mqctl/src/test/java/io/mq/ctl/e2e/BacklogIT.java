@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.cluster.Threads;
 import io.mq.ctl.e2e.Producers.Acknowledged;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
@@ -36,7 +37,7 @@ class BacklogIT {
   private static final String TOPIC = "backlog";
   private static final int ROUNDS = 9;
   private static final int FILL_BYTES = 200_000_000;
-  private static final Duration IDLE_TIME = Duration.ofMillis(500);
+  private static final long IDLE_MILLIS = 500;
 
   private final List<Executable> limits = new ArrayList<>();
 
@@ -101,11 +102,14 @@ class BacklogIT {
   /** Waits until a cluster stops writing and deleting files, which would slow down the other. */
   private static void awaitIdle(Tool mqctl) throws InterruptedException {
     File folder = mqctl.folder("default").toFile();
-    long before;
-    do {
-      before = sizeOf(folder);
-      Thread.sleep(IDLE_TIME);
-    } while (sizeOf(folder) != before);
+    Wait.until(
+        "the files of the cluster stop changing",
+        Duration.ofMinutes(2),
+        () -> {
+          long before = sizeOf(folder);
+          Threads.sleep(IDLE_MILLIS);
+          return sizeOf(folder) == before;
+        });
   }
 
   private static long sizeOf(File file) {
