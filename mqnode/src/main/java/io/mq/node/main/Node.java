@@ -31,6 +31,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -75,6 +76,8 @@ final class Node {
   /** An idle node uses less heap than this. */
   private static final long IDLE_HEAP_BYTES = 16 << 20;
 
+  private static final long HEAP_POLL_MILLIS = 200;
+
   private final NodeConfig config;
   private final Consumer<String> log;
   private final CompletableFuture<String> failure = new CompletableFuture<>();
@@ -88,7 +91,7 @@ final class Node {
   private final SqsApi sqs;
   private final ClientApi clientApi;
   private final MemoryBudget memory;
-  private long usedHeapAfterCollection;
+  private volatile long usedHeapAfterCollection;
 
   private Node(
       Options options,
@@ -323,21 +326,31 @@ final class Node {
         removed(config.self() + " was removed from the cluster and can be stopped");
       }
     }
-    if (needsFullCollection(event)) {
-      System.gc();
-      usedHeapAfterCollection = usedHeap();
+    // The JVM would wait until the heap is full. Now the pause is short, because little is alive.
+    if (event instanceof ReplicaEvent.SnapshotTaken && usedHeap() > 2 * usedHeapAfterCollection) {
+      collectGarbage();
     }
   }
 
   /**
-   * The JVM runs a full collection only at the heap's limit. We want one after a snapshot, when the
-   * replaced log entries can be freed in a short pause, and one when the load begins, because only
-   * a full collection enlarges the young generation.
+   * Waits until the load begins, then runs a full collection: nothing else enlarges the young
+   * generation. Any later, with thousands of clients waiting, its pause could cause an election.
+   * Returns early if the node fails.
    */
-  private boolean needsFullCollection(ReplicaEvent event) {
-    return event instanceof ReplicaEvent.SnapshotTaken
-        ? usedHeap() > 2 * usedHeapAfterCollection
-        : usedHeapAfterCollection == 0 && usedHeap() > IDLE_HEAP_BYTES;
+  void prepareHeapForLoad() throws InterruptedException {
+    CountDownLatch failed = new CountDownLatch(1);
+    var _ = failure.thenRun(failed::countDown);
+    while (usedHeap() <= IDLE_HEAP_BYTES) {
+      if (failed.await(HEAP_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+        return;
+      }
+    }
+    collectGarbage();
+  }
+
+  private void collectGarbage() {
+    System.gc();
+    usedHeapAfterCollection = usedHeap();
   }
 
   private static long usedHeap() {
