@@ -1,7 +1,6 @@
 package io.mq.ctl.e2e;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.shared.client.ClientSettings;
@@ -18,12 +17,15 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Measures the waiting consumers of {@code docs/performance.md}. */
 @Tag("soak")
@@ -31,9 +33,36 @@ import org.junit.jupiter.api.parallel.Isolated;
 class WaitingIT {
 
   private static final String TOPIC = "jobs";
-  private static final String OK = "HTTP/1.1 200";
+  private static final String JOB = "resize-image";
   private static final int CONSUMERS = 10_000;
   private static final int BATCH = 1_000;
+
+  /** Each consumer waits this many times for 20 s. */
+  private static final int WAITS = 8;
+
+  /** All at once, the consumers would exceed the limit of requests in flight. */
+  private static final long CONNECT_PAUSE_NANOS = 500_000;
+
+  /** A request that waits for one message. */
+  enum Api {
+    TAKE("POST /v1/topics/" + TOPIC + "/messages/take?waitMillis=20000 HTTP/1.1", "", 404),
+    SQS(
+        // The headers of an SDK are this long.
+        "POST / HTTP/1.1\r\nX-Amz-Target: AmazonSQS.ReceiveMessage\r\nUser-Agent: "
+            + "x".repeat(800),
+        "{\"QueueUrl\":\"" + TOPIC + "\",\"WaitTimeSeconds\":20}",
+        200);
+
+    private final String head;
+    private final String body;
+    private final int emptyStatus;
+
+    Api(String head, String body, int emptyStatus) {
+      this.head = head;
+      this.body = body;
+      this.emptyStatus = emptyStatus;
+    }
+  }
 
   private final List<Socket> consumers = new ArrayList<>();
   private Tool mqctl;
@@ -67,11 +96,11 @@ class WaitingIT {
   void given_a_waiting_get_when_a_message_is_put_then_it_arrives_within_5_ms() throws Exception {
     double[] millis = new double[1_000];
     for (int i = 0; i < millis.length; i++) {
-      try (Socket consumer = startWaiting()) {
+      try (Socket consumer = startWaiting(Api.TAKE)) {
         Thread.sleep(10); // The nodes are idle again when the put arrives.
         long startNanos = System.nanoTime();
-        producer.put(TOPIC, "job");
-        assertEquals(OK, statusOf(consumer));
+        producer.put(TOPIC, JOB);
+        assertResponse(consumer, JOB);
         millis[i] = (System.nanoTime() - startNanos) / 1e6;
       }
     }
@@ -80,49 +109,65 @@ class WaitingIT {
     assertAtMost(5, millis[millis.length / 2], "median ms from a put to the waiting get's answer");
   }
 
-  @Test
-  void given_10_000_waiting_consumers_then_they_take_little_memory_and_no_cpu() throws Exception {
-    double idleMebibytes = leaderMebibytes();
-    double idleCores = leaderCores();
+  @ParameterizedTest
+  @EnumSource
+  void given_10_000_consumers_that_keep_waiting_then_they_take_little_memory_and_no_cpu(Api api)
+      throws Exception {
+    double idleMebibytes = leaderMebibytes("VmRSS");
 
     for (int i = 0; i < CONSUMERS; i++) {
-      consumers.add(startWaiting());
+      consumers.add(startWaiting(api));
+      LockSupport.parkNanos(CONNECT_PAUSE_NANOS);
     }
-    double cores = leaderCores() - idleCores;
-    double mebibytes = leaderMebibytes() - idleMebibytes;
+    for (int round = 1; round < WAITS; round++) {
+      for (Socket consumer : consumers) {
+        assertResponse(consumer, "HTTP/1.1 " + api.emptyStatus);
+        send(api, consumer);
+      }
+    }
+    double cores = leaderCores();
     for (int i = 0; i < CONSUMERS; i += BATCH) {
-      producer.putAll(TOPIC, Collections.nCopies(BATCH, "job"));
+      producer.putAll(TOPIC, Collections.nCopies(BATCH, JOB));
     }
 
     for (Socket consumer : consumers) {
-      assertEquals(OK, statusOf(consumer), "a redirect means that the leader was replaced");
+      assertResponse(consumer, JOB);
     }
-    assertAtMost(100, mebibytes, "MiB of RSS for the waiting consumers");
-    assertAtMost(0.01, cores, "cores for the waiting consumers");
+    assertAtMost(100, leaderMebibytes("VmHWM") - idleMebibytes, api + ": MiB of peak RSS");
+    // Measured last, so that the leader's code is compiled as well as it was then.
+    double idleCores = leaderCores();
+    assertAtMost(0.01, cores - idleCores, api + ": cores while all wait");
   }
 
-  private Socket startWaiting() throws IOException {
-    String request =
-        "POST /v1/topics/%s/messages/take?waitMillis=30000 HTTP/1.1\r\n".formatted(TOPIC)
-            + "Host: %s\r\nContent-Length: 0\r\n\r\n".formatted(leaderUrl.getAuthority());
+  private Socket startWaiting(Api api) throws IOException {
     Socket socket = new Socket(leaderUrl.getHost(), leaderUrl.getPort());
-    socket.getOutputStream().write(request.getBytes(US_ASCII));
+    send(api, socket);
     return socket;
   }
 
-  private static String statusOf(Socket consumer) throws IOException {
-    return new String(consumer.getInputStream().readNBytes(OK.length()), US_ASCII);
+  private void send(Api api, Socket consumer) throws IOException {
+    String request =
+        "%s\r\nHost: %s\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(api.head, leaderUrl.getAuthority(), api.body.length(), api.body);
+    consumer.getOutputStream().write(request.getBytes(US_ASCII));
   }
 
-  private double leaderMebibytes() throws IOException {
+  /** Fails after an election, too, which ends all waits with an error or a redirect. */
+  private static void assertResponse(Socket consumer, String expectedPart) throws IOException {
+    byte[] bytes = new byte[1_024]; // The node sends a short response in one write.
+    String response = new String(bytes, 0, consumer.getInputStream().read(bytes), US_ASCII);
+    assertTrue(response.contains(expectedPart), response);
+  }
+
+  private double leaderMebibytes(String field) throws IOException {
     String status = Files.readString(Path.of("/proc/" + leaderPid + "/status"));
-    return Long.parseLong(status.replaceAll("(?s).*VmRSS:\\s*(\\d+) kB.*", "$1")) / 1024.0;
+    return Long.parseLong(status.replaceAll("(?s).*" + field + ":\\s*(\\d+) kB.*", "$1")) / 1024.0;
   }
 
   /** Returns how many cores the leader uses, once it has read all requests. */
   private double leaderCores() throws IOException, InterruptedException {
-    Duration period = Duration.ofSeconds(10);
-    Thread.sleep(Duration.ofSeconds(3));
+    Duration period = Duration.ofSeconds(8);
+    Thread.sleep(Duration.ofSeconds(2));
     long beforeNanos = leaderCpuNanos();
     Thread.sleep(period);
     return (double) (leaderCpuNanos() - beforeNanos) / period.toNanos();

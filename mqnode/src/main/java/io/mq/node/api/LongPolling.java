@@ -28,7 +28,7 @@ public final class LongPolling {
 
   /** Writes the response. */
   public interface Response {
-    /** Called on a thread that may block. */
+    /** Called on a thread that may block. The request's headers and body are gone by then. */
     void write(Answer answer) throws ApiException;
   }
 

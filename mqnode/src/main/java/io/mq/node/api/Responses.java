@@ -64,13 +64,18 @@ final class Responses {
   }
 
   /** Writes messages that were taken or leased. The replica has reserved the memory. */
-  static void taken(Context ctx, Result.Messages messages) {
-    write(ctx, messages, true);
+  static void taken(Context ctx, Result.Messages messages, boolean acceptsRaw) {
+    write(ctx, messages, acceptsRaw, true);
   }
 
   /** Writes messages that remain in the queue, without receipts. */
   static void peeked(Context ctx, Result.Messages messages) {
-    write(ctx, messages, false);
+    write(ctx, messages, acceptsRaw(ctx), false);
+  }
+
+  /** Returns true if the client wants a single message as the whole response body. */
+  static boolean acceptsRaw(Context ctx) {
+    return RAW.equals(ctx.header("Accept"));
   }
 
   private static long bytes(Result.Messages messages) {
@@ -81,9 +86,10 @@ final class Responses {
     return messages.stream().mapToLong(each -> each.stored().message().size()).sum();
   }
 
-  private static void write(Context ctx, Result.Messages messages, boolean withReceipts) {
+  private static void write(
+      Context ctx, Result.Messages messages, boolean acceptsRaw, boolean withReceipts) {
     List<Delivered> all = messages.messages();
-    if (all.size() == 1 && RAW.equals(ctx.header("Accept"))) {
+    if (all.size() == 1 && acceptsRaw) {
       writeRaw(ctx, all.getFirst(), withReceipts);
       return;
     }

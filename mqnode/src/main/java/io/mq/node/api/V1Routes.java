@@ -183,14 +183,16 @@ final class V1Routes {
 
   private void receive(Context ctx, Command.TopicCommand command) throws ApiException {
     long waitMillis = Requests.number(ctx, "waitMillis", 0, LongPolling.MAX_WAIT_MILLIS, 0);
+    boolean acceptsRaw = Responses.acceptsRaw(ctx);
     if (waitMillis == 0) {
-      Responses.taken(ctx, replica.execute(ctx, command, Result.Messages.class));
+      Responses.taken(ctx, replica.execute(ctx, command, Result.Messages.class), acceptsRaw);
     } else {
       polling.start(
           ctx,
           Requests.inSession(ctx, command),
           waitMillis,
-          answer -> Responses.taken(ctx, replica.result(answer, Result.Messages.class)));
+          answer ->
+              Responses.taken(ctx, replica.result(answer, Result.Messages.class), acceptsRaw));
     }
   }
 

@@ -28,25 +28,43 @@ import org.eclipse.jetty.io.ByteBufferInputStream;
 /** A request to one of the {@link DirectRoutes}. Supports only what these routes use. */
 final class DirectContext implements Context {
 
-  private final RequestParser.Request request;
-  private final DirectResponse response;
+  private final DirectEndPoint endPoint;
   private final String parameter;
-  private final Map<String, Object> attributes = new HashMap<>();
+  private final Map<String, Object> attributes = HashMap.newHashMap(2);
+  private RequestParser.Request request;
+  private DirectResponse response;
   private Supplier<? extends CompletableFuture<?>> future;
 
-  DirectContext(RequestParser.Request request, DirectResponse response, String parameter) {
+  DirectContext(RequestParser.Request request, DirectEndPoint endPoint, String parameter) {
     this.request = request;
-    this.response = response;
+    this.endPoint = endPoint;
     this.parameter = parameter;
   }
 
+  DirectEndPoint endPoint() {
+    return endPoint;
+  }
+
+  /** Creates the response on first use, which may be after a long wait. */
   DirectResponse response() {
+    if (response == null) {
+      response = endPoint.newResponse();
+    }
     return response;
   }
 
-  /** Starts what the route has passed to {@link #future}. Returns null if there is nothing. */
+  /**
+   * Starts what the route has passed to {@link #future}. Returns null if there is nothing. Drops
+   * the request's headers and body, because thousands of futures may wait for a long time.
+   */
   CompletableFuture<?> startFuture() {
-    return future == null ? null : future.get();
+    Supplier<? extends CompletableFuture<?>> starter = future;
+    if (starter == null) {
+      return null;
+    }
+    future = null;
+    request = request.withoutHeadersAndBody();
+    return starter.get();
   }
 
   @Override
@@ -119,31 +137,31 @@ final class DirectContext implements Context {
 
   @Override
   public Context status(int status) {
-    response.status(status);
+    response().status(status);
     return this;
   }
 
   @Override
   public Context contentType(String type) {
-    response.headers().put(HttpHeader.CONTENT_TYPE, type);
+    response().headers().put(HttpHeader.CONTENT_TYPE, type);
     return this;
   }
 
   @Override
   public Context header(String name, String value) {
-    response.headers().put(name, value);
+    response().headers().put(name, value);
     return this;
   }
 
   @Override
   public Context result(String text) {
-    response.body(text.getBytes(StandardCharsets.UTF_8));
+    response().body(text.getBytes(StandardCharsets.UTF_8));
     return this;
   }
 
   @Override
   public ServletOutputStream outputStream() {
-    return response;
+    return response();
   }
 
   @Override

@@ -81,8 +81,8 @@ final class DirectEndPoint extends SocketChannelEndPoint {
 
   private boolean isBetweenRequests() {
     return isFillInterested()
-        && getConnection() instanceof HttpConnection http
-        && http.getParser().isStart();
+        && (getConnection() instanceof DirectConnection
+            || (getConnection() instanceof HttpConnection http && http.getParser().isStart()));
   }
 
   /** Returns false if the input is for Jetty. */
@@ -106,6 +106,7 @@ final class DirectEndPoint extends SocketChannelEndPoint {
     }
     state = request.isComplete() ? State.SERVING : State.PARTIAL;
     if (request.isComplete()) {
+      buffered = BufferUtil.EMPTY_BUFFER;
       routes.start(route, request, this);
     }
     return true;
@@ -146,7 +147,7 @@ final class DirectEndPoint extends SocketChannelEndPoint {
   synchronized void responseSent() {
     onDisconnect = null;
     resume();
-    becomeIdle();
+    state = State.IDLE;
   }
 
   private void resume() {
@@ -167,7 +168,8 @@ final class DirectEndPoint extends SocketChannelEndPoint {
         state = State.DELEGATING;
         int count = BufferUtil.append(target, buffered);
         if (!buffered.hasRemaining()) {
-          becomeIdle();
+          state = State.IDLE;
+          buffered = BufferUtil.EMPTY_BUFFER;
         }
         return count;
       }
@@ -183,11 +185,6 @@ final class DirectEndPoint extends SocketChannelEndPoint {
     } else {
       super.needsFillInterest();
     }
-  }
-
-  private void becomeIdle() {
-    state = State.IDLE;
-    buffered = BufferUtil.EMPTY_BUFFER;
   }
 
   /** A route may take longer than the idle timeout; a client that reads its response may not. */

@@ -33,10 +33,6 @@ final class DirectResponse extends ServletOutputStream {
     this.endPoint = endPoint;
   }
 
-  DirectEndPoint endPoint() {
-    return endPoint;
-  }
-
   HttpFields.Mutable headers() {
     return headers;
   }

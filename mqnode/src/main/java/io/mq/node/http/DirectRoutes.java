@@ -110,9 +110,10 @@ public final class DirectRoutes {
         method,
         path,
         ctx -> {
-          DirectEndPoint endPoint = ctx.response().endPoint();
           var _ =
-              handler.start(ctx).thenAccept(rest -> endPoint.onSelector(() -> respond(ctx, rest)));
+              handler
+                  .start(ctx)
+                  .thenAccept(rest -> ctx.endPoint().onSelector(() -> respond(ctx, rest)));
         });
   }
 
@@ -135,7 +136,7 @@ public final class DirectRoutes {
     }
     // There is one selector, so one parser is enough.
     RequestParser parser = new RequestParser(http);
-    return new ServerConnector(server, 1, 1, new HttpConnectionFactory(http)) {
+    return new ServerConnector(server, 1, 1, DirectConnection.factory(http)) {
       @Override
       protected DirectEndPoint newEndPoint(
           SocketChannel channel, ManagedSelector selector, SelectionKey key) {
@@ -159,8 +160,7 @@ public final class DirectRoutes {
 
   /** Starts to serve a request, without blocking. */
   void start(Route route, RequestParser.Request request, DirectEndPoint endPoint) {
-    DirectContext ctx =
-        new DirectContext(request, endPoint.newResponse(), route.parameter(request.path()));
+    DirectContext ctx = new DirectContext(request, endPoint, route.parameter(request.path()));
     try {
       guard.handle(ctx);
       route.starter().start(ctx);

@@ -34,10 +34,7 @@ public final class DisconnectWatch implements Callback {
   public static DisconnectWatch start(Context ctx, Runnable onDisconnect) {
     DisconnectWatch watch = new DisconnectWatch(ctx, onDisconnect);
     if (ctx instanceof DirectContext direct) {
-      direct
-          .response()
-          .endPoint()
-          .onDisconnect(() -> watch.failed(new IOException("disconnected")));
+      direct.endPoint().onDisconnect(() -> watch.failed(new IOException("disconnected")));
     } else {
       watch.endPoint.tryFillInterested(watch);
     }
@@ -46,7 +43,7 @@ public final class DisconnectWatch implements Callback {
 
   static AbstractEndPoint endPoint(Context ctx) {
     if (ctx instanceof DirectContext direct) {
-      return direct.response().endPoint();
+      return direct.endPoint();
     }
     Request request = ServletContextRequest.getServletContextRequest(ctx.req());
     return (AbstractEndPoint) request.getConnectionMetaData().getConnection().getEndPoint();

@@ -29,7 +29,13 @@ final class RequestParser implements HttpParser.RequestHandler {
       String query,
       HttpFields headers,
       ByteBuffer body,
-      boolean isComplete) {}
+      boolean isComplete) {
+
+    /** Returns a copy with null for both, so that reading them fails. */
+    Request withoutHeadersAndBody() {
+      return new Request(method, path, query, null, null, isComplete);
+    }
+  }
 
   private final HttpConfiguration settings;
   private final ByteBuffer buffer = BufferUtil.allocateDirect(MAX_REQUEST_BYTES);

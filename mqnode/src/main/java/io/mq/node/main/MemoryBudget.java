@@ -35,12 +35,20 @@ record MemoryBudget(
   /** Mostly that of the connection. */
   private static final long WAITING_REQUEST_BYTES = 10 << 10;
 
+  /** A forwarded receive needs a second connection, a thread and their buffers. */
+  private static final int WAITING_PER_FORWARDED = 30;
+
   private static final int WAITING_PARTS = 5;
   private static final double QUEUE_SHARE = 0.27;
   private static final int SNAPSHOT_PARTS = 24;
   private static final int LOG_SNAPSHOTS = 5;
   private static final int REQUEST_PARTS = 12;
   private static final long MAX_REQUEST_BYTES = 64 << 20;
+
+  /** Returns the limit of the SQS receives that a follower forwards at once. */
+  int forwardedReceives() {
+    return waitingRequests / WAITING_PER_FORWARDED;
+  }
 
   /** Divides the heap of this process. */
   static MemoryBudget of(NodeConfig config) {

@@ -91,8 +91,7 @@ public final class MqNode implements Callable<Integer> {
     try {
       Node node = start();
       started.complete(Optional.of(node));
-      node.prepareHeapForLoad();
-      throw new StartFailedException(node.failure().join());
+      throw new StartFailedException(node.limitHeapUntilFailure());
     } finally {
       started.complete(Optional.empty());
     }

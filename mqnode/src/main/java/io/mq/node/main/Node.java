@@ -72,15 +72,12 @@ final class Node {
   private static final long LAST_REQUESTS_MILLIS = 500;
   private static final long LAST_RESPONSES_MILLIS = 2_000;
   private static final long PAUSE_MILLIS = 1_000;
-
-  /** An idle node uses less heap than this. */
-  private static final long IDLE_HEAP_BYTES = 16 << 20;
-
   private static final long HEAP_POLL_MILLIS = 200;
 
   private final NodeConfig config;
   private final Consumer<String> log;
   private final CompletableFuture<String> failure = new CompletableFuture<>();
+  private final HeapLimiter heap = HeapLimiter.ofThisProcess();
   private final EventLog events;
   private final NodeFaults faults;
   private final DataDirectory data;
@@ -91,7 +88,6 @@ final class Node {
   private final SqsApi sqs;
   private final ClientApi clientApi;
   private final MemoryBudget memory;
-  private volatile long usedHeapAfterCollection;
 
   private Node(
       Options options,
@@ -142,6 +138,7 @@ final class Node {
     this.sqs =
         new SqsApi(
             config.limits().requestTimeoutMillis(),
+            memory.forwardedReceives(),
             config.sharedPort(),
             options.sqsCredentials(),
             ports.clients().isLoopback());
@@ -287,6 +284,16 @@ final class Node {
     return failure;
   }
 
+  /** Limits the heap of this process until the node fails, and returns the reason. */
+  String limitHeapUntilFailure() throws InterruptedException {
+    CountDownLatch failed = new CountDownLatch(1);
+    var _ = failure.thenRun(failed::countDown);
+    while (!failed.await(HEAP_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+      heap.check(System.nanoTime());
+    }
+    return failure.join();
+  }
+
   /**
    * Transfers leadership, rejects new requests, waits for those in flight for a limited time, and
    * closes everything.
@@ -326,35 +333,9 @@ final class Node {
         removed(config.self() + " was removed from the cluster and can be stopped");
       }
     }
-    // The JVM would wait until the heap is full. Now the pause is short, because little is alive.
-    if (event instanceof ReplicaEvent.SnapshotTaken && usedHeap() > 2 * usedHeapAfterCollection) {
-      collectGarbage();
+    if (event instanceof ReplicaEvent.SnapshotTaken) {
+      heap.snapshotTaken(System.nanoTime());
     }
-  }
-
-  /**
-   * Waits until the load begins, then runs a full collection: nothing else enlarges the young
-   * generation. Any later, with thousands of clients waiting, its pause could cause an election.
-   * Returns early if the node fails.
-   */
-  void prepareHeapForLoad() throws InterruptedException {
-    CountDownLatch failed = new CountDownLatch(1);
-    var _ = failure.thenRun(failed::countDown);
-    while (usedHeap() <= IDLE_HEAP_BYTES) {
-      if (failed.await(HEAP_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-        return;
-      }
-    }
-    collectGarbage();
-  }
-
-  private void collectGarbage() {
-    System.gc();
-    usedHeapAfterCollection = usedHeap();
-  }
-
-  private static long usedHeap() {
-    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }
 
   private void removed(String text) {

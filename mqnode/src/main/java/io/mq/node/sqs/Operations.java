@@ -9,6 +9,8 @@ import java.util.Set;
 /** All operations of SQS by name. */
 final class Operations {
 
+  static final String RECEIVE = "ReceiveMessage";
+
   /** Carries out an operation and responds, now or later. */
   interface Operation {
     void run(Request request) throws SqsException, ApiException;
@@ -50,7 +52,7 @@ final class Operations {
             Map.entry("ListQueueTags", quick(queue::tags)),
             Map.entry("ListQueues", quick(queue::list)),
             Map.entry("PurgeQueue", quick(queue::purge)),
-            Map.entry("ReceiveMessage", receive::receive),
+            Map.entry(RECEIVE, receive::receive),
             Map.entry("RemovePermission", quick(queue::removePermission)),
             Map.entry("SendMessage", quick(send::send)),
             Map.entry("SendMessageBatch", quick(send::sendBatch)),

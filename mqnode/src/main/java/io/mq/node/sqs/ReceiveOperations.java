@@ -74,7 +74,7 @@ final class ReceiveOperations {
     if (waitSeconds == 0 || !received.isEmpty()) {
       respond(request, queue, wanted, received);
     } else {
-      await(request, queue, wanted, lease, waitSeconds);
+      await(request.withoutParameters(), queue, wanted, lease, waitSeconds);
     }
   }
 
@@ -93,7 +93,7 @@ final class ReceiveOperations {
                 wanted,
                 messages(() -> replica.result(answer, Result.Messages.class)));
           } catch (ApiException e) {
-            SqsApi.respond(request.ctx(), e);
+            SqsApi.respond(request.ctx(), request.protocol(), e);
           }
         });
   }
@@ -141,7 +141,7 @@ final class ReceiveOperations {
     static Wanted read(Parameters parameters) throws SqsException {
       Set<String> system = new HashSet<>(parameters.texts("AttributeNames"));
       system.addAll(parameters.texts("MessageSystemAttributeNames"));
-      return new Wanted(system, parameters.texts("MessageAttributeNames"));
+      return new Wanted(Set.copyOf(system), List.copyOf(parameters.texts("MessageAttributeNames")));
     }
   }
 

@@ -15,6 +15,12 @@ record Request(Context ctx, Protocol protocol, Protocol.Call call, String id) {
     return call.parameters();
   }
 
+  /** Returns a smaller copy that is enough to respond. */
+  Request withoutParameters() {
+    return new Request(
+        ctx, protocol, new Protocol.Call(call.operation(), new Parameters(Map.of())), id);
+  }
+
   /** Writes a successful response. */
   void respond(Map<String, Object> result) {
     protocol.respond(ctx, call.operation(), result);

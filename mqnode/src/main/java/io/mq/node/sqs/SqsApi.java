@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -53,6 +54,7 @@ public final class SqsApi implements AutoCloseable {
   private static final long MAX_WAIT_MILLIS = 25_000;
 
   private final int timeoutMillis;
+  private final Semaphore forwardedReceives;
   private final OptionalInt sharedPort;
   private final Optional<Signature> credentials;
   private final boolean isLoopback;
@@ -62,15 +64,21 @@ public final class SqsApi implements AutoCloseable {
    * Creates the API.
    *
    * @param timeoutMillis how long a request is repeated while there is no leader
+   * @param maxForwardedReceives how many receives may wait for the leader at once
    * @param sharedPort the port at which new connections reach any node of this machine
    * @param credentials {@code ACCESS_KEY:SECRET_KEY} that clients must use
    * @param isLoopback true if only this machine can reach the node, which makes credentials
    *     optional
    */
   public SqsApi(
-      int timeoutMillis, OptionalInt sharedPort, Optional<String> credentials, boolean isLoopback) {
+      int timeoutMillis,
+      int maxForwardedReceives,
+      OptionalInt sharedPort,
+      Optional<String> credentials,
+      boolean isLoopback) {
     this.isLoopback = isLoopback;
     this.timeoutMillis = timeoutMillis;
+    this.forwardedReceives = new Semaphore(maxForwardedReceives);
     this.sharedPort = sharedPort;
     this.credentials =
         credentials.map(
@@ -140,7 +148,7 @@ public final class SqsApi implements AutoCloseable {
       if (isOver || request.ctx().header(FORWARDED) != null) {
         throw failure;
       }
-      if (failure.leaderUrl().isPresent() && forward(request, failure.leaderUrl().get())) {
+      if (failure.leaderUrl().isPresent() && forwardIfRoom(request, failure.leaderUrl().get())) {
         return;
       }
       pause(failure);
@@ -162,6 +170,29 @@ public final class SqsApi implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw reason;
     }
+  }
+
+  /** Like {@link #forward}, but limits receives, which hold a connection while they wait. */
+  private boolean forwardIfRoom(Request request, String leaderUrl) throws ApiException {
+    if (!request.call().operation().equals(Operations.RECEIVE)) {
+      return forward(request, leaderUrl);
+    }
+    if (forwardedReceives.tryAcquire()) {
+      try {
+        return forward(request, leaderUrl);
+      } finally {
+        forwardedReceives.release();
+      }
+    }
+    request.ctx().header("Connection", "close");
+    if (!mayReachLeader(request.ctx(), leaderUrl)) {
+      throw new ApiException(
+          ErrorCode.BUSY,
+          "too many receives are waiting at this follower; connect to the leader at " + leaderUrl);
+    }
+    // SQS may always return no messages. After a few errors, an SDK would give up.
+    request.respond(Map.of());
+    return true;
   }
 
   /**
@@ -220,13 +251,17 @@ public final class SqsApi implements AutoCloseable {
   }
 
   /** Responds to a request that the node could not carry out. */
-  static void respond(Context ctx, ApiException e) {
+  private static void respond(Context ctx, ApiException e) {
+    respond(ctx, Protocol.of(ctx), e);
+  }
+
+  static void respond(Context ctx, Protocol protocol, ApiException e) {
     ctx.header(Headers.ERROR, e.code().name());
     if (e.code() == ErrorCode.STOPPING || e.code() == ErrorCode.NO_LEADER) {
       // The next attempt opens a connection, at a shared port perhaps to another node.
       ctx.header("Connection", "close");
     }
-    Protocol.of(ctx).respond(ctx, new SqsException(error(e.code()), e.getMessage()));
+    protocol.respond(ctx, new SqsException(error(e.code()), e.getMessage()));
   }
 
   private static SqsError error(ErrorCode code) {

@@ -3,6 +3,7 @@ package io.mq.node.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.javalin.http.Context;
@@ -20,6 +21,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.eclipse.jetty.http.HttpTester;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.internal.HttpConnection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,6 +116,33 @@ final class DirectRoutesTest {
 
     assertEquals("first", receive().getContent());
     assertEquals("second", receive().getContent());
+  }
+
+  @Test
+  void given_only_simple_requests_then_jetty_creates_no_http_connection() throws Exception {
+    a_simple_request_bypasses_javalin("/async");
+    send(request("/slow", ""));
+    EndPoint endPoint = DisconnectWatch.endPoint(slowRequest.get());
+    assertInstanceOf(DirectConnection.class, endPoint.getConnection());
+    slowResponse.complete(DirectRoutesTest::echo);
+    receive();
+
+    send(request("/javalin", "hello"));
+
+    assertEquals("hello", receive().getContent());
+    assertInstanceOf(HttpConnection.class, endPoint.getConnection());
+  }
+
+  @Test
+  void given_an_idle_client_then_its_connection_times_out() throws Exception {
+    send(request("/slow", ""));
+    EndPoint endPoint = DisconnectWatch.endPoint(slowRequest.get());
+    slowResponse.complete(DirectRoutesTest::echo);
+    receive();
+
+    endPoint.setIdleTimeout(10);
+
+    assertEquals(-1, socket.getInputStream().read());
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.HttpCaller;
 import io.mq.shared.config.NodeLimits;
+import io.mq.shared.json.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.http.HttpTester;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,6 +101,36 @@ final class LongPollingTest {
   }
 
   @Test
+  void given_a_waiting_request_for_a_raw_body_then_it_gets_one() throws Exception {
+    String headers = "Accept: application/octet-stream\r\nHost:";
+    Socket waiting = send(take(30_000).replace("Host:", headers));
+
+    put("hello");
+
+    HttpTester.Response response =
+        HttpTester.parseResponse(HttpTester.from(waiting.getInputStream()));
+    assertEquals("hello", response.getContent());
+  }
+
+  @Test
+  void given_a_waiting_sqs_receive_when_its_queue_is_deleted_then_the_error_is_in_its_protocol()
+      throws Exception {
+    String body = "{\"QueueUrl\":\"t\",\"WaitTimeSeconds\":20}";
+    Socket waiting =
+        send(
+            "POST / HTTP/1.1\r\nHost: localhost\r\nX-Amz-Target: AmazonSQS.ReceiveMessage\r\n"
+                + "Content-Length: %d\r\n\r\n%s".formatted(body.length(), body));
+    awaitEarlierRequests();
+
+    client.call("DELETE", "/v1/topics/t", null);
+
+    HttpTester.Response response =
+        HttpTester.parseResponse(HttpTester.from(waiting.getInputStream()));
+    assertEquals(
+        "com.amazonaws.sqs#QueueDoesNotExist", Json.parse(response.getContent()).text("__type"));
+  }
+
+  @Test
   void given_no_message_then_the_response_says_so_after_the_wait() throws Exception {
     long start = System.nanoTime();
 
@@ -142,9 +174,13 @@ final class LongPollingTest {
     for (int i = 0; i < count; i++) {
       waiting.add(send(take(30_000)));
     }
-    // This request arrives behind the others, so they all wait when it has ended.
-    assertEquals(404, client.call("POST", TAKE + 300, null).statusCode());
+    awaitEarlierRequests();
     return waiting;
+  }
+
+  /** Sends a request behind the others, so they all wait when it has ended. */
+  private void awaitEarlierRequests() throws Exception {
+    assertEquals(404, client.call("POST", TAKE + 300, null).statusCode());
   }
 
   private static String response(Socket socket) {

@@ -43,7 +43,7 @@ final class SqsApiTest {
 
   private void start(String ip, Optional<String> credentials) throws IOException {
     ListeningPort port = ListeningPort.bind(ip, 0);
-    sqs = new SqsApi(1_000, OptionalInt.empty(), credentials, port.isLoopback());
+    sqs = new SqsApi(1_000, 1, OptionalInt.empty(), credentials, port.isLoopback());
     api =
         new ClientApi(
             port,
