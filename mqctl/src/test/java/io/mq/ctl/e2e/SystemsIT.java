@@ -33,8 +33,15 @@ class SystemsIT {
   @Test
   void etcd_serves_on_without_its_isolated_leader() throws Exception {
     RequiredProgram.find("etcd");
+    // With the default of 1 s, a busy machine may cost etcd its leader before the fault does.
+    Path cluster = folder.resolve("cluster.yaml");
+    Files.writeString(
+        cluster,
+        Files.readString(EXAMPLES.resolve("etcd/cluster.yaml"))
+            .replace("  - etcd\n", "  - etcd\n  - --election-timeout=3000\n")
+            .replace("client.py", EXAMPLES.resolve("etcd/client.py").toString()));
 
-    Ended run = judge("etcd/cluster.yaml", "lin-kv", schedule("isolate", "leader", "3s", "7s"));
+    Ended run = judge(cluster.toString(), "lin-kv", schedule("isolate", "leader", "8s", "11s"));
 
     assertEquals(0, run.status(), run.toString());
     assertTrue(run.out().contains("all linearizable; effective faults: 1 isolate"), run.toString());
