@@ -23,6 +23,9 @@ final class HeapLimiter {
   private long limitBytes = IDLE_BYTES;
   private long postponedUntilNanos;
 
+  /** Lower than {@link #limitBytes} if the last collection found a long log. */
+  private long snapshotLimitBytes;
+
   HeapLimiter(LongSupplier usedBytes, Runnable collector, long nowNanos) {
     this.usedBytes = usedBytes;
     this.collector = collector;
@@ -37,22 +40,24 @@ final class HeapLimiter {
 
   /** Collects garbage if that is due. Call this several times a second. */
   synchronized void check(long nowNanos) {
-    if (nowNanos - postponedUntilNanos >= 0) {
-      collectIfDue();
+    if (nowNanos - postponedUntilNanos >= 0 && usedBytes.getAsLong() > limitBytes) {
+      collect();
     }
   }
 
   /** Collects garbage if that is due. Now the pause is shortest, because the log is empty. */
   synchronized void snapshotTaken(long nowNanos) {
     postponedUntilNanos = nowNanos + SNAPSHOT_PERIOD_NANOS;
-    collectIfDue();
+    if (usedBytes.getAsLong() > snapshotLimitBytes) {
+      snapshotLimitBytes = 2 * collect();
+    }
   }
 
-  private void collectIfDue() {
-    if (usedBytes.getAsLong() > limitBytes) {
-      collector.run();
-      long liveBytes = usedBytes.getAsLong();
-      limitBytes = liveBytes + Math.max(liveBytes, MIN_GROWTH_BYTES);
-    }
+  /** Returns the bytes that are still in use. */
+  private long collect() {
+    collector.run();
+    long liveBytes = usedBytes.getAsLong();
+    limitBytes = liveBytes + Math.max(liveBytes, MIN_GROWTH_BYTES);
+    return liveBytes;
   }
 }

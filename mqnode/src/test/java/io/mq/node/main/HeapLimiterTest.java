@@ -57,6 +57,17 @@ final class HeapLimiterTest {
   }
 
   @Test
+  void given_a_collection_that_found_a_long_log_then_the_next_snapshot_still_frees_it() {
+    liveMebibytes = 60;
+    usedMebibytes = 60;
+    allocateOneMebibytePerSecond(5);
+
+    limiter.snapshotTaken(nowNanos);
+
+    assertEquals(List.of(61L, 64L), collectedAtMebibytes);
+  }
+
+  @Test
   void given_that_snapshots_have_ended_then_a_collection_waits_for_ten_seconds() {
     limiter.snapshotTaken(nowNanos);
     usedMebibytes = 50;
