@@ -25,8 +25,11 @@ public record Formats(int current, int newest) {
   /** From this format on, a lease remembers its request, so that a retry gets the same messages. */
   public static final int RETRIED_LEASES = 8;
 
+  /** The format that follows those of the release with {@link #RETRIED_LEASES}. */
+  public static final int STRONG_HASHES = 9;
+
   /** The newest format that this version supports. */
-  public static final int NEWEST = RETRIED_LEASES;
+  public static final int NEWEST = STRONG_HASHES;
 
   private static final Pattern TEXT =
       Pattern.compile("\\(formats? ([0-9]{1,9})(?: to ([0-9]{1,9}))?\\)$");
