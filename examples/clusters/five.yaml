@@ -26,4 +26,4 @@ snapshots:
 # The largest heap of each node, and more flags for its JVM.
 heap: 512m
 jvm_options:
-  - -XX:+UseSerialGC
+  - -XX:+HeapDumpOnOutOfMemoryError

@@ -4,8 +4,6 @@ import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.Context;
 import io.mq.ctl.cli.Terminals;
 import io.mq.ctl.cli.Version;
-import io.mq.shared.client.SecurityProviders;
-import io.mq.shared.json.Json;
 import java.io.BufferedWriter;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -27,8 +25,6 @@ public final class MqCtl {
       out.flush();
       return;
     }
-    SecurityProviders.disableUnused();
-    Json.preload();
     Context context =
         new Context(
             System.getenv(), System.in, out, writer(FileDescriptor.err), Terminals.detect());

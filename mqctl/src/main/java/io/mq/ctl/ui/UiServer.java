@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -129,7 +128,6 @@ public final class UiServer implements AutoCloseable {
     }
     this.observer = new ClusterObserver(cluster::state, journal);
     this.probe = new Probe(cluster, observer::polled, observer::happened);
-    warmUp();
   }
 
   private void configure(JavalinConfig config) {
@@ -155,15 +153,6 @@ public final class UiServer implements AutoCloseable {
         .header("Referrer-Policy", "no-referrer")
         .header("X-Content-Type-Options", "nosniff")
         .header("Cache-Control", "no-store");
-  }
-
-  /** Loads what commands need, so that the first click is as quick as the others. */
-  private void warmUp() {
-    PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-    Thread.ofPlatform()
-        .daemon()
-        .name("warm-up")
-        .start(() -> operator.run(List.of("fault", "list"), nowhere, nowhere));
   }
 
   private static void pageFile(Context ctx) {

@@ -2,13 +2,11 @@ package io.mq.node.main;
 
 import io.mq.node.sim.command.SimulateCommand;
 import io.mq.node.storage.Identity;
-import io.mq.shared.client.SecurityProviders;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.config.NodeConfigReader;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -54,8 +52,6 @@ public final class MqNode implements Callable<Integer> {
 
   /** Runs the program. */
   public static void main(String[] arguments) {
-    SecurityProviders.disableUnused();
-    Json.preload();
     if (arguments.length > 0 && arguments[0].equals("simulate")) {
       String[] rest = Arrays.copyOfRange(arguments, 1, arguments.length);
       System.exit(new CommandLine(new SimulateCommand()).execute(rest));
@@ -73,8 +69,6 @@ public final class MqNode implements Callable<Integer> {
 
   static CommandLine commandLine(UnaryOperator<String> environment, NodeParts parts) {
     return new CommandLine(new MqNode(environment, parts).spec)
-        // The default converter uses reflection, which slows down the start.
-        .registerConverter(Path.class, Path::of)
         .setExecutionExceptionHandler(
             (e, command, parsed) -> {
               command.getErr().println("mqnode: " + e.getMessage());
@@ -84,14 +78,14 @@ public final class MqNode implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws StartFailedException, InterruptedException {
+  public Integer call() throws StartFailedException {
     CompletableFuture<Optional<Node>> started = new CompletableFuture<>();
     // Before the start, because a node may be stopped as soon as its ports are open.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stopWhenStarted(started), "stop"));
     try {
       Node node = start();
       started.complete(Optional.of(node));
-      throw new StartFailedException(node.limitHeapUntilFailure());
+      throw new StartFailedException(node.failure().join());
     } finally {
       started.complete(Optional.empty());
     }

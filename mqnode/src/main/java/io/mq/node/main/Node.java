@@ -31,7 +31,6 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -72,12 +71,10 @@ final class Node {
   private static final long LAST_REQUESTS_MILLIS = 500;
   private static final long LAST_RESPONSES_MILLIS = 2_000;
   private static final long PAUSE_MILLIS = 1_000;
-  private static final long HEAP_POLL_MILLIS = 200;
 
   private final NodeConfig config;
   private final Consumer<String> log;
   private final CompletableFuture<String> failure = new CompletableFuture<>();
-  private final HeapLimiter heap = HeapLimiter.ofThisProcess();
   private final EventLog events;
   private final NodeFaults faults;
   private final DataDirectory data;
@@ -284,16 +281,6 @@ final class Node {
     return failure;
   }
 
-  /** Limits the heap of this process until the node fails, and returns the reason. */
-  String limitHeapUntilFailure() throws InterruptedException {
-    CountDownLatch failed = new CountDownLatch(1);
-    var _ = failure.thenRun(failed::countDown);
-    while (!failed.await(HEAP_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-      heap.check(System.nanoTime());
-    }
-    return failure.join();
-  }
-
   /**
    * Transfers leadership, rejects new requests, waits for those in flight for a limited time, and
    * closes everything.
@@ -332,9 +319,6 @@ final class Node {
       if (memberLinks.isRemoved(members)) {
         removed(config.self() + " was removed from the cluster and can be stopped");
       }
-    }
-    if (event instanceof ReplicaEvent.SnapshotTaken) {
-      heap.snapshotTaken(System.nanoTime());
     }
   }
 

@@ -305,7 +305,6 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
 
   private void run() {
     List<Runnable> events = new ArrayList<>();
-    boolean isBusy = false;
     int lingeringBatches = 0;
     nextTick = clock.getAsLong() + tickNanos;
     try {
@@ -318,13 +317,10 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
         if (lingeringBatches > 0) {
           // Like PostgreSQL's commit_delay: more requests share one message and one fsync.
           LockSupport.parkNanos(LINGER_NANOS);
-        } else if (isBusy) {
-          yieldToClients();
         }
         mailbox.drainTo(events, MAX_BATCH);
         lingeringBatches =
             events.size() >= LARGE_BATCH ? LINGERING_BATCHES : Math.max(0, lingeringBatches - 1);
-        isBusy = events.size() > 1;
         // Quiet ticks passed before these events arrived. Ticks missed in a stall run after them: a
         // message from the leader may keep this node from starting an election.
         boolean timePassed = quiet > 0 && passQuietTicks(quiet);
@@ -341,15 +337,6 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  /**
-   * Lets other threads submit their requests first, so that these share one message and one fsync.
-   * Only an optimization. A single client gains nothing, and other programs may take the processor.
-   */
-  @SuppressWarnings("ThreadPriorityCheck")
-  private static void yieldToClients() {
-    Thread.yield();
   }
 
   private boolean reportPersisted() {

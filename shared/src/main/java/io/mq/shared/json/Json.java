@@ -15,7 +15,6 @@ import java.io.OutputStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
-import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,18 +57,6 @@ public final class Json {
   }
 
   private Json() {}
-
-  /**
-   * Loads {@link BigDecimal} on another thread. Jackson's parsers need it, and JDK 25 takes 30 ms
-   * to initialize it. Call this first in a program.
-   */
-  public static void preload() {
-    Thread.ofPlatform().daemon().name("preload").start(Json::loadBigDecimal);
-  }
-
-  private static void loadBigDecimal() {
-    var _ = BigDecimal.ZERO;
-  }
 
   /**
    * Parses an object.
