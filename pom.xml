@@ -38,11 +38,13 @@
     <picocli.version>4.7.7</picocli.version>
     <pty4j.version>0.13.12</pty4j.version>
     <slf4j.version>2.0.18</slf4j.version>
+    <source-sans.version>5.2.5</source-sans.version>
     <teavm.version>0.16.0</teavm.version>
 
     <!-- Build tools. -->
     <errorprone.version>2.52.0</errorprone.version>
     <google-java-format.version>1.37.0</google-java-format.version>
+    <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.15.0</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
@@ -59,6 +61,14 @@
 
     <!-- "check" fails on ill-formatted files, "write" rewrites them (see .ci/format). -->
     <format>check</format>
+    <!-- mvn verify runs the end-to-end tests of the README's tour. -Pe2e runs all of them, and -Psoak also the
+         tests that are long or limit the wall time. -->
+    <e2e.tests>**/ReadmeTourIT.java</e2e.tests>
+    <tests.left.out>soak</tests.left.out>
+    <!-- End-to-end tests often wait, so more run at a time than there are cores. Most of their nodes run for
+         seconds: too short for the second compiler, or for compiling early what was hot in the training run. -->
+    <e2e.forks>3</e2e.forks>
+    <e2e.java.options>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</e2e.java.options>
     <test.jvm>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
     <!-- Tests that mostly wait are marked CONCURRENT and run beside the others of their class. -->
     <test.concurrency>
@@ -245,6 +255,7 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
+            <excludedGroups>${tests.left.out}</excludedGroups>
             <forkCount>3</forkCount>
             <!-- Most tests end before the second compiler pays. -->
             <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
@@ -257,31 +268,27 @@
           <configuration>
             <silent>true</silent>
           </configuration>
-        </plugin>
-        <plugin>
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>exec-maven-plugin</artifactId>
-          <version>${exec-maven-plugin.version}</version>
           <executions>
             <execution>
               <!-- Both programs run it before their jar is written, so that a jar has all it needs. -->
               <id>libraries</id>
               <phase>none</phase>
               <goals>
-                <goal>exec</goal>
+                <goal>copy-dependencies</goal>
               </goals>
               <configuration>
-                <executable>java</executable>
-                <arguments>
-                  <argument>-XX:+UseSerialGC</argument>
-                  <argument>-XX:TieredStopAtLevel=1</argument>
-                  <argument>${maven.multiModuleProjectDirectory}/build/Libraries.java</argument>
-                  <classpath/>
-                  <argument>${project.basedir}/target/lib</argument>
-                </arguments>
+                <includeScope>runtime</includeScope>
+                <outputDirectory>${project.basedir}/target/lib</outputDirectory>
+                <overWriteReleases>true</overWriteReleases>
+                <overWriteSnapshots>true</overWriteSnapshots>
               </configuration>
             </execution>
           </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>${exec-maven-plugin.version}</version>
         </plugin>
         <plugin>
           <artifactId>maven-toolchains-plugin</artifactId>
@@ -313,6 +320,30 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>e2e</id>
+      <properties>
+        <e2e.tests>**/*IT.java</e2e.tests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Those of one class alone: mvn verify -Psoak -Dit.test=SoakIT -->
+      <id>soak</id>
+      <properties>
+        <e2e.tests>**/*IT.java</e2e.tests>
+        <tests.left.out/>
+        <!-- Tests that measure time run alone, with the nodes as users run them. -->
+        <e2e.forks>1</e2e.forks>
+        <e2e.java.options/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- mvn -Pdist package: one archive that needs no JDK. No test can stop an installation. -->
+      <id>dist</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
     <profile>
       <!-- The playground takes 20 seconds to build. -Dquick leaves it out, unless -Dpage asks for it. -->
       <id>page</id>

@@ -40,10 +40,9 @@
       <artifactId>jline-terminal-ffm</artifactId>
     </dependency>
     <dependency>
-      <!-- Only mqctl ui needs it, and takes it from mqnode (see UiLoader). -->
+      <!-- Serves mqctl ui. -->
       <groupId>io.javalin</groupId>
       <artifactId>javalin</artifactId>
-      <scope>provided</scope>
     </dependency>
 
     <dependency>
@@ -52,10 +51,9 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- pty4j logs. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-      <scope>test</scope>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
@@ -96,12 +94,15 @@
               <classpathPrefix>lib/</classpathPrefix>
               <useUniqueVersions>false</useUniqueVersions>
             </manifest>
+            <manifestEntries>
+              <!-- JLine reaches the terminal through native calls. -->
+              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+            </manifestEntries>
           </archive>
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
+        <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
             <id>libraries</id>

@@ -21,8 +21,7 @@
     <skipping>allowed</skipping>
     <!-- -Dtrain.skip leaves out the training runs behind the caches for a fast start. -->
     <train.skip>false</train.skip>
-    <!-- JUnit tags of tests that take too long for every build; -Psoak runs them too. -->
-    <tests.left.out>soak</tests.left.out>
+    <soak.messages>2000000</soak.messages>
   </properties>
 
   <dependencies>
@@ -78,7 +77,7 @@
           <workingDirectory>${project.basedir}/..</workingDirectory>
           <failIfNoTests>true</failIfNoTests>
           <includes>
-            <include>**/*IT.java</include>
+            <include>${e2e.tests}</include>
           </includes>
           <argLine>${test.jvm}</argLine>
           <trimStackTrace>false</trimStackTrace>
@@ -86,18 +85,18 @@
           <systemPropertyVariables>
             <!-- The tests find the launchers there. -->
             <mq.home>${maven.multiModuleProjectDirectory}</mq.home>
+            <mq.soak.messages>${soak.messages}</mq.soak.messages>
           </systemPropertyVariables>
         </configuration>
         <executions>
           <execution>
-            <!-- These tests often wait, so more run at a time than there are cores. -->
             <id>end-to-end</id>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
             <configuration>
-              <forkCount>3</forkCount>
+              <forkCount>${e2e.forks}</forkCount>
               <!-- The nodes do the work; the test JVMs need no second compiler. -->
               <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
               <properties>
@@ -106,29 +105,8 @@
               <!-- The longest tests start first. -->
               <runOrder>alphabetical</runOrder>
               <environmentVariables>
-                <!-- Most nodes run for seconds: too short for the second compiler, or for compiling early
-                     what was hot in the training run. -->
-                <MQ_JAVA_OPTS>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</MQ_JAVA_OPTS>
+                <MQ_JAVA_OPTS>${e2e.java.options}</MQ_JAVA_OPTS>
               </environmentVariables>
-              <excludes>
-                <exclude>**/FailoverTimesIT.java</exclude>
-                <exclude>**/RollingRestartIT.java</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Tests that measure time run alone. -->
-            <id>times</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-            <configuration>
-              <includes combine.self="override">
-                <include>**/FailoverTimesIT.java</include>
-                <include>**/RollingRestartIT.java</include>
-              </includes>
-              <summaryFile>${project.build.directory}/failsafe-reports/failsafe-times.xml</summaryFile>
             </configuration>
           </execution>
         </executions>
@@ -200,7 +178,6 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- mvn -Pdist package: one archive that needs no JDK. -->
       <id>dist</id>
       <properties>
         <!-- The archive's own Java runtime needs caches of its own. -->
@@ -229,26 +206,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- The long tests too. Those of SoakIT alone: mvn verify -Psoak -Dit.test=SoakIT -->
-      <id>soak</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <mq.soak.messages>${soak.messages}</mq.soak.messages>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-      <properties>
-        <soak.messages>2000000</soak.messages>
-        <tests.left.out/>
-      </properties>
     </profile>
   </profiles>
 </project>

@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # the variables named below come from the launchers
-# Sourced by mqctl/bin/mqctl and mqnode/bin/mqnode, which set $root, $name (of module and jar),
-# $main (the main class), $flags (of the JVM) and $aot_flags (with a start-up cache). POSIX sh. Starts
-# almost no processes before java, because each one delays the program.
+# Sourced by mqctl/bin/mqctl and mqnode/bin/mqnode, which set $root, $name (of module and jar), and the
+# JVM's flags: $collector, $flags and $cache_flags (for the start-up cache). POSIX sh. Starts almost no
+# processes before java, because each one delays the program.
 
 # Resolves the symbolic links of $1 into $followed. The launchers do the same to find this file.
 follow() {
@@ -59,14 +59,30 @@ find_java() {
   fail 127 "needs a JDK 25 or later and found none; install one, or name its folder in MQ_JAVA_HOME."
 }
 
+# Succeeds if a source file has changed since the last build, as after git pull. An installed archive has no sources.
+outdated() {
+  [ -f "$root/pom.xml" ] && [ "${MQ_BUILT-}" != "$root" ] || return 1
+  # Maven writes only the jars whose modules have changed, so the newest one says when it last ran.
+  newest=$jar
+  for product in "$stamp" "$root"/mqctl/target/mqctl.jar "$root"/mqnode/target/mqnode.jar "$root"/shared/target/*.jar; do
+    # shellcheck disable=SC3013 # every sh in use has -nt, and POSIX since 2024
+    [ "$product" -nt "$newest" ] && newest=$product
+  done
+  [ -n "$(find "$root/pom.xml" "$root"/*/pom.xml "$root"/*/src/main -newer "$newest" 2> /dev/null)" ]
+}
+
 # The jar is written last, and is incomplete during a build.
 built() {
-  [ -f "$jar" ] && [ ! -d "$lock" ]
+  [ -f "$jar" ] && [ ! -d "$lock" ] && ! outdated
 }
 
 build() {
   [ -f "$root/pom.xml" ] || fail 1 "$jar is missing."
-  mkdir -p "$root/target"
+  mkdir -p "$root/target" 2> /dev/null
+  if [ -f "$jar" ] && [ ! -d "$lock" ] && ! { [ -w "$root/target" ] && command -v mvn > /dev/null; }; then
+    echo "$name: running an outdated build; to update it, run mvn -Dquick package in $root" >&2
+    return
+  fi
   waited=0
   until mkdir "$lock" 2> /dev/null; do
     [ -d "$lock" ] || fail 1 "cannot write to $root/target."
@@ -88,16 +104,24 @@ build() {
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP PIPE
   echo $$ > "$lock/pid"
-  if [ ! -f "$jar" ]; then
+  if [ ! -f "$jar" ] || outdated; then
     command -v mvn > /dev/null ||
       fail 127 "is not built yet, which takes Maven (mvn), and none is on the PATH."
-    echo "$name: first use, building the project (later starts do not wait for this)" >&2
-    log=$root/target/first-build.log
+    if [ -f "$jar" ]; then
+      echo "$name: the sources have changed, building the project again" >&2
+    else
+      echo "$name: first use, building the project (later starts do not wait for this)" >&2
+    fi
+    # Maven would overwrite the jars in place, and running nodes still read them.
+    rm -rf "$root"/mqctl/target/mqctl.jar "$root"/mqnode/target/mqnode.jar "$root"/mqctl/target/lib "$root"/mqnode/target/lib \
+      "$root"/mqnode/page/target/playground.html
+    log=$root/target/build.log
     (cd "$root" && JAVA_HOME=$java_home exec mvn -B -ntp -q -Dquick package) \
       < /dev/null > "$log" 2>&1 || {
       cat "$log" >&2
       fail 1 "the build failed; the reason is above."
     }
+    : > "$stamp"
   fi
   rm -rf "$lock"
   trap - EXIT INT TERM HUP PIPE
@@ -118,22 +142,27 @@ launch() {
   jar=$root/$name/target/$name.jar
   lib=$root/$name/target/lib
   aot=$root/$name/target/$name.aot
-  lock=$root/target/first-build.lock
+  lock=$root/target/build.lock
+  stamp=$root/target/built
   find_java
   # MQ_BUILDING: a training run, which is part of the build.
   [ -n "${MQ_BUILDING-}" ] || built || build
-  # Without the locale data of all languages, which no message needs, a start takes 50 ms less.
-  set -- "-Dmq.home=$root" -Djava.locale.providers=SPI -cp "$jar" "$main" "$@"
+  # The nodes that mqctl starts belong to this build: an edit during a chaos run must not hold up a restart.
+  export MQ_BUILT="$root"
+  # The JVM refuses to start with two collectors, so one that the user names replaces ours.
+  case "${MQ_JAVA_OPTS-} ${JDK_JAVA_OPTIONS-} ${JAVA_TOOL_OPTIONS-}" in
+    *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC*) collector= ;;
+  esac
+  # -AOTAdapterCaching: keeps machine code out of the cache, because an older CPU may not run it.
+  # -Xlog:disable: hides the warning about an unusable cache, which only costs time.
+  cache_flags="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -Xlog:disable $cache_flags"
+  set -- "-Dmq.home=$root" -jar "$jar" "$@"
   if [ -n "${MQ_AOT_TRAIN-}" ]; then
     # A training run: the JVM writes the cache when it ends.
     set -- "-XX:AOTCacheOutput=$MQ_AOT_TRAIN" "$@"
   elif cache_fits; then
-    # shellcheck disable=SC2086 # flags are words
-    set -- "-XX:AOTCache=$aot" ${aot_flags-} "$@"
+    set -- "-XX:AOTCache=$aot" "$@"
   fi
-  # -Xlog:disable: hides the warning about an unusable cache, which only costs time.
-  # -XX:-UsePerfData: the JVM's counters are in a mapped file, so that updates can wait for a busy
-  # disk. Creating it takes time, and updating it wakes an idle JVM.
   # shellcheck disable=SC2086 # flags are words
-  exec "$java_home/bin/java" $flags -Xlog:disable -XX:-UsePerfData ${MQ_JAVA_OPTS-} "$@"
+  exec "$java_home/bin/java" $collector $flags $cache_flags ${MQ_JAVA_OPTS-} "$@"
 }

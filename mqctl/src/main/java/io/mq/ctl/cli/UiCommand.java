@@ -2,12 +2,11 @@ package io.mq.ctl.cli;
 
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.script.CommandRunner;
+import io.mq.ctl.ui.UiServer;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -43,36 +42,10 @@ final class UiCommand extends BaseCommand {
     try (Context page = context().copy(cluster)) {
       CommandTree client = new CommandTree(page);
       CommandRunner operator = client.forBackground().orElseThrow();
-      serve(cluster, client, operator);
+      UiServer.serve(cluster, port, client, operator, runs, this::opened);
     }
     note("The cluster was removed.");
     return ExitCode.OK;
-  }
-
-  /** Calls {@code UiServer.serve}, which needs a class loader of its own. */
-  private void serve(Cluster cluster, CommandRunner client, CommandRunner operator)
-      throws Exception {
-    Consumer<String> opened = this::opened;
-    Thread thread = Thread.currentThread();
-    ClassLoader before = thread.getContextClassLoader();
-    try (UiLoader loader = new UiLoader(Path.of(System.getProperty("mq.home", "")))) {
-      thread.setContextClassLoader(loader);
-      loader
-          .loadClass("io.mq.ctl.ui.UiServer")
-          .getMethod(
-              "serve",
-              Cluster.class,
-              int.class,
-              CommandRunner.class,
-              CommandRunner.class,
-              Path.class,
-              Consumer.class)
-          .invoke(null, cluster, port, client, operator, runs, opened);
-    } catch (InvocationTargetException e) {
-      throw e.getCause() instanceof Exception cause ? cause : e;
-    } finally {
-      thread.setContextClassLoader(before);
-    }
   }
 
   private void opened(String link) {

@@ -3,8 +3,6 @@
  * what the nodes report into a journal, {@code LiveJournal} keeps its last minutes, and {@code
  * UiServer} sends them to the page, which is in {@code shared.page}.
  *
- * <p>Import rule: Javalin, the services of {@code ctl} and the JDK; never picocli or JLine. No
- * other package may use this one: {@code UiLoader} loads it together with Javalin, which is not on
- * the class path of {@code mqctl}.
+ * <p>Import rule: Javalin, the services of {@code ctl} and the JDK; never picocli or JLine.
  */
 package io.mq.ctl.ui;

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * acknowledgement of a put that was sent after it. Default timing, five nodes; {@code
  * -Dmq.failover.rounds=N} for another number of rounds.
  */
+@Tag("soak")
 @Timeout(300)
 class FailoverTimesIT {
 

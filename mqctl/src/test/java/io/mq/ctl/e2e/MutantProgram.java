@@ -32,7 +32,7 @@ final class MutantProgram {
       throw new AssertionError(bugs + " is missing; mvn package makes it");
     }
     // The start-up cache fits as long as the class path begins with what it was made of.
-    return ("'%s' -XX:+UseSerialGC -Xmx256m -XX:AOTCache='%s' -Xlog:disable $MQ_JAVA_OPTS"
+    return ("'%s' -XX:+UseG1GC -Xmx256m -XX:AOTCache='%s' -Xlog:disable $MQ_JAVA_OPTS"
             + " -cp '%s:%s' %s")
         .formatted(
             Path.of(System.getProperty("java.home"), "bin", "java"),
