@@ -44,26 +44,28 @@
       </exclusions>
     </dependency>
 
-    <!-- The libraries of mqctl's tests. -->
     <dependency>
-      <groupId>io.javalin</groupId>
-      <artifactId>javalin</artifactId>
+      <!-- For the list of licenses. The tests start mqnode as a process. -->
+      <groupId>io.mq</groupId>
+      <artifactId>mqnode</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
     </dependency>
+    <!-- The libraries of mqctl's tests. -->
     <dependency>
       <groupId>org.jetbrains.pty4j</groupId>
       <artifactId>pty4j</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sqs</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>url-connection-client</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -185,6 +187,67 @@
       </properties>
       <build>
         <plugins>
+          <plugin>
+            <!-- build/dist adds the licenses and notices that the jars contain themselves. -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <version>${license-maven-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>libraries</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+                <configuration>
+                  <acceptPomPackaging>true</acceptPomPackaging>
+                  <includedScopes>compile,runtime</includedScopes>
+                  <excludedGroups>io\.mq</excludedGroups>
+                  <failOnMissing>true</failOnMissing>
+                  <outputDirectory>${project.basedir}/target/licenses</outputDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <id>servlet-api</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>update-project-license</goal>
+                </goals>
+                <configuration>
+                  <licenseName>epl_only_v2</licenseName>
+                  <licenseFile>${project.basedir}/target/licenses/EPL-2.0.txt</licenseFile>
+                </configuration>
+              </execution>
+              <execution>
+                <id>jline</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>update-project-license</goal>
+                </goals>
+                <configuration>
+                  <licenseName>bsd_3</licenseName>
+                  <inceptionYear>2002</inceptionYear>
+                  <copyrightOwners>the original authors of JLine</copyrightOwners>
+                  <licenseFile>${project.basedir}/target/licenses/BSD-3-Clause.txt</licenseFile>
+                </configuration>
+              </execution>
+              <execution>
+                <id>most-libraries</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>update-project-license</goal>
+                </goals>
+                <configuration>
+                  <licenseName>apache_v2</licenseName>
+                  <licenseFile>${project.basedir}/target/licenses/Apache-2.0.txt</licenseFile>
+                </configuration>
+              </execution>
+            </executions>
+            <configuration>
+              <organizationName>mq</organizationName>
+              <inceptionYear>2026</inceptionYear>
+            </configuration>
+          </plugin>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,8 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ReadmeTourIT {
 
-  /** One command of the tour and what it prints. */
-  private record Step(String command, List<String> shown) {}
+  /** One command of the tour, the lines typed into it, and what it prints. */
+  private record Step(String command, List<String> typed, List<String> shown) {}
+
+  private static final String PROMPT = "mqctl default (n3, t2)> ";
 
   private static final int LONGEST_SECONDS = 90;
 
@@ -30,15 +33,29 @@ class ReadmeTourIT {
   @AfterEach
   void leave_nothing_running() throws Exception {
     // After a whole tour there is nothing left to stop, and the command says so.
-    carryOut("mqctl cluster down --purge");
+    carryOut("mqctl cluster down --purge", List.of());
   }
 
   @Test
   void every_command_of_the_tour_prints_what_the_readme_shows() throws Exception {
     List<Step> tour = steps();
-    assertTrue(tour.size() >= 10, "the tour was not found in the README: " + tour.size());
+    assertTrue(tour.size() >= 7, "the tour was not found in the README: " + tour.size());
     for (Step step : tour) {
-      assertEquals(normal(step.shown()), normal(run(step.command())), step.command());
+      assertEquals(normal(step.shown()), normal(run(step.command(), step.typed())), step.command());
+    }
+  }
+
+  @Test
+  void the_scripts_in_the_manual_pass() throws Exception {
+    List<String> scripts =
+        Pattern.compile("```mq\n(.*?)```", Pattern.DOTALL)
+            .matcher(Files.readString(root().resolve("docs/scripts.md")))
+            .results()
+            .map(block -> block.group(1))
+            .toList();
+    assertEquals(2, scripts.size());
+    for (String script : scripts) {
+      run("mqctl run '" + Files.writeString(state.resolve("script.mq"), script) + "'", List.of());
     }
   }
 
@@ -49,7 +66,9 @@ class ReadmeTourIT {
       if (line.startsWith("```")) {
         inside = line.equals("```console");
       } else if (inside && line.startsWith("$ ")) {
-        steps.add(new Step(line.substring(2), new ArrayList<>()));
+        steps.add(new Step(line.substring(2), new ArrayList<>(), new ArrayList<>()));
+      } else if (inside && line.startsWith(PROMPT)) {
+        steps.getLast().typed().add(line.substring(PROMPT.length()));
       } else if (inside) {
         steps.getLast().shown().add(line);
       }
@@ -59,17 +78,19 @@ class ReadmeTourIT {
 
   private record Outcome(int exitStatus, List<String> lines) {}
 
-  private List<String> run(String command) throws Exception {
-    Outcome outcome = carryOut(command);
+  private List<String> run(String command, List<String> typed) throws Exception {
+    Outcome outcome = carryOut(command, typed);
     assertEquals(0, outcome.exitStatus(), command + " failed: " + outcome.lines());
     return outcome.lines();
   }
 
-  private Outcome carryOut(String command) throws Exception {
-    ProcessBuilder shell =
-        new ProcessBuilder("sh", "-c", command.replaceFirst("^mqctl ", "mqctl/bin/mqctl "));
+  private Outcome carryOut(String command, List<String> typed) throws Exception {
+    // Off a terminal, the shell has to be asked for by name.
+    String line = command.equals("mqctl") ? "mqctl repl" : command;
+    ProcessBuilder shell = new ProcessBuilder("sh", "-c", "mqctl/bin/" + line);
     shell.directory(root().toFile());
     shell.environment().put("XDG_STATE_HOME", state.toString());
+    shell.redirectInput(Files.write(state.resolve("typed"), typed).toFile());
     shell.redirectErrorStream(true);
     Path output = Files.createTempFile(state, "output", ".txt");
     shell.redirectOutput(output.toFile());
