@@ -73,7 +73,7 @@ public record RunSpec(
   /**
    * Reads the arguments of an earlier run.
    *
-   * @throws ClusterException if the run has no verdict, or one of an older version
+   * @throws ClusterException if the run has no verdict
    * @throws IOException if the verdict cannot be read
    */
   public static RunSpec read(RunFolder folder) throws IOException {
@@ -81,15 +81,27 @@ public record RunSpec(
       throw ClusterException.usage(folder.path() + " has no verdict.json: the run did not finish.");
     }
     JsonObject run = Json.parse(Files.readString(folder.verdict())).object("run");
-    if (!run.has("workload") || !run.object("workload").has("kind")) {
-      throw ClusterException.usage(
-          "%s was recorded by an older version; repeat it with mqctl chaos run --schedule %s."
-              .formatted(folder.path(), folder.schedule()));
-    }
     return new RunSpec(
         run.has("nodes") ? Optional.of((int) run.number("nodes")) : Optional.empty(),
         run.has("file") ? Optional.of(Path.of(run.text("file"))) : Optional.empty(),
         Optional.ofNullable(run.text("maelstrom", null)),
-        run.object("workload").as(WorkloadPlan.class));
+        workload(run));
+  }
+
+  private static WorkloadPlan workload(JsonObject run) throws IOException {
+    if (run.has("workload")) {
+      return run.object("workload").as(WorkloadPlan.class);
+    }
+    // Release 00dd57ab had only queues, and kept these fields beside the others.
+    try {
+      return new WorkloadPlan(
+          (int) run.number("clients"),
+          (int) run.number("rate"),
+          (int) run.number("topics"),
+          WorkloadPlan.Sessions.valueOf(run.text("sessions")),
+          WorkloadPlan.DEFAULT.timeoutMillis());
+    } catch (IllegalArgumentException e) {
+      throw run.wrong("sessions", "ALL, HALF or NONE");
+    }
   }
 }

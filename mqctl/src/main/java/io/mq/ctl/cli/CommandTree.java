@@ -27,7 +27,7 @@ public final class CommandTree implements CommandRunner {
                + " explain doctor kill pause resume power-loss crash-loop wipe elect"
                + " transfer-leader kill-leader pause-leader isolate-leader isolate partition fault"
                + " heal chaos bench playground run repl wait when select help man completion"
-               + " complete proxies version")
+               + " complete values proxies version")
               .split(" "));
 
   private final Context context;
@@ -91,6 +91,7 @@ public final class CommandTree implements CommandRunner {
       case "completion" -> new HelpCommands.Completion();
       case "man" -> new HelpCommands.Man();
       case "complete" -> new HelpCommands.Complete();
+      case "values" -> new ValuesCommand();
       case "proxies" -> new ProxiesCommand();
       case "version" -> new HelpCommands.PrintVersion();
       case "help" -> new HelpCommands.Help();

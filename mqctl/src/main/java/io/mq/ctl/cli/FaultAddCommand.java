@@ -105,6 +105,9 @@ final class FaultAddCommand extends CommandGroup {
     }
   }
 
+  /** The deprecated way to give a clock jump a negative distance. */
+  private static final String BACK = "--back";
+
   private static final Parameter DELAY =
       new Parameter("--delay", "delayMillis", Unit.TIME, null, "Delay, such as 200ms");
   private static final Parameter JITTER =
@@ -194,6 +197,9 @@ final class FaultAddCommand extends CommandGroup {
           .description(kind.description())
           .footer("  mqctl fault add " + kind.type() + " " + kind.example());
       kind.parameters().forEach(parameter -> spec.addOption(parameter.toOption()));
+      if (kind.type() == Effect.Type.CLOCK_JUMP) {
+        spec.addOption(OptionSpec.builder(BACK).hidden(true).description("Deprecated").build());
+      }
       add.addSubcommand(kind.type().toString(), spec);
     }
     return add;
@@ -219,6 +225,10 @@ final class FaultAddCommand extends CommandGroup {
       fields.put("effect", kind.type().toString());
       for (Parameter each : kind.parameters()) {
         String text = spec.findOption(each.name()).getValue();
+        if (spec.commandLine().getParseResult().hasMatchedOption(BACK) && !text.startsWith("-")) {
+          text = "-" + text;
+          note(BACK + " is deprecated; use " + each.name() + " " + text + ".");
+        }
         fields.put(each.field(), each.unit().parse(each.name(), text));
       }
       try {

@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.script.Interpreter;
 import io.mq.ctl.script.LineReader;
 import io.mq.ctl.script.LineReader.Line;
+import io.mq.ctl.script.Recording;
 import io.mq.ctl.script.Script;
 import io.mq.ctl.script.TextLines;
 import java.io.BufferedReader;
@@ -59,14 +60,30 @@ final class RunCommand extends BaseCommand {
       description = "Wait for Enter before each command; q and Enter ends the script")
   boolean step;
 
+  @Option(names = "--record", paramLabel = "FILE", hidden = true, description = "Deprecated")
+  Path record;
+
   @Override
   ExitCode run() throws Exception {
     if (step && script.equals(STDIN)) {
       throw ClusterException.usage("--step reads from stdin; pass the script as a file.");
     }
     passOptionsOn();
-    PrintWriter out = out();
-    PrintWriter err = err();
+    if (record == null) {
+      return run(out(), err());
+    }
+    if (Files.exists(record)
+        && Files.exists(Path.of(script))
+        && Files.isSameFile(record, Path.of(script))) {
+      throw ClusterException.usage("--record would overwrite the script " + script + ".");
+    }
+    note("--record is deprecated; use asciinema rec -c 'mqctl run FILE'.");
+    try (Recording recording = new Recording(record, script, context().environment())) {
+      return run(recording.tee(out()), recording.tee(err()));
+    }
+  }
+
+  private ExitCode run(PrintWriter out, PrintWriter err) throws IOException {
     BufferedReader in =
         new BufferedReader(new InputStreamReader(context().in(), StandardCharsets.UTF_8));
     Reader file = script.equals(STDIN) ? in : Files.newBufferedReader(requireFile(Path.of(script)));

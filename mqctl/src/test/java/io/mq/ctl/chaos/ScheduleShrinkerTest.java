@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.ScheduleShrinker.Result;
-import io.mq.ctl.cluster.ClusterException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -106,12 +105,13 @@ class ScheduleShrinkerTest {
   }
 
   @Test
-  void refuses_runs_of_older_versions(@TempDir Path run) throws Exception {
-    Files.writeString(run.resolve("verdict.json"), "{\"run\": {\"workload\": {\"clients\": 8}}}");
+  void reads_the_arguments_of_a_run_of_the_first_release(@TempDir Path run) throws Exception {
+    Files.writeString(
+        run.resolve("verdict.json"),
+        "{\"run\":{\"nodes\":5,\"clients\":2,\"rate\":20,\"topics\":1,\"sessions\":\"NONE\"}}");
 
-    ClusterException refused =
-        assertThrows(ClusterException.class, () -> RunSpec.read(new RunFolder(run)));
-
-    assertTrue(refused.getMessage().contains("recorded by an older version"), refused.getMessage());
+    assertEquals(
+        "mqctl chaos run -n 5 -c 2 --rate 20 --topics 1 --sessions none --schedule s.yaml",
+        RunSpec.read(new RunFolder(run)).command("s.yaml"));
   }
 }

@@ -126,6 +126,7 @@ class OutputFormatsIT {
     DATA.put("put t a b c d", List.of("topic", "count"));
     DATA.put("get t", List.of("messages"));
     DATA.put("peek t", List.of("messages"));
+    DATA.put("values nodes", List.of("values"));
     DATA.put("version", List.of("version"));
   }
 

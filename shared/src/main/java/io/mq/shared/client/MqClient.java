@@ -50,6 +50,17 @@ public final class MqClient implements AutoCloseable {
     urls = List.copyOf(newUrls);
   }
 
+  /**
+   * Replaces the URLs of the nodes.
+   *
+   * @deprecated use {@link #setUrls}
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of every client.
+  public void ask(List<String> newUrls) {
+    setUrls(newUrls);
+  }
+
   /** Returns a session, whose requests take effect exactly once. */
   public MqSession session() {
     return session(settings.deadlineMillis());

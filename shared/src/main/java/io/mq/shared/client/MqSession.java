@@ -36,6 +36,7 @@ public final class MqSession {
    * @param bytes of all messages
    * @param settings those that differ from the default
    */
+  @SuppressWarnings("deprecation")
   public record TopicInfo(
       String topic,
       long ready,
@@ -43,7 +44,8 @@ public final class MqSession {
       long delayed,
       long nextMessageId,
       long bytes,
-      Map<String, Object> settings) {}
+      Map<String, Object> settings)
+      implements io.mq.shared.client.TopicInfo {}
 
   /**
    * A message that returns to the queue unless it is acknowledged in time.
