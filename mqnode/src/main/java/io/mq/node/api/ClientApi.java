@@ -66,6 +66,7 @@ public final class ClientApi implements AutoCloseable {
                     Handler limited = ctx -> handle(ctx, maxBytes, handler, errors);
                     config.routes.addHttpHandler(method, path, limited);
                     direct.add(method, path, limited);
+                    direct.onSiteRefused(method, path, (ctx, e) -> refuse(ctx, e, errors));
                     if (method.equals(HandlerType.GET)) {
                       // Javalin would call the GET route for HEAD, too.
                       config.routes.head(path, ClientApi::notFound);
@@ -199,6 +200,14 @@ public final class ClientApi implements AutoCloseable {
         throw e;
       }
     };
+  }
+
+  private void refuse(Context ctx, ApiException e, ErrorHandler errors)
+      throws ApiException, IOException {
+    try (Transfer transfer = transfers.begin(ctx)) {
+      errors.handle(ctx, e);
+      transfer.send();
+    }
   }
 
   private static void rethrow(Context ctx, ApiException e) throws ApiException {

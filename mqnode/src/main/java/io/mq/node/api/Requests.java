@@ -40,6 +40,9 @@ final class Requests {
 
   private static final Pattern RECEIPT = Pattern.compile("([1-9][0-9]{0,17})-([1-9][0-9]{0,8})");
 
+  private static final List<String> MESSAGE_FIELDS =
+      List.of("message", "messageBase64", "group", "deduplicationId", "delayMillis", "attributes");
+
   private Requests() {}
 
   static JsonObject json(Context ctx) throws JsonException {
@@ -94,7 +97,7 @@ final class Requests {
     return switch (type.toLowerCase(Locale.ROOT)) {
       case "", "application/octet-stream", "text/plain" ->
           List.of(Message.of(Body.of(Transfer.of(ctx).body())));
-      case "application/json" -> batch(json(ctx));
+      case "application/json" -> batch(ctx, json(ctx));
       default ->
           throw ApiException.badRequest(
               "Content-Type must be application/octet-stream, text/plain or application/json; got "
@@ -102,7 +105,8 @@ final class Requests {
     };
   }
 
-  private static List<Message> batch(JsonObject json) throws ApiException, JsonException {
+  private static List<Message> batch(Context ctx, JsonObject json)
+      throws ApiException, JsonException {
     if (json.has("messages") == json.has("messagesBase64")) {
       throw ApiException.badRequest("specify either messages or messagesBase64");
     }
@@ -110,7 +114,7 @@ final class Requests {
     if (json.fields().get("messages") instanceof List<?> list
         && !list.isEmpty()
         && list.getFirst() instanceof Map) {
-      return withOptions(json.objects("messages"));
+      return withOptions(ctx, json.objects("messages"));
     }
     List<String> values = json.texts(isText ? "messages" : "messagesBase64");
     if (values.isEmpty()) {
@@ -132,11 +136,13 @@ final class Requests {
     }
   }
 
-  private static List<Message> withOptions(List<JsonObject> objects)
+  private static List<Message> withOptions(Context ctx, List<JsonObject> objects)
       throws ApiException, JsonException {
     checkCount(objects);
     List<Message> messages = new ArrayList<>(objects.size());
+    UnknownFields unknown = new UnknownFields();
     for (JsonObject json : objects) {
+      unknown.check(json, MESSAGE_FIELDS, "message option");
       TreeMap<String, String> attributes = new TreeMap<>();
       if (json.has("attributes")) {
         JsonObject texts = json.object("attributes");
@@ -156,6 +162,7 @@ final class Requests {
                   ? base64(json.text("messageBase64"))
                   : message(json.text("message"))));
     }
+    unknown.warn(ctx);
     return messages;
   }
 

@@ -1,6 +1,7 @@
 package io.mq.node.api;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
 import io.mq.node.queue.TopicSettings;
 import io.mq.node.queue.TopicSettings.DeadLetters;
@@ -58,7 +59,18 @@ final class SettingsJson {
 
   private SettingsJson() {}
 
-  /** Returns {@code before} with the changes in a JSON object. */
+  /**
+   * Returns the settings of a new topic from the body of a request, which may have other fields.
+   */
+  static TopicSettings create(Context ctx) throws ApiException, JsonException {
+    JsonObject json = Requests.json(ctx);
+    UnknownFields unknown = new UnknownFields();
+    unknown.check(json, NAMES, "setting");
+    unknown.warn(ctx);
+    return apply(json, TopicSettings.DEFAULT);
+  }
+
+  /** Returns {@code before} with the changes in a JSON object, which has nothing but settings. */
   static TopicSettings read(JsonObject json, TopicSettings before)
       throws ApiException, JsonException {
     for (String name : json.fields().keySet()) {
@@ -67,6 +79,11 @@ final class SettingsJson {
             "unknown setting " + name + "; expected one of " + String.join(", ", NAMES));
       }
     }
+    return apply(json, before);
+  }
+
+  private static TopicSettings apply(JsonObject json, TopicSettings before)
+      throws ApiException, JsonException {
     Limits limits = before.limits();
     return new TopicSettings(
         number(json, DELAY, 0, MAX_DELAY_MILLIS, before.delayMillis()),

@@ -110,9 +110,7 @@ final class V1Routes {
   private void createTopic(Context ctx) throws ApiException, JsonException {
     String topic = Requests.topic(ctx);
     TopicSettings settings =
-        Transfer.of(ctx).body().length == 0
-            ? TopicSettings.DEFAULT
-            : SettingsJson.read(Requests.json(ctx), TopicSettings.DEFAULT);
+        Transfer.of(ctx).body().length == 0 ? TopicSettings.DEFAULT : SettingsJson.create(ctx);
     replica.execute(ctx, new Command.CreateTopic(topic, settings), Result.TopicChanged.class);
     respond(ctx, 201, "topic", topic);
   }

@@ -12,7 +12,7 @@ final class CrossSiteGuard implements Handler {
 
   private final Set<String> hostNames;
 
-  /** A guard that accepts {@code localhost}, IP addresses and {@code hostNames} as host. */
+  /** A guard that accepts IP addresses, private names and {@code hostNames} as host. */
   CrossSiteGuard(Set<String> hostNames) {
     this.hostNames = hostNames;
   }
@@ -21,7 +21,10 @@ final class CrossSiteGuard implements Handler {
   public void handle(Context ctx) throws ApiException {
     Optional<String> objection = CrossSite.objection(ctx::header, hostNames);
     if (objection.isPresent()) {
-      throw new ApiException(ErrorCode.SITE_REFUSED, objection.get());
+      String host = ctx.header("Host");
+      boolean isUnlisted = host != null && !CrossSite.isOwn(host, hostNames);
+      String advice = isUnlisted ? "; add it to host_names in the configuration of the node" : "";
+      throw new ApiException(ErrorCode.SITE_REFUSED, objection.get() + advice);
     }
   }
 }

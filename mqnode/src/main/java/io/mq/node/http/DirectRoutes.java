@@ -3,6 +3,7 @@ package io.mq.node.http;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;
+import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -36,6 +38,13 @@ public final class DirectRoutes {
     default Handler blocking() {
       return ctx -> start(ctx).get().handle(ctx);
     }
+  }
+
+  /** Writes an error response in the format of another API. */
+  @FunctionalInterface
+  public interface Refusal {
+    /** Responds to a request whose body was not read. */
+    void respond(Context ctx, ApiException error) throws ApiException, IOException;
   }
 
   /** Starts a request without blocking. */
@@ -115,6 +124,17 @@ public final class DirectRoutes {
                   .start(ctx)
                   .thenAccept(rest -> ctx.endPoint().onSelector(() -> respond(ctx, rest)));
         });
+  }
+
+  /**
+   * Sets the response of a route to requests that {@link CrossSiteGuard} rejects, whether they are
+   * served directly or not. Call this before the server starts.
+   */
+  public void onSiteRefused(HandlerType method, String path, Refusal refusal) {
+    int parameter = path.indexOf('{');
+    Predicate<String> matches =
+        parameter < 0 ? path::equals : other -> other.startsWith(path.substring(0, parameter));
+    errors.onSiteRefused(ctx -> ctx.method().equals(method) && matches.test(ctx.path()), refusal);
   }
 
   private void addRoute(HandlerType method, String path, Starter starter) {

@@ -8,10 +8,14 @@ import io.mq.shared.json.JsonException;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.ErrorCode.RetryRule;
 import io.mq.shared.wire.Headers;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -28,6 +32,10 @@ final class ErrorResponses {
 
   private final Consumer<String> log;
 
+  /** Filled before the server starts. */
+  private final Map<Predicate<Context>, DirectRoutes.Refusal> foreignRefusals =
+      new LinkedHashMap<>();
+
   /** Creates error responses; {@code log} gets internal errors. */
   ErrorResponses(Consumer<String> log) {
     this.log = log;
@@ -43,9 +51,15 @@ final class ErrorResponses {
         handler -> handler.setErrorHandler(ErrorResponses::jettyError));
   }
 
+  /** See {@link DirectRoutes#onSiteRefused}. */
+  void onSiteRefused(Predicate<Context> requests, DirectRoutes.Refusal refusal) {
+    foreignRefusals.put(requests, refusal);
+  }
+
   /** Responds to a request whose route has thrown an exception. */
   void respond(Throwable e, Context ctx) {
     switch (e) {
+      case ApiException error when error.code() == ErrorCode.SITE_REFUSED -> refuse(error, ctx);
       case ApiException error -> respond(error, ctx);
       case JsonException error -> respond(ApiException.badRequest(error.getMessage()), ctx);
       default -> {
@@ -53,6 +67,25 @@ final class ErrorResponses {
         respond(
             new ApiException(ErrorCode.INTERNAL, "internal error; see the log of this node"), ctx);
       }
+    }
+  }
+
+  /** The guard refuses a request before a route can choose the format of the error. */
+  private void refuse(ApiException error, Context ctx) {
+    for (var foreign : foreignRefusals.entrySet()) {
+      if (foreign.getKey().test(ctx)) {
+        try {
+          foreign.getValue().respond(ctx, error);
+          return;
+        } catch (ApiException | IOException e) {
+          break; // The node's own format is better than no response.
+        }
+      }
+    }
+    respond(error, ctx);
+    if (isRrmq(ctx.path())) {
+      // The header Mq-Error cannot say which setting helps.
+      ctx.result(Json.write(Json.object("success", false, "detail", error.getMessage())));
     }
   }
 

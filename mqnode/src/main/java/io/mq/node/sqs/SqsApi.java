@@ -270,6 +270,7 @@ public final class SqsApi implements AutoCloseable {
       case BAD_REQUEST, TOO_LARGE -> SqsError.INVALID_PARAMETER;
       case DISK_FULL, QUEUES_FULL, TOPIC_FULL, SESSIONS_FULL -> SqsError.THROTTLED;
       case BUSY, NOT_LEADER, NO_LEADER, OUTCOME_UNKNOWN, STOPPING -> SqsError.UNAVAILABLE;
+      case SITE_REFUSED -> SqsError.ACCESS_DENIED;
       case NOT_UPGRADED -> SqsError.UNSUPPORTED;
       default -> SqsError.INTERNAL;
     };

@@ -98,7 +98,12 @@ final class V1ApiTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "{'ttl':1} | unknown setting ttl",
+        "{'delayMilis':1} | unknown setting delayMilis; did you mean delayMillis?",
+        "{'max_messages':1} | did you mean maxMessages?",
+        "{'leaseSeconds':1} | did you mean leaseMillis?",
+        "{'timeToLive':1} | did you mean timeToLiveMillis?",
+        "{'Ordered':true} | did you mean ordered?",
+        "{'soruce':'b'} | did you mean source?",
         "{'delayMillis':-1} | delayMillis must be a whole number from 0 to 86400000; got -1",
         "{'ordered':'yes'} | ordered must be true or false",
         "{'deduplication':'on'} | deduplication must be off, by_id or by_content",
@@ -110,6 +115,37 @@ final class V1ApiTest {
 
     assertEquals(400, refused.statusCode());
     assertTrue(refused.body().contains(detail), refused.body());
+  }
+
+  @Test
+  void a_new_topic_ignores_fields_that_resemble_no_setting_and_says_so() throws Exception {
+    String body =
+        "{\"topic\":\"a\",\"leased\":0,\"resource\":1,\"a\\r\\n\\\"b\":1,\"ordered\":true}";
+
+    HttpResponse<String> created = node.http.call("PUT", "/v1/topics/a", body);
+
+    assertEquals(201, created.statusCode(), created.body());
+    assertEquals(
+        List.of("299 - \"ignored unknown fields: a%0D%0A%22b, leased, resource, topic\""),
+        created.headers().allValues("Warning"));
+    assertTrue(answer("GET", "/v1/topics/a", null).endsWith("{\"ordered\":true}}"));
+    assertEquals(400, node.http.call("PATCH", "/v1/topics/a", body).statusCode());
+  }
+
+  @Test
+  void a_misspelled_option_of_a_message_is_rejected_and_another_field_is_ignored()
+      throws Exception {
+    answer("PUT", "/v1/topics/a", null);
+
+    String misspelled =
+        answer("POST", MESSAGES, "{\"messages\":[{\"message\":\"m\",\"groupId\":\"g\"}]}", JSON);
+    HttpResponse<String> foreign =
+        node.http.call("POST", MESSAGES, "{\"messages\":[{\"message\":\"m\",\"id\":7}]}", JSON);
+
+    assertTrue(misspelled.matches("400 .*groupId; did you mean group\\?.*"), misspelled);
+    assertEquals("{\"firstMessageId\":1,\"count\":1}", foreign.body());
+    assertEquals(
+        List.of("299 - \"ignored unknown fields: id\""), foreign.headers().allValues("Warning"));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.mq.shared.wire;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -13,13 +14,17 @@ import java.util.function.UnaryOperator;
  */
 public final class CrossSite {
 
+  /** Domains that public DNS does not serve, so that no web site can have a name below them. */
+  private static final List<String> PRIVATE_DOMAINS =
+      List.of(".internal", ".local", ".localhost", ".svc");
+
   private CrossSite() {}
 
   /**
    * Returns why a request must be rejected; empty if it is not from another site.
    *
    * @param headers returns the value of a header, or null
-   * @param hostNames that requests may be sent to, besides {@code localhost} and IP addresses
+   * @param hostNames that requests may be sent to, besides IP addresses and private names
    */
   public static Optional<String> objection(UnaryOperator<String> headers, Set<String> hostNames) {
     String host = headers.apply("Host");
@@ -37,12 +42,19 @@ public final class CrossSite {
     return Optional.empty();
   }
 
-  private static boolean isOwn(String host, Set<String> hostNames) {
+  /** Returns true if requests may have this value of the header {@code Host}. */
+  public static boolean isOwn(String host, Set<String> hostNames) {
     String start = withoutLast("0123456789", host);
     String name = start.endsWith(":") ? start.substring(0, start.length() - 1) : host;
-    return name.equalsIgnoreCase("localhost")
-        || isIpAddress(name)
+    return isIpAddress(name)
+        || isPrivate(name)
         || hostNames.stream().anyMatch(name::equalsIgnoreCase);
+  }
+
+  /** Names without a dot are resolved locally, such as those of containers. */
+  private static boolean isPrivate(String name) {
+    String relative = withoutLast(".", lower(name));
+    return name.indexOf('.') < 0 || PRIVATE_DOMAINS.stream().anyMatch(relative::endsWith);
   }
 
   /** Browsers do not resolve a host in brackets or one of only digits and dots. */
