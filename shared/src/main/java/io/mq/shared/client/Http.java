@@ -17,6 +17,7 @@ import okhttp3.Call;
 import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
 import okhttp3.EventListener;
+import okhttp3.Interceptor;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -30,6 +31,14 @@ import okhttp3.Response;
 public final class Http implements AutoCloseable {
 
   private static final MediaType JSON = MediaType.get("application/json");
+
+  private static final String RETRY_AFTER = "Retry-After";
+
+  /**
+   * OkHttp repeats a request after 503 with {@code Retry-After: 0}, and has no setting against it.
+   * The header has this name while the response passes that step.
+   */
+  private static final String HIDDEN_RETRY_AFTER = "Mq-Hidden-Retry-After";
 
   private final OkHttpClient client;
 
@@ -49,8 +58,23 @@ public final class Http implements AutoCloseable {
             .followRedirects(false)
             // It throws an undeclared InterruptedException when a thread is interrupted.
             .fastFallback(false)
+            .addNetworkInterceptor(chain -> rename(chain, RETRY_AFTER, HIDDEN_RETRY_AFTER))
+            .addInterceptor(chain -> rename(chain, HIDDEN_RETRY_AFTER, RETRY_AFTER))
             .eventListenerFactory(Http::sentFlag)
             .build();
+  }
+
+  private static Response rename(Interceptor.Chain chain, String from, String to)
+      throws IOException {
+    Response response = chain.proceed(chain.request());
+    String value = response.header(from);
+    if (value == null) {
+      return response;
+    }
+    // The usual methods throw on values outside ASCII, which a server may send.
+    okhttp3.Headers headers =
+        response.headers().newBuilder().removeAll(from).addUnsafeNonAscii(to, value).build();
+    return response.newBuilder().headers(headers).build();
   }
 
   /**
