@@ -17,3 +17,4 @@ command:
 peer: "{node}=http://{ip}:{peer_port}"
 client: [python3, client.py]
 keeps_data: true
+workload: lin-kv

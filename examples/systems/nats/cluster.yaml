@@ -19,3 +19,4 @@ peer: '"nats://{ip}:{peer_port}"'
 command: [nats-server, -c, nats.conf]
 client: [python3, client.py]
 keeps_data: true
+workload: lin-kv

@@ -25,3 +25,4 @@ command:
   - /usr/lib/rabbitmq/bin/rabbitmq-server
 client: [/usr/bin/python3, client.py]
 keeps_data: true
+workload: queue

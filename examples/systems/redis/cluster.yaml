@@ -31,3 +31,4 @@ command:
     exec redis-server redis.conf
 client: [/usr/bin/python3, client.py]
 keeps_data: true
+workload: g-set

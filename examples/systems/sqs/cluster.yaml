@@ -19,3 +19,4 @@ files:
 client: [python3, client.py]
 no_network_faults: there is only one node
 keeps_data: true
+workload: sqs

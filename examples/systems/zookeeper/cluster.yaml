@@ -29,3 +29,4 @@ peer: "server.{number}={ip}:{internal_port}:{peer_port}"
 no_network_faults: a node of ZooKeeper listens on the very ports that its peers use
 client: [/usr/bin/python3, client.py]
 keeps_data: true
+workload: g-set

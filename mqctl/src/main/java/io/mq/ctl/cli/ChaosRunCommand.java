@@ -9,8 +9,11 @@ import io.mq.ctl.chaos.ScheduleGenerator;
 import io.mq.ctl.chaos.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.WorkloadPlan;
 import io.mq.ctl.cluster.ClusterException;
+import io.mq.ctl.cluster.ProgramState;
 import io.mq.ctl.systems.Systems;
+import io.mq.shared.config.ClusterFileReader;
 import io.mq.shared.config.ConfigException;
+import io.mq.shared.config.OtherProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -118,7 +121,9 @@ final class ChaosRunCommand extends BaseCommand {
   @Option(
       names = "--workload",
       paramLabel = "NAME",
-      description = "What the clients do: ${COMPLETION-CANDIDATES} (default: queue)")
+      description =
+          "What the clients do: ${COMPLETION-CANDIDATES} (default: that of the cluster file, else"
+              + " queue)")
   WorkloadPlan.Kind workload = WorkloadPlan.Kind.QUEUE;
 
   @Option(
@@ -162,6 +167,9 @@ final class ChaosRunCommand extends BaseCommand {
 
   @Override
   ExitCode run() throws Exception {
+    if (!isGiven("--workload") && maelstrom == null) {
+      workload = Systems.defaultWorkload(program());
+    }
     checkOptions();
     long[] seeds = seeds("--seed", seed);
     WorkloadPlan plan = new WorkloadPlan(workload, clients, rate, topics, sessions, timeoutMillis);
@@ -186,6 +194,21 @@ final class ChaosRunCommand extends BaseCommand {
       }
     }
     return worst;
+  }
+
+  /** Returns the program of the cluster under test, unless that is mqnode. */
+  private Optional<OtherProgram> program() throws ConfigException {
+    if (file != null) {
+      return new ClusterFileReader(_ -> {}).read(file).program();
+    }
+    // A missing cluster is reported later, after mistakes in the options.
+    try {
+      return nodes != null
+          ? Optional.empty()
+          : cluster().state().program().map(ProgramState::program);
+    } catch (ClusterException e) {
+      return Optional.empty();
+    }
   }
 
   private void checkOptions() {

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * proxies.json     configuration of the proxies between nodes of another program
  * proxies.log      their output
  * pid              their pid
+ * setup.log        output of the setup command; setup.done exists once that has succeeded
  * n1/              working directory of node n1
  * n1/config.json   its configuration
  * n1/initial.json  the log with which it starts for the first time, if the cluster file has one
@@ -91,7 +92,8 @@ public final class ClusterFolder {
     return folder.resolve("proxies.json");
   }
 
-  Path proxyLogFile() {
+  /** Returns the file with the output of the proxies. */
+  public Path proxyLogFile() {
     return folder.resolve("proxies.log");
   }
 
@@ -220,6 +222,10 @@ public final class ClusterFolder {
         if (elsewhere.isPresent() && !Files.exists(data, LinkOption.NOFOLLOW_LINKS)) {
           Path target = Files.createDirectories(Path.of(elsewhere.get()));
           Files.createSymbolicLink(data, target.toAbsolutePath());
+        } else if (!Files.exists(data, LinkOption.NOFOLLOW_LINKS)
+            && state.program().flatMap(each -> NodeUser.of(each.program())).isPresent()) {
+          // This folder belongs to the cluster, and is deleted with it.
+          Files.createSymbolicLink(data, NodeUser.createDataFolder(name()));
         } else if (elsewhere.isEmpty() && state.program().isPresent()) {
           // mqnode creates its data directory itself: a missing one marks a new node.
           Files.createDirectories(data);

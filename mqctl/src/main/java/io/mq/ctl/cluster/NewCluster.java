@@ -104,22 +104,15 @@ final class NewCluster {
     return new NodeOverrides(own.timing(), own.heap(), own.jvmOptions(), data);
   }
 
-  private static List<PeerPort> ports(PeerPort dialled) {
-    return dialled == PeerPort.BOTH
-        ? List.of(PeerPort.PORT, PeerPort.INTERNAL_PORT)
-        : List.of(dialled);
-  }
-
   /**
    * One for each ordered pair of nodes and each port, and one for the admin API. Nodes of other
-   * systems insist on the same address for all, so they have one proxy each.
+   * systems insist on the same address for all, so they have one proxy for each port.
    */
   private static int proxyPorts(ClusterFile file) {
     int nodes = file.nodes().size();
-    if (file.program().orElseThrow().system().isPresent()) {
-      return nodes + 1;
-    }
-    return nodes * (nodes - 1) * ports(file.program().orElseThrow().peersDial()).size() + 1;
+    OtherProgram program = file.program().orElseThrow();
+    int links = program.system().isPresent() ? nodes : nodes * (nodes - 1);
+    return links * program.peersDial().each().size() + 1;
   }
 
   private static ProgramState program(
@@ -129,11 +122,13 @@ final class NewCluster {
     for (int from = 1; from <= file.nodes().size(); from++) {
       if (program.system().isPresent()) {
         NodeId id = new NodeId(from);
-        proxies.add(new ProgramState.Proxy(id, id, PeerPort.INTERNAL_PORT, free.next()));
+        for (PeerPort port : program.peersDial().each()) {
+          proxies.add(new ProgramState.Proxy(id, id, port, free.next()));
+        }
         continue;
       }
       for (int to = 1; to <= file.nodes().size(); to++) {
-        for (PeerPort port : from == to ? List.<PeerPort>of() : ports(program.peersDial())) {
+        for (PeerPort port : from == to ? List.<PeerPort>of() : program.peersDial().each()) {
           proxies.add(new ProgramState.Proxy(new NodeId(from), new NodeId(to), port, free.next()));
         }
       }

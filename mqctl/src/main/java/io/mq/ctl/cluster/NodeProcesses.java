@@ -44,6 +44,7 @@ final class NodeProcesses {
       throw ClusterException.failed(
           "most nodes are paused, so no leader can be elected; run mqctl resume all.");
     }
+    SetupStep.run(cluster, progress, timeoutMillis);
     await(running, true, timeoutMillis);
   }
 

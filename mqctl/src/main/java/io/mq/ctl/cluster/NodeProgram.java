@@ -64,7 +64,8 @@ public interface NodeProgram {
    */
   static NodeProgram find(Map<String, String> environment, Optional<OtherProgram> other) {
     if (other.isPresent()) {
-      other.get().system().ifPresent(system -> requireInstalled(system.needs(), environment));
+      requireInstalled(other.get().needs(), environment);
+      NodeUser.of(other.get()).ifPresent(_ -> requireInstalled(NodeUser.NEEDS, environment));
       return new Other(other.get());
     }
     String named = environment.getOrDefault("MQNODE", "");
@@ -168,11 +169,17 @@ public interface NodeProgram {
       return new ArrayList<>(program.command(values(folder, state, node)));
     }
 
-    private Map<String, String> values(ClusterFolder folder, ClusterState state, NodeRecord node) {
+    /** Returns the values of all placeholders. */
+    Map<String, String> values(ClusterFolder folder, ClusterState state, NodeRecord node) {
       Map<String, String> values = address(state, node);
       values.put("config", folder.configFile(node.id()).toString());
       values.put("index", Integer.toString(node.id().number() - 1));
       values.put("data", folder.dataFolder(node.id()).toString());
+      if (NodeUser.of(program).isPresent()) {
+        Path data = NodeUser.realPath(folder.dataFolder(node.id()));
+        values.put("config", data.resolve("config.json").toString());
+        values.put("data", data.toString());
+      }
       if (program.system().isPresent()) {
         for (NodeRecord each : state.nodes()) {
           address(state, each).forEach((name, value) -> values.put(each.id() + "." + name, value));
@@ -195,28 +202,27 @@ public interface NodeProgram {
       values.put("ip", node.ip());
       node.chosenPort().ifPresent(port -> values.put("port", port.toString()));
       node.chosenInternalPort().ifPresent(port -> values.put("internal_port", port.toString()));
-      state
-          .program()
-          .flatMap(other -> other.port(node.id(), node.id(), PeerPort.INTERNAL_PORT))
+      Optional<Integer> toClientPort = proxy(state, node, PeerPort.PORT);
+      toClientPort.ifPresent(port -> values.put("proxied_port", port.toString()));
+      proxy(state, node, PeerPort.INTERNAL_PORT)
+          .or(() -> toClientPort)
           .ifPresent(port -> values.put("peer_port", port.toString()));
       return values;
+    }
+
+    private static Optional<Integer> proxy(ClusterState state, NodeRecord node, PeerPort reaches) {
+      return state.program().flatMap(other -> other.port(node.id(), node.id(), reaches));
     }
 
     /** Writes the files of the cluster file before the first start. */
     @Override
     public ProcessIdentity start(ClusterFolder folder, ClusterState state, NodeRecord node) {
-      if (program.system().isPresent()) {
-        Map<String, String> values = values(folder, state, node);
-        program
-            .system()
-            .get()
-            .files()
-            .forEach(
-                (name, text) ->
-                    writeOnce(
-                        folder.dataFolder(node.id()).resolve(name),
-                        OtherProgram.fill(text, values)));
-      }
+      Path data = folder.dataFolder(node.id());
+      Map<String, String> values = values(folder, state, node);
+      program
+          .files()
+          .forEach((name, text) -> writeOnce(data.resolve(name), OtherProgram.fill(text, values)));
+      NodeUser.of(program).ifPresent(user -> user.own(data, program.files().keySet()));
       return NodeProgram.super.start(folder, state, node);
     }
 
@@ -229,7 +235,9 @@ public interface NodeProgram {
     @Override
     public List<String> launcher(ClusterFolder folder, NodeRecord node) {
       String cwd = program.cwd().orElseGet(() -> folder.dataFolder(node.id()).toString());
-      return List.of("/bin/sh", "-c", SCRIPT, cwd);
+      List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, cwd));
+      NodeUser.of(program).ifPresent(user -> words.addAll(user.launcher()));
+      return words;
     }
 
     @Override

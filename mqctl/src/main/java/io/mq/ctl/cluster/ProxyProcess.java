@@ -34,7 +34,7 @@ final class ProxyProcess {
       return;
     }
     ClusterFolder folder = cluster.folder();
-    ClusterFolder.writePrivately(folder.proxyConfigFile(), config(state).write());
+    ClusterFolder.writePrivately(folder.proxyConfigFile(), config(folder, state).write());
     NodeLog log = new NodeLog(folder.proxyLogFile());
     long offset = log.size();
     ProcessIdentity process =
@@ -64,7 +64,7 @@ final class ProxyProcess {
     }
   }
 
-  private static ProxyConfig config(ClusterState state) {
+  private static ProxyConfig config(ClusterFolder folder, ClusterState state) {
     ProgramState program = state.program().orElseThrow();
     Optional<OtherSystem> system = program.program().system();
     Optional<String> noNetworkFaults = system.flatMap(OtherSystem::noNetworkFaults);
@@ -72,7 +72,10 @@ final class ProxyProcess {
         state.adminToken(),
         program.controlPort(),
         state.nodes().stream()
-            .map(node -> new ProxyConfig.Node(node.id(), node.clientUrl()))
+            .map(
+                node ->
+                    new ProxyConfig.Node(
+                        node.id(), node.clientUrl(), folder.nodeFolder(node.id()).toString()))
             .toList(),
         noNetworkFaults.isPresent()
             ? List.of()

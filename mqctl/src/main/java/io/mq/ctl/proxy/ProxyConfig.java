@@ -25,8 +25,22 @@ public record ProxyConfig(
   /** The environment variable that names a node, by which proxies recognize its connections. */
   public static final String NODE_VARIABLE = "MQ_NODE";
 
-  /** A node and the URL of its client API. */
-  public record Node(NodeId id, String clientUrl) {}
+  /** The environment variable that marks a process as a client, which no network fault affects. */
+  public static final String CLIENT_VARIABLE = "MQ_CLIENT";
+
+  /**
+   * A node.
+   *
+   * @param clientUrl of its client API
+   * @param folder with its pid file, its log and its data; null if its processes are not needed
+   */
+  public record Node(NodeId id, String clientUrl, String folder) {
+
+    /** Creates a node as its clients know it. */
+    public Node(NodeId id, String clientUrl) {
+      this(id, clientUrl, null);
+    }
+  }
 
   /**
    * A proxy from one node to another.

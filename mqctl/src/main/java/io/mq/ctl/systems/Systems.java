@@ -8,8 +8,11 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.ProgramState;
 import io.mq.shared.config.OtherProgram;
+import io.mq.shared.config.OtherSystem;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Chooses the system under test by the program that the nodes of a cluster run. */
 public final class Systems {
@@ -34,6 +37,31 @@ public final class Systems {
     return program
         .map(other -> RrmqProgram.traits(nodes, other))
         .orElseGet(() -> workload == Kind.SQS ? MqnodeSqs.traits(nodes) : Mqnode.traits(nodes));
+  }
+
+  /**
+   * Returns the workload of runs that name none.
+   *
+   * @throws ClusterException if the cluster file names an unknown one
+   */
+  public static Kind defaultWorkload(Optional<OtherProgram> program) {
+    String name =
+        program
+            .flatMap(OtherProgram::system)
+            .flatMap(OtherSystem::workload)
+            .orElse(Kind.QUEUE.toString());
+    return Stream.of(Kind.values())
+        .filter(kind -> kind.toString().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                ClusterException.usage(
+                    "workload in the cluster file must be one of %s; got \"%s\"."
+                        .formatted(
+                            Stream.of(Kind.values())
+                                .map(Kind::toString)
+                                .collect(Collectors.joining(", ")),
+                            name)));
   }
 
   /** Opens a running cluster. */

@@ -42,16 +42,24 @@ public final class ClusterFileReader {
           "env",
           "cwd",
           "keeps_data",
-          "client",
-          "peer",
           "files",
           "needs",
+          "client",
+          "peer",
           "one_by_one",
-          "no_network_faults");
+          "no_network_faults",
+          "setup",
+          "user",
+          "leader_only",
+          "workload");
 
   /** The fields that only apply to other programs. */
   private static final List<String> PROGRAM_FIELDS =
       FIELDS.subList(FIELDS.indexOf("command") + 1, FIELDS.size());
+
+  /** The fields that only apply to systems with a client. */
+  private static final List<String> SYSTEM_FIELDS =
+      FIELDS.subList(FIELDS.indexOf("client") + 1, FIELDS.size());
 
   /** The fields of each node. */
   public static final List<String> FIELDS_OF_NODE =
@@ -206,7 +214,7 @@ public final class ClusterFileReader {
     return options;
   }
 
-  private static Optional<OtherProgram> program(ConfigValue root) throws ConfigException {
+  private Optional<OtherProgram> program(ConfigValue root) throws ConfigException {
     Optional<ConfigValue> command = root.field("command");
     if (command.isEmpty()) {
       for (String field : PROGRAM_FIELDS) {
@@ -217,7 +225,6 @@ public final class ClusterFileReader {
       }
       return Optional.empty();
     }
-    Optional<ConfigValue> prefix = root.field("ip_prefix");
     Optional<ConfigValue> dial = root.field("peers_dial");
     PeerPort peersDial = PeerPort.INTERNAL_PORT;
     if (dial.isPresent()) {
@@ -225,33 +232,49 @@ public final class ClusterFileReader {
           PeerPort.parse(dial.get().text())
               .orElseThrow(() -> dial.get().wrong("expected port, internal_port or both"));
     }
-    Optional<ConfigValue> cwd = root.field("cwd");
     return Optional.of(
         new OtherProgram(
             words(command.get()),
-            prefix.isPresent() ? prefix.get().text() : "",
+            text(root, "ip_prefix").orElse(""),
             peersDial,
             texts(root, "env"),
-            cwd.isPresent() ? Optional.of(cwd.get().text()) : Optional.empty(),
+            text(root, "cwd"),
             isTrue(root, "keeps_data"),
+            texts(root, "files"),
+            texts(root, "needs"),
             system(root)));
   }
 
-  private static Optional<OtherSystem> system(ConfigValue root) throws ConfigException {
+  private Optional<OtherSystem> system(ConfigValue root) throws ConfigException {
     Optional<ConfigValue> client = root.field("client");
     if (client.isEmpty()) {
+      for (String field : SYSTEM_FIELDS) {
+        root.field(field)
+            .ifPresent(
+                alone -> warnings.accept(alone.place() + "requires the field client, ignored."));
+      }
       return Optional.empty();
     }
-    Optional<ConfigValue> peer = root.field("peer");
-    Optional<ConfigValue> reason = root.field("no_network_faults");
+    Optional<ConfigValue> setup = root.field("setup");
+    Optional<ConfigValue> user = root.field("user");
+    if (user.isPresent() && !user.get().text().matches("[A-Za-z_][A-Za-z0-9._-]{0,31}")) {
+      throw user.get().wrong("expected the name of a user");
+    }
     return Optional.of(
         new OtherSystem(
             words(client.get()),
-            peer.isPresent() ? peer.get().text() : "",
-            texts(root, "files"),
-            texts(root, "needs"),
+            text(root, "peer").orElse(""),
             isTrue(root, "one_by_one"),
-            reason.isPresent() ? Optional.of(reason.get().text()) : Optional.empty()));
+            text(root, "no_network_faults"),
+            setup.isPresent() ? words(setup.get()) : List.of(),
+            text(root, "user"),
+            isTrue(root, "leader_only"),
+            text(root, "workload")));
+  }
+
+  private static Optional<String> text(ConfigValue root, String field) throws ConfigException {
+    Optional<ConfigValue> found = root.field(field);
+    return found.isPresent() ? Optional.of(found.get().text()) : Optional.empty();
   }
 
   private static boolean isTrue(ConfigValue root, String field) throws ConfigException {

@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param env environment variables
  * @param cwd the folder in which nodes run; empty for the data folder of each
  * @param keepsData whether a killed node has its data when it starts again
+ * @param files templates of files in a node's data folder, written before its first start, by name
+ * @param needs programs and files that must exist, and how to get them
  * @param system more settings if it does not speak the RRMQ API
  */
 public record OtherProgram(
@@ -27,6 +29,8 @@ public record OtherProgram(
     Map<String, String> env,
     Optional<String> cwd,
     boolean keepsData,
+    Map<String, String> files,
+    Map<String, String> needs,
     Optional<OtherSystem> system) {
 
   /** The port that the nodes of another program use among each other. */
@@ -42,6 +46,11 @@ public record OtherProgram(
 
     PeerPort(String word) {
       this.word = word;
+    }
+
+    /** Returns the single ports that this stands for. */
+    public List<PeerPort> each() {
+      return this == BOTH ? List.of(PORT, INTERNAL_PORT) : List.of(this);
     }
 
     /** Returns the name in configuration files. */
@@ -62,13 +71,24 @@ public record OtherProgram(
 
   /** Creates a program without the settings that few need. */
   public OtherProgram(List<String> command, String ipPrefix, PeerPort peersDial) {
-    this(command, ipPrefix, peersDial, Map.of(), Optional.empty(), false, Optional.empty());
+    this(
+        command,
+        ipPrefix,
+        peersDial,
+        Map.of(),
+        Optional.empty(),
+        false,
+        Map.of(),
+        Map.of(),
+        Optional.empty());
   }
 
   /** Copies the collections. */
   public OtherProgram {
     command = List.copyOf(command);
     env = Collections.unmodifiableMap(new LinkedHashMap<>(env));
+    files = Collections.unmodifiableMap(new LinkedHashMap<>(files));
+    needs = Collections.unmodifiableMap(new LinkedHashMap<>(needs));
     if (command.isEmpty()) {
       throw new IllegalArgumentException("the command is empty");
     }
@@ -89,15 +109,9 @@ public record OtherProgram(
         fill(env, here),
         absoluteCwd,
         keepsData,
-        system.map(
-            other ->
-                new OtherSystem(
-                    absolute(other.client(), folder, here),
-                    other.peer(),
-                    other.files(),
-                    fill(other.needs(), here),
-                    other.oneByOne(),
-                    other.noNetworkFaults())));
+        fill(files, here),
+        fill(needs, here),
+        system.map(other -> other.withCommands(words -> absolute(words, folder, here))));
   }
 
   private static List<String> absolute(
@@ -114,7 +128,7 @@ public record OtherProgram(
 
   /** Returns a copy whose nodes use another port among each other. */
   public OtherProgram with(PeerPort other) {
-    return new OtherProgram(command, ipPrefix, other, env, cwd, keepsData, system);
+    return new OtherProgram(command, ipPrefix, other, env, cwd, keepsData, files, needs, system);
   }
 
   /** Returns the fields of a cluster file. */
@@ -131,6 +145,12 @@ public record OtherProgram(
     cwd.ifPresent(folder -> fields.put("cwd", folder));
     if (keepsData) {
       fields.put("keeps_data", true);
+    }
+    if (!files.isEmpty()) {
+      fields.put("files", files);
+    }
+    if (!needs.isEmpty()) {
+      fields.put("needs", needs);
     }
     system.ifPresent(other -> fields.putAll(other.fields()));
     return fields;

@@ -1,10 +1,10 @@
 package io.mq.shared.config;
 
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * What a cluster file says about a system that does not speak the RRMQ API; see {@code
@@ -12,24 +12,40 @@ import java.util.Optional;
  *
  * @param client the program that turns requests into calls of the system's client library
  * @param peer how nodes name each other, which {@code {peers}} repeats for every node
- * @param files templates of files in a node's data folder, written before its first start, by name
- * @param needs programs and files that must exist, and how to get them
  * @param oneByOne whether each node starts only when the one before it is ready
  * @param noNetworkFaults why network faults are impossible, if they are
+ * @param setup the command that runs once after all nodes have started; empty if there is none
+ * @param user who runs the nodes and owns their data if mqctl runs as root
+ * @param leaderOnly whether followers refuse requests, so that clients must go to the leader
+ * @param workload of chaos runs that name none
  */
 public record OtherSystem(
     List<String> client,
     String peer,
-    Map<String, String> files,
-    Map<String, String> needs,
     boolean oneByOne,
-    Optional<String> noNetworkFaults) {
+    Optional<String> noNetworkFaults,
+    List<String> setup,
+    Optional<String> user,
+    boolean leaderOnly,
+    Optional<String> workload) {
 
   /** Copies the collections. */
   public OtherSystem {
     client = List.copyOf(client);
-    files = Collections.unmodifiableMap(new LinkedHashMap<>(files));
-    needs = Collections.unmodifiableMap(new LinkedHashMap<>(needs));
+    setup = List.copyOf(setup);
+  }
+
+  /** Returns a copy in which both commands are rewritten. */
+  OtherSystem withCommands(UnaryOperator<List<String>> rewrite) {
+    return new OtherSystem(
+        rewrite.apply(client),
+        peer,
+        oneByOne,
+        noNetworkFaults,
+        rewrite.apply(setup),
+        user,
+        leaderOnly,
+        workload);
   }
 
   /** Returns the fields of a cluster file. */
@@ -37,12 +53,18 @@ public record OtherSystem(
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("client", client);
     fields.put("peer", peer);
-    fields.put("files", files);
-    fields.put("needs", needs);
     if (oneByOne) {
       fields.put("one_by_one", true);
     }
     noNetworkFaults.ifPresent(reason -> fields.put("no_network_faults", reason));
+    if (!setup.isEmpty()) {
+      fields.put("setup", setup);
+    }
+    user.ifPresent(name -> fields.put("user", name));
+    if (leaderOnly) {
+      fields.put("leader_only", true);
+    }
+    workload.ifPresent(name -> fields.put("workload", name));
     return fields;
   }
 }

@@ -32,7 +32,12 @@ class NoRetryTest {
       String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/message";
 
       String answer =
-          http.forward(method, url, Map.of(), new byte[0], 30_000,
+          http.forward(
+              method,
+              url,
+              Map.of(),
+              new byte[0],
+              30_000,
               (code, headers, _) -> code + " " + headers.get("Retry-After"));
 
       assertEquals(status + " " + retryAfter, answer);

@@ -1,0 +1,108 @@
+package io.mq.ctl.cluster;
+
+import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.shared.config.OtherProgram;
+import io.mq.shared.config.OtherSystem;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** The {@code setup} command of a cluster file, which turns started nodes into a cluster. */
+final class SetupStep {
+
+  private static final long POLL_MILLIS = 25;
+  private static final int LOG_LINES = 8;
+
+  private SetupStep() {}
+
+  /**
+   * Runs the command as soon as all nodes listen, unless it has succeeded before. Does nothing if a
+   * node has exited, which the caller reports with the node's output.
+   *
+   * @throws ClusterException if the command fails or times out
+   */
+  static void run(Cluster cluster, Progress progress, long timeoutMillis) {
+    ClusterState state = cluster.state();
+    List<String> words =
+        state
+            .program()
+            .flatMap(each -> each.program().system())
+            .map(OtherSystem::setup)
+            .orElse(List.of());
+    Path done = cluster.folder().path().resolve("setup.done");
+    if (words.isEmpty() || Files.exists(done)) {
+      return;
+    }
+    for (NodeRecord node : state.nodes()) {
+      if (!Threads.await(
+          POLL_MILLIS,
+          timeoutMillis,
+          () -> !node.isRunning() || FreePorts.isListening(node.ip(), node.port()))) {
+        throw ClusterException.unreachable(
+            "setup cannot run: %s did not listen on {port}, %s, within %s ms.%s"
+                .formatted(node.id(), node.port(), timeoutMillis, tail(cluster.log(node.id()))));
+      }
+      if (!node.isRunning()) {
+        return;
+      }
+    }
+    progress.note("Running the setup command.");
+    Map<String, String> values =
+        new NodeProgram.Other(state.program().orElseThrow().program())
+            .values(cluster.folder(), state, state.nodes().getFirst());
+    execute(
+        words.stream().map(word -> OtherProgram.fill(word, values)).toList(),
+        cluster.folder().path(),
+        timeoutMillis);
+    ClusterFolder.writePrivately(done, "");
+  }
+
+  private static void execute(List<String> command, Path folder, long timeoutMillis) {
+    Path log = folder.resolve("setup.log");
+    ClusterFolder.writePrivately(log, "");
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .directory(folder.toFile())
+            .redirectInput(Path.of("/dev/null").toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(Redirect.appendTo(log.toFile()));
+    builder.environment().put(ProxyConfig.CLIENT_VARIABLE, "setup");
+    Process process;
+    try {
+      process = builder.start();
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot start the setup command: " + e.getMessage() + ".");
+    }
+    try {
+      if (!process.waitFor(timeoutMillis, TimeUnit.MILLISECONDS)) {
+        throw ClusterException.unreachable(
+            "the setup command did not end within "
+                + timeoutMillis
+                + " ms."
+                + tail(new NodeLog(log)));
+      }
+      if (process.exitValue() != 0) {
+        throw ClusterException.failed(
+            "the setup command failed with exit code "
+                + process.exitValue()
+                + "."
+                + tail(new NodeLog(log)));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ClusterException.failed("interrupted while the setup command ran.");
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+  }
+
+  private static String tail(NodeLog log) {
+    List<String> lines = log.tail(0, LOG_LINES);
+    return lines.isEmpty() ? "" : " Its output:\n  " + String.join("\n  ", lines);
+  }
+}
