@@ -133,7 +133,20 @@ abstract class BaseCommand implements Callable<Integer> {
   }
 
   Progress progress() {
-    return context().terminals().err() || isVerbose() ? this::note : Progress.NONE;
+    boolean showsSteps = context().terminals().err() || isVerbose();
+    return new Progress() {
+      @Override
+      public void note(String sentence) {
+        if (showsSteps) {
+          BaseCommand.this.note(sentence);
+        }
+      }
+
+      @Override
+      public void deleted(String sentence) {
+        BaseCommand.this.note(sentence);
+      }
+    };
   }
 
   /** Unsets the default cluster if it no longer exists, and says so. */

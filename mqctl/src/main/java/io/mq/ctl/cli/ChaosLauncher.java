@@ -86,7 +86,12 @@ final class ChaosLauncher {
                 temporary.get().nodes().size(),
                 temporary.get().program(),
                 settings.workload().kind()));
-    String name = "chaos-" + ProcessHandle.current().pid() + "-" + CLUSTERS.incrementAndGet();
+    String name =
+        command
+            .context()
+            .clusters()
+            .unusedName(
+                "chaos-" + ProcessHandle.current().pid() + "-" + CLUSTERS.incrementAndGet());
     try {
       int nodes = temporary.get().nodes().size();
       log.accept("Starting a temporary cluster of " + BaseCommand.count(nodes, "node") + ".");
@@ -121,7 +126,7 @@ final class ChaosLauncher {
 
   private Optional<ClusterFile> temporaryCluster() throws ConfigException {
     if (spec.file().isPresent()) {
-      return Optional.of(new ClusterFileReader(command::warn).read(spec.file().get()));
+      return Optional.of(new ClusterFileReader(command::warn).read(spec.file().get()).temporary());
     }
     return spec.nodes().map(ClusterFile::ofSize);
   }

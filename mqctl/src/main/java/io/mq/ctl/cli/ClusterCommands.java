@@ -11,6 +11,7 @@ import io.mq.shared.backup.BackupSummary;
 import io.mq.shared.config.ClusterFile;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +44,16 @@ final class ClusterCommands extends CommandGroup {
       Cluster cluster = cluster();
       String name = cluster.folder().name();
       if (purge) {
-        confirm("Remove cluster " + name + " with all its messages?");
+        List<String> elsewhere =
+            cluster.folder().dataElsewhere(cluster.state()).stream().map(Path::toString).toList();
+        confirm(
+            "Remove cluster "
+                + name
+                + " with all its messages"
+                + (elsewhere.isEmpty()
+                    ? ""
+                    : ", including its files in " + String.join(", ", elsewhere))
+                + "?");
       }
       List<NodeId> stopped = cluster.down(purge, NodeCommands.STOP_MILLIS, progress());
       note(
@@ -175,7 +185,10 @@ final class ClusterCommands extends CommandGroup {
       if (Files.isDirectory(file)) {
         throw ClusterException.usage(file + " is a folder; expected a file.");
       }
-      if (!force && Files.exists(file)) {
+      if (Files.exists(file) && !Files.isRegularFile(file)) {
+        throw ClusterException.usage(file + " is a device or pipe; expected a file.");
+      }
+      if (!force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
         throw ClusterException.usage(file + " exists; use --force to replace it.");
       }
       BackupSummary saved = cluster().backup(file, timeout.millis(), progress());

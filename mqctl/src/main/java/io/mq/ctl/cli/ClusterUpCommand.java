@@ -70,7 +70,7 @@ final class ClusterUpCommand extends BaseCommand {
 
   @Override
   ExitCode run() throws ConfigException {
-    Optional<ClusterFile> settings = settings();
+    Optional<ClusterFile> settings = settings().map(read -> temporary ? read.temporary() : read);
     String cluster = chooseName(settings);
     Optional<Path> from = Optional.ofNullable(backup);
     Optional<BackupSummary> restored = from.map(context().clusters()::verifyBackup);
@@ -116,7 +116,9 @@ final class ClusterUpCommand extends BaseCommand {
       return name;
     }
     if (temporary) {
-      return "script-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
+      return context()
+          .clusters()
+          .unusedName("script-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX));
     }
     return settings
         .flatMap(ClusterFile::name)

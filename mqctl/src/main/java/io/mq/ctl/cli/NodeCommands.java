@@ -160,7 +160,7 @@ final class NodeCommands extends CommandGroup {
     @Override
     ExitCode run(Cluster cluster, List<NodeId> selected) {
       confirm("Delete all data of " + names(selected) + "?");
-      cluster.wipe(selected);
+      cluster.wipe(selected, progress());
       note("Wiped " + names(selected) + ".");
       return ExitCode.OK;
     }

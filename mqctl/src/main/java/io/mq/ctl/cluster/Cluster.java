@@ -220,7 +220,7 @@ public final class Cluster {
       }
       change(timeoutMillis, progress).removeMembers(List.of(node));
       new NodeProcesses(this, progress).stop(List.of(node), graceMillis);
-      folder.deleteData(node);
+      folder.deleteData(state(), List.of(node), progress);
       MembershipChange change = change(timeoutMillis, progress);
       NodeId replacement = change.planReplacement(record);
       change.complete();
@@ -321,10 +321,10 @@ public final class Cluster {
   }
 
   /** Kills nodes and deletes their data. They refuse to start then. */
-  public void wipe(Collection<NodeId> nodes) {
+  public void wipe(Collection<NodeId> nodes, Progress progress) {
     kill(nodes);
     try (ClusterLock _ = ClusterLock.take(folder)) {
-      nodes.forEach(folder::deleteData);
+      folder.deleteData(state(), nodes, progress);
     }
   }
 
@@ -361,7 +361,7 @@ public final class Cluster {
       List<NodeId> stopped = new NodeProcesses(this, progress).stop(all, graceMillis);
       new ProxyProcess(this).stop();
       if (purge) {
-        folder.delete();
+        folder.delete(state(), progress);
       }
       return stopped;
     }

@@ -2,17 +2,18 @@ package io.mq.ctl.cluster;
 
 import io.mq.shared.config.ClusterFile;
 import io.mq.shared.id.NodeId;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
  * n1/config.json   its configuration
  * n1/initial.json  the log with which it starts for the first time, if the cluster file has one
  * n1/data/         its data directory, or a link to it; other programs run there
+ * n1/data-origin   whether the target of that link was created, empty or shared
  * n1/log           its output, of all starts
  * n1/pid           its pid, written by the shell that starts it
  * </pre>
@@ -146,22 +148,25 @@ public final class ClusterFolder {
     return state.withProxies(process(folder, saved.program().flatMap(ProgramState::process)));
   }
 
-  /** Returns the process of the pid file in a directory if it is alive, otherwise the saved one. */
-  private static Optional<ProcessIdentity> process(Path folder, Optional<ProcessIdentity> saved) {
-    Path file = folder.resolve("pid");
+  /**
+   * Returns the process that was started in a directory if it is alive, otherwise the saved one.
+   */
+  private Optional<ProcessIdentity> process(Path directory, Optional<ProcessIdentity> saved) {
+    Path log = directory.equals(folder) ? proxyLogFile() : directory.resolve("log");
+    return saved
+        .flatMap(process -> process.recognize(log))
+        .or(() -> pidFile(directory).flatMap(process -> process.recognize(log)))
+        .or(() -> saved);
+  }
+
+  private static Optional<ProcessIdentity> pidFile(Path directory) {
+    Path file = directory.resolve("pid");
     try {
       long pid = Long.parseLong(Files.readString(file).strip());
-      if (saved.filter(process -> process.pid() == pid).isPresent()) {
-        return saved;
-      }
       // The file is written right after the start of the process.
-      long startMillis = Files.getLastModifiedTime(file).toMillis();
-      return new ProcessIdentity(pid, startMillis)
-          .find()
-          .flatMap(ProcessIdentity::of)
-          .or(() -> saved);
+      return Optional.of(new ProcessIdentity(pid, Files.getLastModifiedTime(file).toMillis()));
     } catch (IOException | NumberFormatException e) {
-      return saved;
+      return Optional.empty();
     }
   }
 
@@ -217,19 +222,7 @@ public final class ClusterFolder {
     try {
       for (NodeRecord node : state.nodes()) {
         Files.createDirectories(nodeFolder(node.id()));
-        Path data = dataFolder(node.id());
-        Optional<String> elsewhere = node.overrides().data();
-        if (elsewhere.isPresent() && !Files.exists(data, LinkOption.NOFOLLOW_LINKS)) {
-          Path target = Files.createDirectories(Path.of(elsewhere.get()));
-          Files.createSymbolicLink(data, target.toAbsolutePath());
-        } else if (!Files.exists(data, LinkOption.NOFOLLOW_LINKS)
-            && state.program().flatMap(each -> NodeUser.of(each.program())).isPresent()) {
-          // This folder belongs to the cluster, and is deleted with it.
-          Files.createSymbolicLink(data, NodeUser.createDataFolder(name()));
-        } else if (elsewhere.isEmpty() && state.program().isPresent()) {
-          // mqnode creates its data directory itself: a missing one marks a new node.
-          Files.createDirectories(data);
-        }
+        new DataFolder(this, state, node.id()).prepare();
       }
     } catch (IOException e) {
       throw ClusterException.failed("cannot create " + e.getMessage() + ".");
@@ -262,7 +255,11 @@ public final class ClusterFolder {
   }
 
   void dropBackup() {
-    delete(backupFile());
+    try {
+      Files.deleteIfExists(backupFile());
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
+    }
   }
 
   /** Returns the options of mqnode that give a new node its first log or a backup. */
@@ -275,46 +272,60 @@ public final class ClusterFolder {
         : List.of();
   }
 
-  /** Deletes the data of a node, but not its output. */
-  void deleteData(NodeId node) {
-    delete(dataFolder(node));
+  /** Returns the folders outside of this one that hold data of nodes. */
+  public List<Path> dataElsewhere(ClusterState state) {
+    return data(state, state.nodeIds()).stream()
+        .flatMap(data -> data.elsewhere().stream())
+        .toList();
   }
 
-  /** Deletes the cluster. */
-  void delete() {
-    delete(folder);
+  private List<DataFolder> data(ClusterState state, Collection<NodeId> nodes) {
+    return nodes.stream().distinct().map(node -> new DataFolder(this, state, node)).toList();
   }
 
-  private void delete(Path root) {
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        if (isDataLink(file)) {
-          delete(file.toRealPath());
+  /**
+   * Deletes the data of nodes, but not their output.
+   *
+   * @throws ClusterException if a process has locked any of it; nothing is deleted then
+   */
+  void deleteData(ClusterState state, Collection<NodeId> nodes, Progress progress) {
+    List<DataFolder> folders = data(state, nodes);
+    List<Closeable> locks = new ArrayList<>();
+    try {
+      try {
+        for (DataFolder data : folders) {
+          locks.add(data.lock());
         }
-        Files.deleteIfExists(file);
+        for (DataFolder data : folders) {
+          data.delete(progress::deleted);
+        }
+      } finally {
+        for (Closeable lock : locks) {
+          lock.close();
+        }
       }
-    } catch (NoSuchFileException e) {
-      // Deleted already.
     } catch (IOException e) {
-      throw ClusterException.failed("cannot delete " + root + ": " + e.getMessage() + ".");
+      throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
     }
   }
 
-  /** Returns true for the link to a data directory elsewhere. Other links are not followed. */
-  private boolean isDataLink(Path file) {
-    return Files.isSymbolicLink(file)
-        && Files.isDirectory(file)
-        && file.getFileName().toString().equals("data")
-        && folder.equals(file.getParent().getParent());
+  /** Deletes the cluster; see {@link #deleteData}. */
+  void delete(ClusterState state, Progress progress) {
+    deleteData(state, state.nodeIds(), progress);
+    try {
+      DataFolder.deleteTree(folder);
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
+    }
+    progress.deleted("Removed " + folder + ".");
   }
 
   /** Writes a file atomically, readable by its owner only. */
   static void writePrivately(Path file, String text) {
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
     try {
-      Files.createDirectories(file.getParent());
-      Files.deleteIfExists(temporary);
-      createPrivately(temporary);
+      Path parent = Files.createDirectories(file.getParent());
+      // A fixed name might be that of a user's file. Temporary files are private.
+      Path temporary = Files.createTempFile(parent, file.getFileName() + ".", ".new");
       Files.writeString(temporary, text, StandardOpenOption.WRITE);
       Files.move(
           temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -332,6 +343,9 @@ public final class ClusterFolder {
     Files.setPosixFilePermissions(folder, PRIVATE_FOLDER);
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
       for (Path entry : entries) {
+        if (Files.isSymbolicLink(entry) || entry.equals(backupFile())) {
+          continue; // Links, whose permissions are those of a user's file.
+        }
         boolean isNode = Files.isDirectory(entry);
         Files.setPosixFilePermissions(entry, isNode ? PRIVATE_FOLDER : PRIVATE_FILE);
         if (isNode && Files.exists(entry.resolve("log"))) {

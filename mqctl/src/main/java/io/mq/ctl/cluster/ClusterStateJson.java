@@ -117,12 +117,17 @@ final class ClusterStateJson {
         known -> {
           json.put("pid", known.pid());
           json.put("startMillis", known.startMillis());
+          known.startTicks().ifPresent(ticks -> json.put("startTicks", ticks));
         });
   }
 
   private static Optional<ProcessIdentity> process(JsonObject json) throws IOException {
     return json.has("pid")
-        ? Optional.of(new ProcessIdentity(json.number("pid"), json.number("startMillis")))
+        ? Optional.of(
+            new ProcessIdentity(
+                json.number("pid"),
+                json.number("startMillis"),
+                Optional.ofNullable(json.text("startTicks", null))))
         : Optional.empty();
   }
 

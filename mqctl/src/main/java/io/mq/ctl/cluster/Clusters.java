@@ -2,6 +2,7 @@ package io.mq.ctl.cluster;
 
 import io.mq.shared.backup.BackupSummary;
 import io.mq.shared.config.ClusterFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,7 @@ public final class Clusters {
         NodeProgram.find(environment, file.flatMap(ClusterFile::program));
         ClusterState state =
             new NewCluster(home).create(name, file.orElse(ClusterFile.ofSize(DEFAULT_SIZE)));
+        DataFolder.requireUnused(state, home);
         file.ifPresent(folder::writeInitial);
         backup.ifPresent(folder::keepBackup);
         folder.write(state);
@@ -65,6 +67,15 @@ public final class Clusters {
       folder.dropBackup();
       return cluster;
     }
+  }
+
+  /** Returns a name that no cluster has, so that removing a temporary cluster removes no other. */
+  public String unusedName(String wanted) {
+    String name = wanted;
+    for (int i = 2; Files.exists(home.folder(name).path()); i++) {
+      name = wanted + "-" + i;
+    }
+    return name;
   }
 
   /**
@@ -78,6 +89,9 @@ public final class Clusters {
     check(name, existing, file, fromBackup);
     ClusterFile settings = file.orElse(ClusterFile.ofSize(DEFAULT_SIZE));
     ClusterState state = existing.orElseGet(() -> NewCluster.draft(name, settings));
+    if (existing.isEmpty()) {
+      DataFolder.requireUnused(state, home);
+    }
     NodeProgram program = NodeProgram.find(environment, state.program().map(ProgramState::program));
     return new UpPlan.Planner(folder, state, program, environment)
         .plan(existing.isPresent() ? Optional.empty() : Optional.of(settings), fromBackup);

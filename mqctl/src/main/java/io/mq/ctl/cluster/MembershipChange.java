@@ -64,9 +64,15 @@ final class MembershipChange {
   NodeId planReplacement(NodeRecord removed) {
     ClusterState state = cluster.state();
     NodeId id = new NodeId(state.lastNumber() + 1);
+    NodeOverrides own = removed.overrides();
+    Optional<String> data = own.data().map(folder -> DataFolder.forReplacement(folder, id));
     NodeRecord added =
         NodeRecord.joining(
-            id, removed.ip(), removed.port(), removed.internalPort(), removed.overrides());
+            id,
+            removed.ip(),
+            removed.port(),
+            removed.internalPort(),
+            new NodeOverrides(own.timing(), own.heap(), own.jvmOptions(), data));
     cluster.folder().write(state.without(List.of(removed.id())).plus(List.of(added)));
     return id;
   }
@@ -125,7 +131,7 @@ final class MembershipChange {
     }
     removeMembers(nodes);
     new NodeProcesses(cluster, progress).stop(nodes, graceMillis);
-    nodes.forEach(cluster.folder()::deleteData);
+    cluster.folder().deleteData(cluster.state(), nodes, progress);
     cluster.folder().write(cluster.state().without(nodes));
   }
 

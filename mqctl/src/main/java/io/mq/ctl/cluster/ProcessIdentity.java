@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -13,19 +12,26 @@ import java.util.stream.Stream;
 /**
  * A process, identified by its pid and start time, so that it is never confused with a later
  * process of the same pid (lesson 39).
+ *
+ * @param startMillis by the wall clock. Linux derives it from the time of boot, so it moves when
+ *     the clock is set or the machine has slept. Earlier releases saved nothing else
+ * @param startTicks the id of the boot and the clock ticks from then to the start, which never
+ *     change; empty without {@code /proc}
  */
-public record ProcessIdentity(long pid, long startMillis) {
+public record ProcessIdentity(long pid, long startMillis, Optional<String> startTicks) {
 
-  /**
-   * The system derives start times from the time of boot, which changes when the clock is set. Pids
-   * are not reused within this time.
-   */
+  /** Pids are not reused within this time. */
   private static final long START_TOLERANCE_MILLIS = 2_000;
 
   private static final Path PROC = Path.of("/proc");
 
   /** Position of the number of threads in {@code /proc/PID/stat}, counted from the state. */
   private static final int THREADS_FIELD = 17;
+
+  private static final int START_FIELD = 19;
+
+  private static final String BOOT_ID =
+      read(PROC.resolve("sys/kernel/random/boot_id")).orElse("").strip();
 
   /** Signals that nodes are sent. */
   public enum Signal {
@@ -35,15 +41,45 @@ public record ProcessIdentity(long pid, long startMillis) {
     CONT
   }
 
+  /** Creates the identity of a process of which only the wall-clock time of its start is known. */
+  public ProcessIdentity(long pid, long startMillis) {
+    this(pid, startMillis, Optional.empty());
+  }
+
   /** Returns the identity of a process; empty if it has ended. */
   public static Optional<ProcessIdentity> of(ProcessHandle handle) {
-    Optional<Instant> start = handle.info().startInstant();
-    return start.map(instant -> new ProcessIdentity(handle.pid(), instant.toEpochMilli()));
+    Optional<String> ticks = stat(handle.pid()).map(fields -> BOOT_ID + "/" + fields[START_FIELD]);
+    return handle
+        .info()
+        .startInstant()
+        .map(start -> new ProcessIdentity(handle.pid(), start.toEpochMilli(), ticks));
   }
 
   /** Returns true if both are the same process. */
   public boolean isSame(ProcessIdentity other) {
+    if (startTicks.isPresent() && other.startTicks.isPresent()) {
+      return pid == other.pid && startTicks.equals(other.startTicks);
+    }
     return pid == other.pid && Math.abs(startMillis - other.startMillis) <= START_TOLERANCE_MILLIS;
+  }
+
+  /**
+   * Returns the complete identity of this process; empty if it has ended. Pid files and earlier
+   * releases record only a wall-clock time, so the process with this pid also counts if its output
+   * goes to the log that it was started with.
+   */
+  Optional<ProcessIdentity> recognize(Path log) {
+    return ProcessHandle.of(pid)
+        .flatMap(ProcessIdentity::of)
+        .filter(now -> isSame(now) || writesTo(log));
+  }
+
+  private boolean writesTo(Path log) {
+    try {
+      return Files.isSameFile(PROC.resolve(pid + "/fd/2"), log);
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** Returns the process if it is alive. */
@@ -140,20 +176,37 @@ public record ProcessIdentity(long pid, long startMillis) {
 
   /** The state that {@code ps} shows, or a space. A process with threads is no zombie. */
   private char state() {
+    if (Files.isDirectory(PROC.resolve("self"))) {
+      return stat(pid).map(ProcessIdentity::state).orElse(' ');
+    }
     try {
-      if (Files.isDirectory(PROC)) {
-        String stat = Files.readString(PROC.resolve(pid + "/stat"));
-        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-        // A killed process keeps its ports until its last thread has ended.
-        boolean hasThreads = Integer.parseInt(fields[THREADS_FIELD]) > 1;
-        return fields[0].equals("Z") && hasThreads ? 'R' : fields[0].charAt(0);
-      }
       Process ps = new ProcessBuilder("ps", "-o", "state=", "-p", Long.toString(pid)).start();
       String text =
           new String(ps.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
       return text.isEmpty() ? ' ' : text.charAt(0);
     } catch (IOException e) {
       return ' ';
+    }
+  }
+
+  private static char state(String[] stat) {
+    // A killed process keeps its ports until its last thread has ended.
+    boolean hasThreads = Integer.parseInt(stat[THREADS_FIELD]) > 1;
+    return stat[0].equals("Z") && hasThreads ? 'R' : stat[0].charAt(0);
+  }
+
+  /** Returns the fields of {@code /proc/PID/stat} from the state on. */
+  private static Optional<String[]> stat(long pid) {
+    return read(PROC.resolve(pid + "/stat"))
+        .map(line -> line.substring(line.lastIndexOf(')') + 1).strip().split(" "))
+        .filter(fields -> fields.length > START_FIELD);
+  }
+
+  private static Optional<String> read(Path file) {
+    try {
+      return Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1));
+    } catch (IOException e) {
+      return Optional.empty();
     }
   }
 }

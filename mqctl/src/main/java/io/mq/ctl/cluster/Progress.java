@@ -16,4 +16,9 @@ public interface Progress {
   default void node(NodeId node, String what) {
     note(node + " " + what);
   }
+
+  /** Reports files that were deleted or kept. Unlike other steps, this is part of the result. */
+  default void deleted(String sentence) {
+    note(sentence);
+  }
 }

@@ -37,10 +37,11 @@ public final class ProgramChecks {
     List<PeerPort> ports = new ArrayList<>(List.of(program.peersDial()));
     List.of(PeerPort.values()).stream().filter(port -> !ports.contains(port)).forEach(ports::add);
     for (PeerPort port : ports) {
-      String name = "doctor-" + ProcessHandle.current().pid() + "-" + port.word();
+      String name =
+          clusters.unusedName("doctor-" + ProcessHandle.current().pid() + "-" + port.word());
       String setting = "peers_dial: " + port.word();
       try {
-        Optional<ClusterFile> settings = Optional.of(file.with(program.with(port)));
+        Optional<ClusterFile> settings = Optional.of(file.temporary().with(program.with(port)));
         Cluster cluster =
             clusters.up(name, settings, Optional.empty(), START_MILLIS, Progress.NONE);
         if (results.stream().noneMatch(result -> result.check().equals("put"))) {

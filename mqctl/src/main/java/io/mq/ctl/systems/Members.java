@@ -102,7 +102,7 @@ final class Members {
           "not wiped: a majority must keep its data, and " + lost + " of " + size + " would not.");
     }
     changed = true;
-    cluster.wipe(nodes);
+    cluster.wipe(nodes, Progress.NONE);
     wiped.addAll(nodes);
   }
 

@@ -190,12 +190,12 @@ class ClusterStateTest {
   }
 
   @Test
-  void forgets_a_removed_current_cluster_but_not_the_previous_one() {
+  void forgets_a_removed_current_cluster_but_not_the_previous_one() throws IOException {
     make("a", 1);
     make("b", 1);
     home().use("b");
     home().use("a");
-    home().folder("a").delete();
+    DataFolder.deleteTree(home().folder("a").path());
 
     assertEquals("b", home().choose(Optional.empty()).name(), "the only one there is");
     assertEquals(Optional.of("a"), home().forgetIfGone());

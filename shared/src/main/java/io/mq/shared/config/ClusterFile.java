@@ -81,6 +81,13 @@ public record ClusterFile(
       this(ip, port, internalPort, NodeOverrides.NONE, Optional.empty());
     }
 
+    private Node temporary() {
+      NodeOverrides own =
+          new NodeOverrides(
+              overrides.timing(), overrides.heap(), overrides.jvmOptions(), Optional.empty());
+      return new Node(ip, port, internalPort, own, initial);
+    }
+
     private Node at(Path folder) {
       return new Node(ip, port, internalPort, overrides.at(folder), initial);
     }
@@ -116,6 +123,22 @@ public record ClusterFile(
         jvmOptions,
         data.map(each -> folder.resolve(each).normalize().toString()),
         program.map(each -> each.at(folder)));
+  }
+
+  /**
+   * Returns the settings for a temporary cluster. It keeps its data in its own folder, because the
+   * folders that the file names may belong to a cluster that is in use.
+   */
+  public ClusterFile temporary() {
+    return new ClusterFile(
+        name,
+        nodes.stream().map(Node::temporary).toList(),
+        timing,
+        snapshots,
+        heap,
+        jvmOptions,
+        Optional.empty(),
+        program);
   }
 
   /** Returns a copy with another program. */
