@@ -63,7 +63,7 @@ public final class LongPolling {
     Transfer transfer = transfers.begin(ctx);
     CompletableFuture<Answer> answer =
         replica
-            .execute(command, transfer::reserve, waitMillis)
+            .execute(command, ReplicaClient.memory(transfer), waitMillis)
             .completeOnTimeout(NO_ANSWER, waitMillis + timeoutMillis, TimeUnit.MILLISECONDS);
     DisconnectWatch watch = DisconnectWatch.start(ctx, () -> answer.complete(NO_ANSWER));
     CompletableFuture<Void> done = new CompletableFuture<>();

@@ -12,6 +12,7 @@ import io.mq.node.queue.Result.Refusal;
 import io.mq.node.queue.Result.Refused;
 import io.mq.node.queue.TopicSettings;
 import io.mq.node.runtime.Answer;
+import io.mq.node.runtime.AnswerMemory;
 import io.mq.node.runtime.ReplicaPort;
 import io.mq.node.runtime.ReplicaStatus;
 import io.mq.shared.id.NodeId;
@@ -24,7 +25,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 
 /**
  * Sends commands and queries to the replica, waits for the results, and turns every failure into an
@@ -67,19 +67,19 @@ public final class ReplicaClient {
    */
   public <R extends Result> R execute(Context ctx, TopicCommand command, Class<R> type)
       throws ApiException {
-    return execute(Requests.inSession(ctx, command), Transfer.of(ctx)::reserve, type);
+    return execute(Requests.inSession(ctx, command), memory(Transfer.of(ctx)), type);
   }
 
   /** Executes a command that returns no messages. */
   public <R extends Result> R execute(Command command, Class<R> type) throws ApiException {
-    return execute(command, bytes -> true, type);
+    return execute(command, AnswerMemory.UNLIMITED, type);
   }
 
-  private <R extends Result> R execute(Command command, LongPredicate responseRoom, Class<R> type)
+  private <R extends Result> R execute(Command command, AnswerMemory memory, Class<R> type)
       throws ApiException {
     checkAttributes(command);
     return await(
-        replica.execute(command, responseRoom), type, ErrorCode.OUTCOME_UNKNOWN, commandTimedOut);
+        replica.execute(command, memory), type, ErrorCode.OUTCOME_UNKNOWN, commandTimedOut);
   }
 
   /**
@@ -90,7 +90,7 @@ public final class ReplicaClient {
   CompletableFuture<Handler> put(Context ctx, Command.Put put, Consumer<Result.Appended> respond)
       throws ApiException {
     CompletableFuture<Answer> pending =
-        replica.execute(Requests.inSession(ctx, put), Transfer.of(ctx)::reserve);
+        replica.execute(Requests.inSession(ctx, put), memory(Transfer.of(ctx)));
     deadlines.cancelAfter(pending, timeoutMillis);
     return pending.handle(
         (_, _) ->
@@ -101,6 +101,20 @@ public final class ReplicaClient {
                         Result.Appended.class,
                         ErrorCode.OUTCOME_UNKNOWN,
                         commandTimedOut)));
+  }
+
+  static AnswerMemory memory(Transfer transfer) {
+    return new AnswerMemory() {
+      @Override
+      public boolean reserve(long bytes) {
+        return transfer.reserve(bytes);
+      }
+
+      @Override
+      public void release(long bytes) {
+        transfer.reserve(-bytes);
+      }
+    };
   }
 
   /** Each snapshot contains all attributes, and the limit on the queues does not count them. */
@@ -123,13 +137,13 @@ public final class ReplicaClient {
 
   /** Executes a linearizable query that returns no messages. */
   public <R extends Result> R query(Query query, Class<R> type) throws ApiException {
-    return query(query, bytes -> true, type);
+    return query(query, AnswerMemory.UNLIMITED, type);
   }
 
-  private <R extends Result> R query(Query query, LongPredicate responseRoom, Class<R> type)
+  private <R extends Result> R query(Query query, AnswerMemory memory, Class<R> type)
       throws ApiException {
     return await(
-        replica.query(query, responseRoom),
+        replica.query(query, memory),
         type,
         ErrorCode.NO_LEADER,
         "no majority responded within " + timeoutMillis + " ms");
@@ -141,9 +155,9 @@ public final class ReplicaClient {
    */
   <R extends Result> R query(Context ctx, Query query, Class<R> type) throws ApiException {
     String consistency = ctx.queryParam("consistency");
-    LongPredicate responseRoom = Transfer.of(ctx)::reserve;
+    AnswerMemory memory = memory(Transfer.of(ctx));
     if (consistency == null || consistency.equals("linearizable")) {
-      return query(query, responseRoom, type);
+      return query(query, memory, type);
     }
     if (!consistency.equals("local")) {
       throw ApiException.badRequest(
@@ -151,20 +165,20 @@ public final class ReplicaClient {
     }
     // Read before the query, so that the response reflects at least this index.
     long applied = replica.status().appliedIndex().value();
-    R result = queryLocally(query, responseRoom, type);
+    R result = queryLocally(query, memory, type);
     ctx.header(Headers.CONSISTENCY, "local").header(Headers.APPLIED_INDEX, Long.toString(applied));
     return result;
   }
 
   /** Executes a query of this node's own state that returns no messages and may be stale. */
   public <R extends Result> R queryLocally(Query query, Class<R> type) throws ApiException {
-    return queryLocally(query, bytes -> true, type);
+    return queryLocally(query, AnswerMemory.UNLIMITED, type);
   }
 
-  private <R extends Result> R queryLocally(Query query, LongPredicate responseRoom, Class<R> type)
+  private <R extends Result> R queryLocally(Query query, AnswerMemory memory, Class<R> type)
       throws ApiException {
     return await(
-        replica.queryLocally(query, responseRoom),
+        replica.queryLocally(query, memory),
         type,
         ErrorCode.BUSY,
         "this node did not respond within " + timeoutMillis + " ms");

@@ -157,7 +157,7 @@ final class Subscriptions {
     private boolean sendNext(int room) throws InterruptedException {
       try (Transfer transfer = transfers.begin(ctx)) {
         Command command = new Command.Lease(lease.topic(), room, lease.leaseMillis());
-        next = replica.execute(command, transfer::reserve, KEEP_ALIVE_MILLIS);
+        next = replica.execute(command, ReplicaClient.memory(transfer), KEEP_ALIVE_MILLIS);
         if (disconnected) {
           next.complete(EMPTY);
         }

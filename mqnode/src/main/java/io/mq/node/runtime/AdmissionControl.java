@@ -4,7 +4,6 @@ import io.mq.node.queue.Command;
 import io.mq.node.queue.QueueState;
 import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
-import java.util.function.LongPredicate;
 
 /**
  * Rejects commands when disk space or memory runs low. The leader checks this before it proposes a
@@ -40,7 +39,7 @@ final class AdmissionControl {
 
   /** Returns why a command must be rejected now; empty if it can be proposed. */
   Optional<ErrorCode> check(
-      Command command, QueueState queues, boolean isLogFull, LongPredicate answerRoom) {
+      Command command, QueueState queues, boolean isLogFull, AnswerMemory memory) {
     if (isLogFull) {
       return Optional.of(ErrorCode.BUSY);
     }
@@ -52,7 +51,7 @@ final class AdmissionControl {
       return Optional.of(ErrorCode.QUEUES_FULL);
     }
     long answerBytes = queues.maxDeliveredBytes(command);
-    return answerBytes == 0 || answerRoom.test(answerBytes)
+    return answerBytes == 0 || memory.reserve(answerBytes)
         ? Optional.empty()
         : Optional.of(ErrorCode.BUSY);
   }

@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 
 /**
  * Answers clients with the messages that the state machine refers to. Recent messages are in the
@@ -42,9 +41,9 @@ final class Deliveries {
   }
 
   /** Answers a query, if there is memory for its messages. */
-  void answer(Result result, LongPredicate answerRoom, Consumer<Answer> client) {
+  void answer(Result result, AnswerMemory memory, Consumer<Answer> client) {
     long bytes = result.deliveredBytes();
-    if (bytes == 0 || answerRoom.test(bytes)) {
+    if (bytes == 0 || memory.reserve(bytes)) {
       answer(result, client);
     } else {
       client.accept(Answer.failed(ErrorCode.BUSY));

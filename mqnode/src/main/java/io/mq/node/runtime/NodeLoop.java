@@ -28,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -143,26 +142,25 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   }
 
   @Override
-  public CompletableFuture<Answer> execute(Command command, LongPredicate answerRoom) {
-    return request(client -> replica.execute(command, answerRoom, client));
+  public CompletableFuture<Answer> execute(Command command, AnswerMemory memory) {
+    return request(client -> replica.execute(command, memory, client));
   }
 
   @Override
-  public CompletableFuture<Answer> execute(
-      Command command, LongPredicate answerRoom, long waitMillis) {
+  public CompletableFuture<Answer> execute(Command command, AnswerMemory memory, long waitMillis) {
     CompletableFuture<Answer> future = new CompletableFuture<>();
     return request(
-        future, client -> replica.execute(command, answerRoom, waitMillis, future::isDone, client));
+        future, client -> replica.execute(command, memory, waitMillis, future::isDone, client));
   }
 
   @Override
-  public CompletableFuture<Answer> query(Query query, LongPredicate answerRoom) {
-    return request(client -> replica.query(query, answerRoom, client));
+  public CompletableFuture<Answer> query(Query query, AnswerMemory memory) {
+    return request(client -> replica.query(query, memory, client));
   }
 
   @Override
-  public CompletableFuture<Answer> queryLocally(Query query, LongPredicate answerRoom) {
-    return request(client -> replica.queryLocally(query, answerRoom, client));
+  public CompletableFuture<Answer> queryLocally(Query query, AnswerMemory memory) {
+    return request(client -> replica.queryLocally(query, memory, client));
   }
 
   @Override

@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -213,12 +212,12 @@ public final class Replica {
 
   /** Runs a command. Calls {@code client} exactly once. */
   public void execute(Command command, Consumer<Answer> client) {
-    execute(command, bytes -> true, client);
+    execute(command, AnswerMemory.UNLIMITED, client);
   }
 
-  /** See {@link ReplicaPort#execute(Command, LongPredicate)}. */
-  public void execute(Command command, LongPredicate answerRoom, Consumer<Answer> client) {
-    if (!routing.admit(() -> execute(command, answerRoom, client), client)) {
+  /** See {@link ReplicaPort#execute(Command, AnswerMemory)}. */
+  public void execute(Command command, AnswerMemory memory, Consumer<Answer> client) {
+    if (!routing.admit(() -> execute(command, memory, client), client)) {
       return;
     }
     // A command that would change nothing is not logged (lesson 29). A new leader may not have
@@ -231,35 +230,35 @@ public final class Replica {
                   .preview(command, core.logTimeMillis())
                   .ifPresentOrElse(
                       result -> deliveries.answer(result, client),
-                      () -> propose(command, answerRoom, client)),
+                      () -> propose(command, memory, client)),
           client);
     } else {
-      propose(command, answerRoom, client);
+      propose(command, memory, client);
     }
   }
 
-  /** Like {@link ReplicaPort#execute(Command, LongPredicate, long)}, unless cancelled. */
+  /** Like {@link ReplicaPort#execute(Command, AnswerMemory, long)}, unless cancelled. */
   public void execute(
       Command command,
-      LongPredicate answerRoom,
+      AnswerMemory memory,
       long waitMillis,
       BooleanSupplier isCancelled,
       Consumer<Answer> client) {
     long waitTicks = waitMillis / settings.raft().tickMillis() + 1;
     routing.await(
-        new WaitingRequests.Request(command, tick + waitTicks, answerRoom, isCancelled, client));
+        new WaitingRequests.Request(command, tick + waitTicks, memory, isCancelled, client));
   }
 
   /** Runs a linearizable query. Calls {@code client} exactly once. */
-  public void query(Query query, LongPredicate answerRoom, Consumer<Answer> client) {
-    if (routing.admit(() -> query(query, answerRoom, client), client)) {
-      read(() -> queryLocally(query, answerRoom, client), client);
+  public void query(Query query, AnswerMemory memory, Consumer<Answer> client) {
+    if (routing.admit(() -> query(query, memory, client), client)) {
+      read(() -> queryLocally(query, memory, client), client);
     }
   }
 
   /** Runs a query on this replica's state, which may be stale. */
-  public void queryLocally(Query query, LongPredicate answerRoom, Consumer<Answer> client) {
-    deliveries.answer(queues.query(query, core.logTimeMillis()), answerRoom, client);
+  public void queryLocally(Query query, AnswerMemory memory, Consumer<Answer> client) {
+    deliveries.answer(queues.query(query, core.logTimeMillis()), memory, client);
   }
 
   /** See {@link ReplicaPort#backUp}. */
@@ -453,13 +452,11 @@ public final class Replica {
     return pendingRequests() >= settings.maxPendingRequests();
   }
 
-  private void propose(Command command, LongPredicate answerRoom, Consumer<Answer> client) {
+  private void propose(Command command, AnswerMemory memory, Consumer<Answer> client) {
     Optional<Answer> rejection =
         upgrade
             .rejection(command, queues.format())
-            .or(
-                () ->
-                    admission.check(command, queues, isLogFull(), answerRoom).map(Answer::failed));
+            .or(() -> admission.check(command, queues, isLogFull(), memory).map(Answer::failed));
     if (rejection.isPresent()) {
       client.accept(rejection.get());
       return;

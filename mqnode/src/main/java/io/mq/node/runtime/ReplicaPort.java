@@ -7,7 +7,6 @@ import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongPredicate;
 
 /**
  * The operations of a replica that the HTTP API uses. Thread-safe; never blocks. Futures never
@@ -18,43 +17,30 @@ public interface ReplicaPort {
   /** Replicates a command and completes when it is applied. */
   CompletableFuture<Answer> execute(Command command);
 
-  /**
-   * Replicates a command. Before a command that receives messages, reserves memory for the answer:
-   * messages that are received but cannot be sent to the client would be lost.
-   *
-   * @param answerRoom reserves this many bytes, or returns false to fail the request with BUSY;
-   *     called at most once, on the event loop's thread
-   */
-  default CompletableFuture<Answer> execute(Command command, LongPredicate answerRoom) {
+  /** Replicates a command, or answers BUSY if there is no memory for the messages it receives. */
+  default CompletableFuture<Answer> execute(Command command, AnswerMemory memory) {
     return execute(command);
   }
 
   /**
    * Replicates a command that receives messages. If the topic is empty, waits for a message first.
-   * A waiting request whose future is cancelled takes no message.
-   *
-   * @param answerRoom as above, but may be called again to reserve more, or to release some with a
-   *     negative number
+   * A waiting request whose future is cancelled takes no message. It holds no memory while it
+   * waits.
    */
-  default CompletableFuture<Answer> execute(
-      Command command, LongPredicate answerRoom, long waitMillis) {
-    return execute(command, answerRoom);
+  default CompletableFuture<Answer> execute(Command command, AnswerMemory memory, long waitMillis) {
+    return execute(command, memory);
   }
 
-  /**
-   * Runs a linearizable query.
-   *
-   * @param answerRoom reserves memory for messages, as above
-   */
-  CompletableFuture<Answer> query(Query query, LongPredicate answerRoom);
+  /** Runs a linearizable query, or answers BUSY if there is no memory for its messages. */
+  CompletableFuture<Answer> query(Query query, AnswerMemory memory);
 
   /** Runs a linearizable query that returns no messages. */
   default CompletableFuture<Answer> query(Query query) {
-    return query(query, bytes -> true);
+    return query(query, AnswerMemory.UNLIMITED);
   }
 
   /** Runs a query on this node's state, which may be stale. */
-  CompletableFuture<Answer> queryLocally(Query query, LongPredicate answerRoom);
+  CompletableFuture<Answer> queryLocally(Query query, AnswerMemory memory);
 
   /** Returns the current queues, for a backup. The caller closes it. */
   CompletableFuture<AdminOutcome<Backup>> backUp();

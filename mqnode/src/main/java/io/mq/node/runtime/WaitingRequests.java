@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 
 /**
  * Requests that wait for messages of empty topics. Each topic serves them in order of arrival, and
@@ -41,19 +40,15 @@ final class WaitingRequests {
   /** Runs a command. */
   interface Executor {
 
-    /**
-     * Runs a command.
-     *
-     * @param answerRoom reserves memory for the answer, or returns false to fail the request
-     */
-    void execute(Command command, LongPredicate answerRoom, Consumer<Answer> client);
+    /** Runs a command, if {@code memory} has room for its answer. */
+    void execute(Command command, AnswerMemory memory, Consumer<Answer> client);
   }
 
   /** A request to take or lease messages. */
   static final class Request {
     private final Command command;
     private final long deadlineTick;
-    private final LongPredicate answerRoom;
+    private final AnswerMemory memory;
     private final BooleanSupplier isCancelled;
     private final Consumer<Answer> client;
     private long arrival;
@@ -67,12 +62,12 @@ final class WaitingRequests {
     Request(
         Command command,
         long deadlineTick,
-        LongPredicate answerRoom,
+        AnswerMemory memory,
         BooleanSupplier isCancelled,
         Consumer<Answer> client) {
       this.command = command;
       this.deadlineTick = deadlineTick;
-      this.answerRoom = answerRoom;
+      this.memory = memory;
       this.isCancelled = isCancelled;
       this.client = client;
     }
@@ -93,10 +88,29 @@ final class WaitingRequests {
       };
     }
 
-    /** Reserves memory for the answer once, however often the request is served. */
-    private boolean reserve(long bytes) {
+    /**
+     * Returns the memory for one attempt. A request may be served several times, so an attempt
+     * reserves only what earlier ones have not.
+     *
+     * @param expectedBytes of messages that the queues do not have yet
+     */
+    private AnswerMemory attempt(long expectedBytes) {
+      return new AnswerMemory() {
+        @Override
+        public boolean reserve(long bytes) {
+          return reserveInTotal(expectedBytes + bytes);
+        }
+
+        @Override
+        public void release(long bytes) {
+          Request.this.release(bytes);
+        }
+      };
+    }
+
+    private boolean reserveInTotal(long bytes) {
       if (bytes > reservedBytes) {
-        if (!answerRoom.test(bytes - reservedBytes)) {
+        if (!memory.reserve(bytes - reservedBytes)) {
           return false;
         }
         reservedBytes = bytes;
@@ -104,11 +118,9 @@ final class WaitingRequests {
       return true;
     }
 
-    /** Releases the memory while the request waits on. */
-    private void release() {
-      if (answerRoom.test(-reservedBytes)) {
-        reservedBytes = 0;
-      }
+    private void release(long bytes) {
+      memory.release(bytes);
+      reservedBytes -= bytes;
     }
   }
 
@@ -317,7 +329,7 @@ final class WaitingRequests {
   private void propose(Line line, Request request) {
     // The queues do not know the size of expected messages.
     long expectedBytes = Math.min(line.expected, request.max()) * line.expectedSize;
-    if (!request.reserve(expectedBytes)) {
+    if (!request.reserveInTotal(expectedBytes)) {
       request.client.accept(Answer.failed(ErrorCode.BUSY));
       return;
     }
@@ -325,7 +337,7 @@ final class WaitingRequests {
     Command attempt = request.command instanceof InSession in ? in.waiting() : request.command;
     proposer.execute(
         attempt,
-        bytes -> request.reserve(expectedBytes + bytes),
+        request.attempt(expectedBytes),
         answer -> {
           line.claimed -= request.max();
           changed.add(request.topicCommand().topic());
@@ -334,7 +346,7 @@ final class WaitingRequests {
           } else if (key(request.command).filter(inSessions::containsKey).isPresent()) {
             request.client.accept(Answer.failed(ErrorCode.OUTCOME_UNKNOWN));
           } else {
-            request.release();
+            request.release(request.reservedBytes);
             lineUp(request);
           }
         });
@@ -343,7 +355,7 @@ final class WaitingRequests {
   private void execute(Request request) {
     end(request);
     if (!request.isCancelled.getAsBoolean()) {
-      executor.execute(request.command, request::reserve, request.client);
+      executor.execute(request.command, request.attempt(0), request.client);
     }
   }
 

@@ -13,6 +13,7 @@ import io.mq.node.raft.Restored;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.runtime.AdminOutcome;
 import io.mq.node.runtime.Answer;
+import io.mq.node.runtime.AnswerMemory;
 import io.mq.node.runtime.MemberChange;
 import io.mq.node.runtime.Replica;
 import io.mq.node.runtime.ReplicaEnvironment;
@@ -235,7 +236,7 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
           if (waitMillis > 0) {
             replica.execute(
                 received,
-                _ -> true,
+                AnswerMemory.UNLIMITED,
                 waitMillis,
                 isCancelled,
                 sim.assembly.waiting(waitMillis, client));
@@ -254,7 +255,7 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
   }
 
   void query(Query query, Consumer<Answer> client) {
-    event(() -> replica.query(query, bytes -> true, client));
+    event(() -> replica.query(query, AnswerMemory.UNLIMITED, client));
   }
 
   void transfer(Optional<NodeId> target, Consumer<AdminOutcome<NodeId>> operator) {

@@ -17,6 +17,7 @@ import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.runtime.AdminOutcome;
 import io.mq.node.runtime.Answer;
+import io.mq.node.runtime.AnswerMemory;
 import io.mq.node.runtime.Backup;
 import io.mq.node.runtime.LogExcerpt;
 import io.mq.node.runtime.MemberChange;
@@ -34,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongPredicate;
 
 /** An in-memory replica without sessions, whose leases do not expire. */
 public final class FakeReplica implements ReplicaPort {
@@ -90,18 +90,18 @@ public final class FakeReplica implements ReplicaPort {
   }
 
   @Override
-  public synchronized CompletableFuture<Answer> execute(Command command, LongPredicate answerRoom) {
+  public synchronized CompletableFuture<Answer> execute(Command command, AnswerMemory memory) {
     boolean hasRoom =
         !(command instanceof Command.Get get)
             || topics.getOrDefault(get.topic(), new ArrayDeque<>()).isEmpty()
-            || answerRoom.test(topics.get(get.topic()).getFirst().size());
+            || memory.reserve(topics.get(get.topic()).getFirst().size());
     return hasRoom
         ? execute(command)
         : CompletableFuture.completedFuture(new Answer.Failed(ErrorCode.BUSY, Optional.empty()));
   }
 
   @Override
-  public synchronized CompletableFuture<Answer> query(Query query, LongPredicate answerRoom) {
+  public synchronized CompletableFuture<Answer> query(Query query, AnswerMemory memory) {
     if (silent) {
       return new CompletableFuture<>();
     }
@@ -109,8 +109,7 @@ public final class FakeReplica implements ReplicaPort {
   }
 
   @Override
-  public synchronized CompletableFuture<Answer> queryLocally(
-      Query query, LongPredicate answerRoom) {
+  public synchronized CompletableFuture<Answer> queryLocally(Query query, AnswerMemory memory) {
     return CompletableFuture.completedFuture(new Answer.Done(ask(query)));
   }
 

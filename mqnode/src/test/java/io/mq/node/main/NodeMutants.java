@@ -17,6 +17,7 @@ import io.mq.node.raft.Mutants;
 import io.mq.node.raft.Rules;
 import io.mq.node.runtime.AdminOutcome;
 import io.mq.node.runtime.Answer;
+import io.mq.node.runtime.AnswerMemory;
 import io.mq.node.runtime.Backup;
 import io.mq.node.runtime.Links;
 import io.mq.node.runtime.LogExcerpt;
@@ -37,7 +38,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 
 /** Nodes with one deliberate bug each. */
@@ -159,13 +159,13 @@ final class NodeMutants {
     }
 
     @Override
-    public CompletableFuture<Answer> query(Query query, LongPredicate answerRoom) {
-      return port.query(query, answerRoom);
+    public CompletableFuture<Answer> query(Query query, AnswerMemory memory) {
+      return port.query(query, memory);
     }
 
     @Override
-    public CompletableFuture<Answer> queryLocally(Query query, LongPredicate answerRoom) {
-      return port.queryLocally(query, answerRoom);
+    public CompletableFuture<Answer> queryLocally(Query query, AnswerMemory memory) {
+      return port.queryLocally(query, memory);
     }
 
     @Override

@@ -95,7 +95,7 @@ class NodeLoopTest {
 
     cluster.await(
         () ->
-            follower.queryLocally(new Query.ShowTopic("t"), bytes -> true).join()
+            follower.queryLocally(new Query.ShowTopic("t"), AnswerMemory.UNLIMITED).join()
                 instanceof Answer.Done(Result.TopicInfo _),
         "the follower has applied it");
   }
@@ -109,9 +109,10 @@ class NodeLoopTest {
 
     assertEquals(
         new Answer.Failed(ErrorCode.BUSY, Optional.empty()),
-        leader.query(peek, bytes -> bytes < 5).get(10, TimeUnit.SECONDS));
-    assertInstanceOf(
-        Answer.Done.class, leader.query(peek, bytes -> bytes == 5).get(10, TimeUnit.SECONDS));
+        leader.query(peek, new CountedMemory(4)).get(10, TimeUnit.SECONDS));
+    CountedMemory enough = new CountedMemory(5);
+    assertInstanceOf(Answer.Done.class, leader.query(peek, enough).get(10, TimeUnit.SECONDS));
+    assertEquals(5, enough.reservedBytes());
   }
 
   @Test

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 
 /** Requests that wait at a leader whose log is applied only when the test says so. */
@@ -35,7 +34,7 @@ class WaitingRequestsTest {
   private long index;
   private long millis;
   private boolean disconnected;
-  private long reservedBytes;
+  private final CountedMemory memory = new CountedMemory(Long.MAX_VALUE);
 
   WaitingRequestsTest() {
     apply(new Command.CreateTopic("t"));
@@ -47,7 +46,7 @@ class WaitingRequestsTest {
     return result;
   }
 
-  private void propose(Command command, LongPredicate room, Consumer<Answer> client) {
+  private void propose(Command command, AnswerMemory room, Consumer<Answer> client) {
     Consumer<Answer> proposer = waiting.proposed(command, queues, client);
     log.add(
         () -> {
@@ -57,7 +56,7 @@ class WaitingRequestsTest {
   }
 
   private void propose(Command command) {
-    propose(command, bytes -> true, answer -> {});
+    propose(command, AnswerMemory.UNLIMITED, answer -> {});
   }
 
   private static Command putOf(String message) {
@@ -89,10 +88,7 @@ class WaitingRequestsTest {
         new WaitingRequests.Request(
             command,
             deadlineTick,
-            bytes -> {
-              reservedBytes += bytes;
-              return true;
-            },
+            memory,
             () -> disconnected && client.equals("gone"),
             answer -> answers.add(client + ": " + describe(answer))));
     serve();
@@ -322,7 +318,7 @@ class WaitingRequestsTest {
           new WaitingRequests.Request(
               get(1),
               i,
-              bytes -> true,
+              AnswerMemory.UNLIMITED,
               () -> {
                 checks[0]++;
                 return false;
@@ -340,12 +336,12 @@ class WaitingRequestsTest {
     propose(putOf("x"));
     propose(get(1));
     serve();
-    assertTrue(reservedBytes > 0, "there must be room for the message");
+    assertTrue(memory.reservedBytes() > 0, "there must be room for the message");
 
     applyLog();
 
     assertEquals(1, waiting.size());
-    assertEquals(0, reservedBytes);
+    assertEquals(0, memory.reservedBytes());
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.mq.node.queue.StoredMessage;
 import io.mq.node.raft.Configuration;
 import io.mq.node.runtime.AdminOutcome;
 import io.mq.node.runtime.Answer;
+import io.mq.node.runtime.AnswerMemory;
 import io.mq.node.runtime.Backup;
 import io.mq.node.runtime.LogExcerpt;
 import io.mq.node.runtime.MemberChange;
@@ -23,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongPredicate;
 
 /** The real queues without a log: commands take effect at once. */
 final class QueueReplica implements ReplicaPort {
@@ -83,13 +83,13 @@ final class QueueReplica implements ReplicaPort {
   }
 
   @Override
-  public synchronized CompletableFuture<Answer> query(Query query, LongPredicate answerRoom) {
+  public synchronized CompletableFuture<Answer> query(Query query, AnswerMemory memory) {
     return done(queues.query(query, timeMillis));
   }
 
   @Override
-  public CompletableFuture<Answer> queryLocally(Query query, LongPredicate answerRoom) {
-    return query(query, answerRoom);
+  public CompletableFuture<Answer> queryLocally(Query query, AnswerMemory memory) {
+    return query(query, memory);
   }
 
   @Override
