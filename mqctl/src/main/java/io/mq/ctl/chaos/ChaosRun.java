@@ -183,7 +183,7 @@ public final class ChaosRun {
       monitor.finish();
       List<Breach> breaches = new ArrayList<>(monitor.breaches());
       recovery
-          .filter(each -> !each.isServing())
+          .filter(Recovery::hasStalled)
           .ifPresent(each -> breaches.addFirst(stalled(each, healedNanos)));
       return new Facts(
           schedule,

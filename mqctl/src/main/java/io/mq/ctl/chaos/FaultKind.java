@@ -2,10 +2,13 @@ package io.mq.ctl.chaos;
 
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.NetworkEffect;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * One way to break a system.
@@ -50,7 +53,11 @@ public record FaultKind(
         planner,
         (plan, target) -> {
           Injected injected = injector.inject(plan, target);
-          return injected.afterClear(() -> target.start(injected.victims()));
+          return injected.withClear(
+              () -> {
+                injected.clear().run();
+                target.start(injected.victims());
+              });
         });
   }
 
@@ -61,22 +68,28 @@ public record FaultKind(
    * @param victims the nodes that confirmed it; empty if it had no effect
    * @param clear ends the fault; called again later if it fails
    * @param needsQuorum whether {@code clear} can only succeed while the cluster has a leader
+   * @param evidence the traffic that it has affected, once it is cleared; empty if not counted
    */
-  public record Injected(String detail, List<NodeId> victims, Runnable clear, boolean needsQuorum) {
+  public record Injected(
+      String detail,
+      List<NodeId> victims,
+      Runnable clear,
+      boolean needsQuorum,
+      Supplier<Optional<FaultEvidence>> evidence) {
+
+    /** Creates a fault that is not one of the network. */
+    public Injected(String detail, List<NodeId> victims, Runnable clear, boolean needsQuorum) {
+      this(detail, victims, clear, needsQuorum, Optional::empty);
+    }
 
     /** Creates a fault that can be cleared without a leader. */
     public Injected(String detail, List<NodeId> victims, Runnable clear) {
       this(detail, victims, clear, false);
     }
 
-    private Injected afterClear(Runnable action) {
-      return new Injected(
-          detail,
-          victims,
-          () -> {
-            clear.run();
-            action.run();
-          });
+    /** Returns the same fault with another way to end it. */
+    public Injected withClear(Runnable other) {
+      return new Injected(detail, victims, other, needsQuorum, evidence);
     }
   }
 }

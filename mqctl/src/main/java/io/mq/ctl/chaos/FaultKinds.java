@@ -18,6 +18,9 @@ public final class FaultKinds {
   private static final List<String> PARTITIONS =
       List.of("minority | rest", "leader | rest", "majority | rest");
 
+  private static final List<String> RESTARTS =
+      List.of("kill", "terminate", "restart", "crash-loop", "power-loss");
+
   /** Faults of processes. */
   public static final List<FaultKind> PROCESS =
       List.of(
@@ -108,6 +111,11 @@ public final class FaultKinds {
   /** Returns true for faults of the network between the nodes. */
   static boolean isNetwork(String name) {
     return NETWORK.stream().anyMatch(kind -> kind.name().equals(name));
+  }
+
+  /** Returns true for faults after which a node is a new process. */
+  static boolean restarts(String kind) {
+    return RESTARTS.contains(kind);
   }
 
   /** Returns true for faults that stop processes. */

@@ -20,9 +20,6 @@ import java.util.stream.Stream;
  */
 record Headline(HistoryVerdict history, Timeline timeline, Violation worst) {
 
-  private static final Set<String> RESTARTS =
-      Set.of("kill", "terminate", "restart", "crash-loop", "power-loss");
-
   String sentence() {
     return cause() + ": " + pattern() + counts() + ".";
   }
@@ -49,7 +46,7 @@ record Headline(HistoryVerdict history, Timeline timeline, Violation worst) {
         faults.stream().filter(fault -> !isLoss || fault.index() > acknowledged).toList();
     Set<String> restarted = new TreeSet<>();
     suspects.stream()
-        .filter(fault -> RESTARTS.contains(fault.action()))
+        .filter(fault -> FaultKinds.restarts(fault.action()))
         .forEach(fault -> restarted.addAll(List.of(fault.node().split(" "))));
     if (isLoss && restarted.containsAll(timeline.nodes())) {
       return "All nodes had been restarted in between";

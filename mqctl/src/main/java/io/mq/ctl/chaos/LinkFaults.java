@@ -16,7 +16,6 @@ import io.mq.shared.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Faults that the system injects on request: see {@link SystemUnderTest#inject}. */
@@ -80,9 +79,7 @@ final class LinkFaults {
 
   private static Injected inject(FaultSpec spec, PlannedFault plan, Target target, String detail) {
     List<NodeId> nodes = target.select(plan.nodes());
-    TreeMap<NodeId, List<FaultSpec>> specs = new TreeMap<>();
-    nodes.forEach(node -> specs.put(node, List.of(spec)));
-    return target.inject(new FaultPlan(specs), nodes, detail);
+    return target.inject(FaultPlan.of(spec, nodes, target.all()), nodes, detail);
   }
 
   private static Object jsonValue(String name, String value) {

@@ -3,11 +3,14 @@ package io.mq.ctl.chaos;
 import io.mq.ctl.chaos.FaultKind.Injected;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.trigger.Condition;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.history.HistoryRecorder;
+import io.mq.shared.history.Operation;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -29,16 +32,53 @@ final class Nemesis {
    *
    * @param victims the nodes that confirmed it; empty if it had no effect
    * @param problem why it had no effect, if that is known; else empty
+   * @param nanos when it began
+   * @param evidence the traffic that a network fault has affected; empty if that is not counted
+   * @param behind the nodes that may not have caught up after a restart when it stopped others
    */
-  record Result(PlannedFault plan, List<NodeId> victims, String problem) {
+  record Result(
+      PlannedFault plan,
+      List<NodeId> victims,
+      String problem,
+      long nanos,
+      Optional<FaultEvidence> evidence,
+      List<NodeId> behind) {
+
+    Result(PlannedFault plan, List<NodeId> victims, String problem) {
+      this(plan, victims, problem, 0, Optional.empty(), List.of());
+    }
 
     boolean hadEffect() {
-      return !victims.isEmpty();
+      return !victims.isEmpty()
+          && evidence.map(FaultEvidence::hasActed).orElse(true)
+          && doubt().isEmpty();
+    }
+
+    /** Returns why traffic may have escaped the fault, if something suggests that. */
+    Optional<String> doubt() {
+      return evidence.map(FaultEvidence::doubt).filter(doubt -> !doubt.isEmpty());
+    }
+
+    /** Returns a text such as {@code isolate of n1 at 7012.00 ms}. */
+    String name() {
+      return plan.kind() + " of " + names(victims) + " at " + Operation.millis(nanos);
+    }
+
+    /** Returns a text such as {@code held back 12 messages}, for network faults. */
+    Optional<String> traffic() {
+      String verb = plan.kind().equals("duplicate") ? "doubled " : "held back ";
+      return evidence.map(known -> verb + known.describe());
     }
   }
 
   private record Active(
-      PlannedFault plan, Injected injected, long op, long endMillis, boolean isRetry) {}
+      PlannedFault plan,
+      Injected injected,
+      long op,
+      long endMillis,
+      boolean isRetry,
+      long beganNanos,
+      List<NodeId> behind) {}
 
   private static final Comparator<Active> QUORUM_LAST =
       Comparator.comparing(active -> active.injected().needsQuorum());
@@ -84,18 +124,31 @@ final class Nemesis {
    * @throws InterruptedException if interrupted
    */
   void run(long stallMillis) throws InterruptedException {
+    try (StarvationMeter meter = StarvationMeter.start()) {
+      run(stallMillis, meter);
+    }
+  }
+
+  private void run(long stallMillis, StarvationMeter meter) throws InterruptedException {
     RunClock scheduleClock = RunClock.startNow();
+    long quietSinceMillis = 0;
+    long lostBefore = 0;
     long disturbedMillis = 0;
     while (scheduleClock.millis() < schedule.durationMillis()) {
       disturbedMillis = active.isEmpty() ? disturbedMillis : clock.millis();
       target.load().adapt(clock.millis() - disturbedMillis > CALM_MILLIS);
       long servedMillis = target.load().counts().lastDoneNanos() / 1_000_000;
-      if (waiting.isEmpty()
-          && clock.millis() - Math.max(disturbedMillis, servedMillis) > stallMillis) {
+      if (Math.max(disturbedMillis, servedMillis) > quietSinceMillis) {
+        quietSinceMillis = Math.max(disturbedMillis, servedMillis);
+        lostBefore = meter.lostMillis();
+      }
+      long quietMillis = clock.millis() - quietSinceMillis - (meter.lostMillis() - lostBefore);
+      if (waiting.isEmpty() && quietMillis > stallMillis) {
         log.accept("nothing is acknowledged, although no fault is active; ending the run");
         return;
       }
       clearExpired();
+      target.catchUp().poll();
       injectDue(scheduleClock);
       Thread.sleep(POLL_MILLIS);
     }
@@ -135,7 +188,15 @@ final class Nemesis {
           log.accept("cannot clear " + each.plan().kind() + " yet: " + e.getMessage());
         }
         long retryMillis = clock.millis() + RETRY_MILLIS;
-        active.add(new Active(each.plan(), each.injected(), each.op(), retryMillis, true));
+        active.add(
+            new Active(
+                each.plan(),
+                each.injected(),
+                each.op(),
+                retryMillis,
+                true,
+                each.beganNanos(),
+                each.behind()));
       }
     }
   }
@@ -161,6 +222,7 @@ final class Nemesis {
 
   private void inject(PlannedFault plan) {
     long beganNanos = clock.nanos();
+    List<NodeId> behind = FaultKinds.stopsNodes(plan) ? target.catchUp().unconfirmed() : List.of();
     try {
       Injected injected =
           target.system().traits().fault(plan.kind()).injector().inject(plan, target);
@@ -173,7 +235,9 @@ final class Nemesis {
       long op = recorder.beginFault(beganNanos, plan.kind(), injected.detail(), nodes);
       log.accept(plan.kind() + ": " + nodes + " " + injected.detail());
       // Counts from now: on a busy machine, injecting can take as long as the fault should last.
-      active.add(new Active(plan, injected, op, clock.millis() + plan.forMillis(), false));
+      active.add(
+          new Active(
+              plan, injected, op, clock.millis() + plan.forMillis(), false, beganNanos, behind));
     } catch (ClusterException e) {
       log.accept(plan.describe() + " failed: " + e.getMessage());
       results.add(new Result(plan, List.of(), e.getMessage()));
@@ -183,14 +247,23 @@ final class Nemesis {
   private void recordEnd(Active ended, String problem) {
     PlannedFault plan = ended.plan();
     String nodes = names(ended.injected().victims());
-    recorder.endFault(clock.nanos(), ended.op(), plan.kind(), "ended" + problem, nodes);
+    Result result =
+        new Result(
+            plan,
+            ended.injected().victims(),
+            "",
+            ended.beganNanos(),
+            ended.injected().evidence().get(),
+            ended.behind());
+    String end = "ended" + problem + result.traffic().map(text -> "; it " + text).orElse("");
+    recorder.endFault(clock.nanos(), ended.op(), plan.kind(), end, nodes);
     if (plan.forMillis() > 0 || !problem.isEmpty()) {
-      log.accept(plan.kind() + " of " + nodes + " ended" + problem);
+      log.accept(plan.kind() + " of " + nodes + " " + end);
     }
-    results.add(new Result(plan, ended.injected().victims(), ""));
+    results.add(result);
   }
 
-  private static String names(List<NodeId> nodes) {
+  static String names(List<NodeId> nodes) {
     return nodes.stream().map(NodeId::toString).collect(Collectors.joining(" "));
   }
 }

@@ -38,7 +38,9 @@ public record NodeReport(
     for (JsonObject event : sorted) {
       String node = event.text("node", "");
       NodeReport before = last.getOrDefault(node, new NodeReport(0, node, "up", "", 0, ""));
-      NodeReport next = before.with(event);
+      boolean isNewProcess =
+          before.isDown() || before.wasRestarted(event.number("time", 0), faults);
+      NodeReport next = (isNewProcess ? before.withoutRole() : before).with(event);
       if (!last.containsKey(node) && initial.contains(node)) {
         next = next.at(Math.min(0, next.nanos())); // The first poll is a little later.
       }
@@ -69,6 +71,21 @@ public record NodeReport(
         event.has("condition") ? leader : event.text("leader", ""));
   }
 
+  /** A quick restart may fall between two polls, so that the node is never seen down. */
+  private boolean wasRestarted(long untilNanos, List<FaultEvent> faults) {
+    return faults.stream()
+        .filter(fault -> FaultKinds.restarts(fault.action()) && affects(fault))
+        .anyMatch(fault -> fault.timeNanos() > nanos && fault.timeNanos() <= untilNanos);
+  }
+
+  private boolean affects(FaultEvent fault) {
+    return fault.node() != null && List.of(fault.node().split(" ")).contains(node);
+  }
+
+  private NodeReport withoutRole() {
+    return new NodeReport(nanos, node, condition, "", term, "");
+  }
+
   private NodeReport at(long time) {
     return new NodeReport(time, node, condition, role, term, leader);
   }
@@ -81,8 +98,7 @@ public record NodeReport(
   private NodeReport since(long lastNanos, List<FaultEvent> faults) {
     return at(
         faults.stream()
-            .filter(
-                fault -> fault.node() != null && List.of(fault.node().split(" ")).contains(node))
+            .filter(this::affects)
             .mapToLong(FaultEvent::timeNanos)
             .filter(time -> time <= nanos && time > lastNanos - POLL_NANOS)
             .min()

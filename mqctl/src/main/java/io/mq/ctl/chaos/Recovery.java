@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 
 /**
  * Whether a system recovered after all faults were cleared: it acknowledges changes and returns
@@ -16,14 +17,30 @@ import java.util.function.IntFunction;
  * @param millis how long it took, or how long it was awaited
  * @param isServing whether an operation was acknowledged at all
  * @param problem why the system has not recovered; empty if it has
+ * @param isStarved whether mqctl itself ran too little to tell that the system has stalled
  */
-record Recovery(long millis, boolean isServing, String problem) {
+record Recovery(long millis, boolean isServing, String problem, boolean isStarved) {
 
   /** The problem of a system that does nothing although all its nodes are up. */
   static final String NOT_SERVING = "nothing is acknowledged";
 
   private static final long POLL_MILLIS = 10;
   private static final long SETTLE_MILLIS = 15_000;
+
+  /** A wait proves nothing if mqctl did not run for more than one in so many parts of it. */
+  private static final int STARVED_PARTS = 4;
+
+  /** Time in which mqctl did not run extends the timeout, up to so many times its length. */
+  private static final int MAX_TIMEOUTS = 3;
+
+  Recovery(long millis, boolean isServing, String problem) {
+    this(millis, isServing, problem, false);
+  }
+
+  /** Returns true if the system acknowledged nothing, although mqctl kept asking. */
+  boolean hasStalled() {
+    return !isServing && !isStarved;
+  }
 
   boolean succeeded() {
     return problem.isEmpty();
@@ -64,8 +81,23 @@ record Recovery(long millis, boolean isServing, String problem) {
       long timeoutMillis,
       long stallMillis)
       throws InterruptedException {
+    try (StarvationMeter meter = StarvationMeter.start()) {
+      return await(system, workload, clients, timeoutMillis, stallMillis, meter::lostMillis);
+    }
+  }
+
+  /** The same; {@code lost} tells for how many milliseconds mqctl has not run since the call. */
+  static Recovery await(
+      SystemUnderTest system,
+      Workload workload,
+      IntFunction<RecordedClient> clients,
+      long timeoutMillis,
+      long stallMillis,
+      LongSupplier lost)
+      throws InterruptedException {
     long startNanos = System.nanoTime();
     long upSinceNanos = startNanos;
+    long lostBefore = 0;
     int nodes = system.nodes().size();
     List<RecordedClient> connected = new ArrayList<>();
     boolean isServing = false;
@@ -75,16 +107,38 @@ record Recovery(long millis, boolean isServing, String problem) {
       }
       isServing = isServing || workload.isServed(connected.get(i % nodes));
       Optional<String> down = down(system);
-      upSinceNanos = down.isPresent() ? System.nanoTime() : upSinceNanos;
-      boolean isStalled = !isServing && i + 1 >= nodes && millisSince(upSinceNanos) >= stallMillis;
+      long upMillis = millisSince(upSinceNanos);
+      long lostMillis = lost.getAsLong();
+      if (down.isPresent()
+          || (upMillis >= stallMillis && isStarved(lostMillis - lostBefore, upMillis))) {
+        upSinceNanos = System.nanoTime();
+        upMillis = 0;
+        lostBefore = lostMillis;
+      }
       Optional<String> problem =
           down.or(system::settle).or(isServing ? Optional::empty : () -> Optional.of(NOT_SERVING));
       long millis = millisSince(startNanos);
-      if (problem.isEmpty() || isStalled || millis >= timeoutMillis) {
+      // However late it is, each node is asked once.
+      boolean askedAll = isServing || i + 1 >= nodes;
+      if (problem.isEmpty() || (askedAll && !isServing && upMillis >= stallMillis)) {
         return new Recovery(millis, isServing, problem.orElse(""));
+      }
+      if (askedAll
+          && (millis - lostMillis >= timeoutMillis || millis >= MAX_TIMEOUTS * timeoutMillis)) {
+        boolean isStarved = isStarved(lostMillis, millis);
+        String excuse =
+            ", but mqctl itself did not get to run for "
+                + lostMillis
+                + " ms of that time; try again when the machine is less busy";
+        return new Recovery(
+            millis, isServing, problem.get() + (isStarved ? excuse : ""), isStarved);
       }
       Thread.sleep(POLL_MILLIS);
     }
+  }
+
+  private static boolean isStarved(long lostMillis, long millis) {
+    return lostMillis * STARVED_PARTS > millis;
   }
 
   private static long millisSince(long nanos) {

@@ -8,9 +8,11 @@ import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
+import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,14 +75,50 @@ public record RunVerdict(
     /** Returns why no fault of the network had an effect, if some were tried. */
     private Optional<String> ineffectiveNetwork() {
       List<Nemesis.Result> network =
-          faults.stream().filter(fault -> FaultKinds.isNetwork(fault.plan().kind())).toList();
+          faults.stream()
+              .filter(
+                  fault ->
+                      fault.evidence().isPresent() || FaultKinds.isNetwork(fault.plan().kind()))
+              .toList();
       return network.stream().anyMatch(Nemesis.Result::hadEffect)
           ? Optional.empty()
           : network.stream()
-              .map(Nemesis.Result::problem)
+              .map(
+                  fault ->
+                      fault.evidence().isPresent()
+                          ? "no traffic between the nodes met one"
+                          : fault.problem())
               .filter(problem -> !problem.isEmpty())
               .findFirst()
               .map(problem -> "no network fault had any effect: " + problem);
+    }
+
+    private Optional<String> unprovenFault() {
+      return faults.stream()
+          .flatMap(
+              fault -> fault.doubt().map(doubt -> fault.name() + " is unproven: " + doubt).stream())
+          .findFirst();
+    }
+
+    /** Returns the network faults whose traffic was counted, in the order of their beginnings. */
+    private List<Nemesis.Result> counted() {
+      return faults.stream()
+          .filter(fault -> fault.evidence().isPresent())
+          .sorted(Comparator.comparingLong(Nemesis.Result::nanos))
+          .toList();
+    }
+
+    /** Returns a sentence if the run may have been unfair to the system before a violation. */
+    private Optional<String> slowCatchUp(Violation violation) {
+      long endNanos =
+          violation.operations().stream().mapToLong(Operation::returnNanos).max().orElse(0);
+      return faults.stream()
+          .filter(fault -> !fault.behind().isEmpty() && fault.nanos() < endNanos)
+          .findFirst()
+          .map(
+              fault ->
+                  " This may be due to slow catching up: %s was stopped when %s had not shown that it had its data back."
+                      .formatted(Nemesis.names(fault.victims()), Nemesis.names(fault.behind())));
     }
 
     private Optional<String> ineffectiveFaults() {
@@ -100,6 +138,7 @@ public record RunVerdict(
   }
 
   private static final int MAX_LEADERS = 10;
+  private static final int MAX_FAULT_LINES = 30;
 
   /**
    * Judges a run.
@@ -127,7 +166,8 @@ public record RunVerdict(
           .ifPresent(worst -> evidence.add("also " + new Verdict.Violated(worst).reason()));
     } else if (history.worst().isPresent()) {
       Violation worst = history.worst().get();
-      reason = new Headline(history, timeline, worst).sentence();
+      reason =
+          new Headline(history, timeline, worst).sentence() + facts.slowCatchUp(worst).orElse("");
       evidence.add(new Verdict.Violated(worst).reason());
       evidence.addAll(history.evidence());
       evidence.addAll(leaders(timeline, worst));
@@ -186,7 +226,7 @@ public record RunVerdict(
       return Optional.of(reason);
     }
     Optional<String> network = nodes == 1 ? Optional.empty() : facts.ineffectiveNetwork();
-    return network.or(facts::ineffectiveFaults);
+    return facts.unprovenFault().or(() -> network).or(facts::ineffectiveFaults);
   }
 
   private static String describe(Recovery recovery) {
@@ -213,6 +253,20 @@ public record RunVerdict(
     List<String> lines = new ArrayList<>();
     lines.add(history.counts());
     lines.add(facts.describeFaults());
+    List<Nemesis.Result> network = facts.counted();
+    network.stream()
+        .limit(MAX_FAULT_LINES)
+        .map(
+            fault ->
+                fault.name()
+                    + " "
+                    + fault.traffic().orElseThrow()
+                    + fault.doubt().map(doubt -> ", but " + doubt).orElse(""))
+        .forEach(lines::add);
+    if (network.size() > MAX_FAULT_LINES) {
+      lines.add(
+          "and " + (network.size() - MAX_FAULT_LINES) + " more network faults in verdict.json");
+    }
     if (!facts.schedule().faults().isEmpty()) {
       lines.add("acknowledged while a fault was active: " + history.history().doneDuringFaults());
     }
@@ -258,6 +312,7 @@ public record RunVerdict(
     map.put("hints", hints);
     map.put("operations", (long) history.history().operations().size());
     map.put("faults", new LinkedHashMap<>(facts.effectiveFaults()));
+    map.put("network_faults", facts.counted().stream().map(RunVerdict::asMap).toList());
     map.put("stretches_compared", (long) facts.comparisons());
     facts
         .recovery()
@@ -287,6 +342,19 @@ public record RunVerdict(
     Map<String, Object> checked = history.asMap();
     map.put("violations", checked.get("violations"));
     map.put("accounting", checked.get("accounting"));
+    return map;
+  }
+
+  private static Map<String, Object> asMap(Nemesis.Result fault) {
+    Map<String, Object> map =
+        Json.object(
+            "kind",
+            fault.plan().kind(),
+            "nodes",
+            Nemesis.names(fault.victims()),
+            "time",
+            fault.nanos());
+    map.putAll(Json.fields(fault.evidence().orElseThrow()));
     return map;
   }
 }

@@ -3,6 +3,7 @@ package io.mq.ctl.chaos;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.ClusterHealth;
 import io.mq.ctl.fault.FaultPlan;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.MessageType;
 import io.mq.shared.history.Operation;
 import io.mq.shared.id.NodeId;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A system under test: everything that the chaos engine knows about it. The nodes are running when
@@ -180,12 +182,16 @@ public interface SystemUnderTest extends AutoCloseable {
   /** Resumes those nodes that are paused. */
   void resume(List<NodeId> nodes);
 
+  /** Injects faults that end soon after this program is killed (lesson 37). */
+  Injection inject(FaultPlan plan);
+
   /**
-   * Injects faults that end soon after this program is killed (lesson 37).
+   * Faults that were injected together.
    *
-   * @return clears them; called again later if it fails
+   * @param clear clears them; called again later if it fails
+   * @param evidence what they have affected, once they are cleared; empty if that is not counted
    */
-  Runnable inject(FaultPlan plan);
+  record Injection(Runnable clear, Supplier<Optional<FaultEvidence>> evidence) {}
 
   /** Clears all faults that {@link #inject} has injected, even those of an earlier run. */
   void heal();

@@ -10,15 +10,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** What faults act on: the system under test and its clients. For one thread. */
 public final class Target {
-
-  /** Time for a node that has lost its data to get it back from the others. */
-  private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final SystemUnderTest system;
   private final Load load;
@@ -26,7 +22,7 @@ public final class Target {
   private final Consumer<List<FaultPlan>> onChange;
   private final List<FaultPlan> active = new ArrayList<>();
   private final Set<NodeId> stopped = new TreeSet<>();
-  private long startedNanos = System.nanoTime() - CATCH_UP_NANOS;
+  private final CatchUp catchUp;
 
   /**
    * Creates a target.
@@ -39,6 +35,7 @@ public final class Target {
       RandomGenerator random,
       Consumer<List<FaultPlan>> onChange) {
     this.system = system;
+    this.catchUp = new CatchUp(system::health, System::nanoTime);
     this.load = load;
     this.random = random;
     this.onChange = onChange;
@@ -90,23 +87,29 @@ public final class Target {
     if (plan.specs().isEmpty()) {
       return new Injected(detail, List.of(), () -> {});
     }
-    Runnable clear = system.inject(plan);
+    SystemUnderTest.Injection injection = system.inject(plan);
     active.add(plan);
     onChange.accept(active);
     return new Injected(
         detail,
         victims,
         () -> {
-          clear.run();
+          injection.clear().run();
           active.remove(plan);
           onChange.accept(active);
-        });
+        },
+        false,
+        injection.evidence());
   }
 
   /** Returns false while another stopped node could make the system lose data. */
   boolean mayStopNodes() {
-    return system.traits().keepsData()
-        || (stopped.isEmpty() && System.nanoTime() - startedNanos > CATCH_UP_NANOS);
+    return system.traits().keepsData() || (stopped.isEmpty() && catchUp.isDone());
+  }
+
+  /** Returns what is known about nodes that have lost their data in a restart. */
+  CatchUp catchUp() {
+    return catchUp;
   }
 
   /** Stops nodes, but only a minority if they do not keep their data. */
@@ -121,6 +124,8 @@ public final class Target {
   void start(List<NodeId> nodes) {
     system.start(nodes);
     nodes.forEach(stopped::remove);
-    startedNanos = System.nanoTime();
+    if (!system.traits().keepsData()) {
+      catchUp.restarted(nodes);
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,11 +20,17 @@ import java.util.concurrent.TimeUnit;
  * run began; {@link Long#MAX_VALUE} is the end of the run.
  *
  * @param leaders in the order of their beginnings
+ * @param staleLeader a leader that never stepped down, although it could hear of its successor
  */
-record Timeline(List<String> nodes, List<Leader> leaders) {
+record Timeline(List<String> nodes, List<Leader> leaders, Optional<Leader> staleLeader) {
 
-  /** Longer than the faults that usually separate a leader from the others. */
-  private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(6);
+  /** Time to hear of a successor, which counts only while no fault is active. */
+  private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /** Creates a timeline without a stale leader. */
+  Timeline(List<String> nodes, List<Leader> leaders) {
+    this(nodes, leaders, Optional.empty());
+  }
 
   /** A period in which a node led; begins at 0 or before if it already did before the run. */
   record Leader(String node, long term, long fromNanos, long toNanos) {
@@ -46,7 +53,8 @@ record Timeline(List<String> nodes, List<Leader> leaders) {
     }
     List<Leader> leaders = new ArrayList<>();
     Map<String, Leader> current = new LinkedHashMap<>();
-    for (NodeReport report : NodeReport.read(events, faults)) {
+    List<NodeReport> reports = NodeReport.read(events, faults);
+    for (NodeReport report : reports) {
       String node = report.node();
       nodes.add(node);
       Leader known = current.get(node);
@@ -60,20 +68,61 @@ record Timeline(List<String> nodes, List<Leader> leaders) {
     }
     leaders.addAll(current.values());
     leaders.sort(Comparator.comparingLong(Leader::fromNanos));
-    return new Timeline(List.copyOf(nodes), leaders);
+    // In a system without a leader, all nodes say that they lead.
+    boolean hasFollowers =
+        reports.stream()
+            .anyMatch(report -> !report.role().isEmpty() && !report.role().equals("leader"));
+    return new Timeline(
+        List.copyOf(nodes),
+        leaders,
+        leaders.stream()
+            .filter(old -> hasFollowers && isStale(old, leaders, reports, faults))
+            .findFirst());
   }
 
-  /**
-   * Returns the node that led first of two that led at the same time for long. A leader steps down
-   * when it hears of a later one.
-   */
-  Optional<Leader> staleLeader() {
-    List<String> both =
+  /** Returns true if a node went on answering as leader, undisturbed, beside a later leader. */
+  private static boolean isStale(
+      Leader old, List<Leader> leaders, List<NodeReport> reports, List<FaultEvent> faults) {
+    List<Leader> successors =
         leaders.stream()
-            .filter(one -> leaders.stream().anyMatch(other -> ledTogether(one, other)))
-            .map(Leader::node)
+            .filter(
+                next ->
+                    !next.node().equals(old.node())
+                        && next.fromNanos() > old.fromNanos()
+                        && next.term() >= old.term())
             .toList();
-    return leaders.stream().filter(leader -> both.contains(leader.node())).findFirst();
+    long staleNanos = 0;
+    long lastNanos = Long.MAX_VALUE;
+    for (NodeReport report : reports) {
+      if (!report.node().equals(old.node()) || report.nanos() < old.fromNanos()) {
+        continue;
+      }
+      if (report.nanos() >= old.toNanos()) {
+        // It has stepped down, unless its process has ended or it leads a later term.
+        return staleNanos > STALE_NANOS
+            && (report.isDown() || report.role().isEmpty() || report.leads());
+      }
+      boolean counts =
+          !report.isDisturbed()
+              && successors.stream()
+                  .anyMatch(
+                      next -> next.fromNanos() <= report.nanos() && report.nanos() < next.toNanos())
+              && !isFaultActive(faults, report.nanos());
+      staleNanos += counts ? report.nanos() - Math.min(lastNanos, report.nanos()) : 0;
+      lastNanos = counts ? report.nanos() : Long.MAX_VALUE;
+    }
+    return staleNanos > STALE_NANOS;
+  }
+
+  /** Each fault has one event when it begins and one when it ends. */
+  private static boolean isFaultActive(List<FaultEvent> faults, long nanos) {
+    Set<Long> active = new HashSet<>();
+    for (FaultEvent fault : faults) {
+      if (fault.timeNanos() <= nanos && !active.add(fault.op())) {
+        active.remove(fault.op());
+      }
+    }
+    return !active.isEmpty();
   }
 
   /** Returns the leaders of the first term that had several, or an empty list. */
@@ -84,12 +133,6 @@ record Timeline(List<String> nodes, List<Leader> leaders) {
         .filter(all -> all.stream().map(Leader::node).distinct().count() > 1)
         .findFirst()
         .orElse(List.of());
-  }
-
-  private static boolean ledTogether(Leader one, Leader other) {
-    long from = Math.max(one.fromNanos(), other.fromNanos());
-    return !one.node().equals(other.node())
-        && Math.min(one.toNanos(), other.toNanos()) - from > STALE_NANOS;
   }
 
   /** Returns the leaders in a period. */

@@ -134,14 +134,15 @@ public final class AdminClient implements AutoCloseable {
     return FaultJson.readAnswer(act(node, HttpRequest.of("DELETE", "/admin/faults")));
   }
 
-  /** Clears one fault of a node, if it is still active. */
-  public void clearFault(NodeRecord node, String id) throws IOException {
+  /** Clears one fault of a node and returns it, or an empty list if it was no longer active. */
+  public List<FaultView> clearFault(NodeRecord node, String id) throws IOException {
     try {
-      act(node, HttpRequest.of("DELETE", "/admin/faults?id=" + id));
+      return FaultJson.readAnswer(act(node, HttpRequest.of("DELETE", "/admin/faults?id=" + id)));
     } catch (RefusedException e) {
       if (e.status != 404) {
         throw e;
       }
+      return List.of();
     }
   }
 

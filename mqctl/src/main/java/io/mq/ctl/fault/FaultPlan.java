@@ -36,6 +36,39 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
     }
   }
 
+  /**
+   * Returns a plan in which some nodes have the same fault. Between two of them only the sender
+   * injects it, so that a delay applies once. Both keep a block, which cannot add up.
+   */
+  public static FaultPlan of(FaultSpec spec, Collection<NodeId> nodes, Collection<NodeId> all) {
+    boolean addsUp =
+        spec.effect() instanceof NetworkEffect
+            && !(spec.effect() instanceof Block)
+            && spec.direction() == Direction.BOTH;
+    TreeMap<NodeId, List<FaultSpec>> specs = new TreeMap<>();
+    for (NodeId node : nodes) {
+      TreeSet<NodeId> peers = new TreeSet<>(spec.peers().isEmpty() ? all : spec.peers());
+      peers.remove(node);
+      TreeSet<NodeId> incoming = new TreeSet<>(peers);
+      if (addsUp && spec.touches(Direction.OUT, node)) {
+        incoming.removeAll(nodes);
+      }
+      if (incoming.equals(peers) && spec.peers().isEmpty()) {
+        specs.put(node, List.of(spec));
+      } else if (incoming.equals(peers) && !peers.isEmpty()) {
+        specs.put(node, List.of(spec.between(peers)));
+      } else if (!peers.isEmpty()) {
+        FaultSpec out = spec.with(Direction.OUT).between(peers);
+        specs.put(
+            node,
+            incoming.isEmpty()
+                ? List.of(out)
+                : List.of(out, spec.with(Direction.IN).between(incoming)));
+      }
+    }
+    return new FaultPlan(specs);
+  }
+
   /** Returns a plan for a fault of disks or clocks. */
   public static FaultPlan ofNodes(Effect effect, Collection<NodeId> nodes, Options options) {
     TreeMap<NodeId, List<FaultSpec>> specs = new TreeMap<>();

@@ -9,6 +9,7 @@ import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -67,10 +68,11 @@ public final class Faults implements AutoCloseable {
     return onAll(
         nodes(faults.keySet()),
         node -> {
+          List<FaultView> cleared = new ArrayList<>();
           for (FaultView fault : faults.get(node.id())) {
-            admin.clearFault(node, fault.id());
+            cleared.addAll(admin.clearFault(node, fault.id()));
           }
-          return faults.get(node.id());
+          return cleared;
         });
   }
 

@@ -65,12 +65,11 @@ final class AdminServer implements AutoCloseable {
       if (!isAuthorized(exchange.getRequestHeaders().getFirst("Authorization"))) {
         throw new Refusal(401, "the admin token is missing or wrong");
       }
-      String[] path = exchange.getRequestURI().getPath().split("/", 5);
-      ProxiedNode node = path.length > 3 ? nodes.get(path[1]) : null;
+      String[] path = exchange.getRequestURI().getPath().split("/");
+      ProxiedNode node = path.length == 4 ? nodes.get(path[1]) : null;
       if (node == null || !path[2].equals("admin")) {
         throw new Refusal(404, "no such resource");
       }
-      String rest = path.length > 4 ? path[4] : "";
       switch (exchange.getRequestMethod() + " " + path[3]) {
         case "GET state" -> respond(exchange, 200, state(node));
         case "GET events" -> events(exchange, node);
@@ -80,7 +79,8 @@ final class AdminServer implements AutoCloseable {
           Renewal renewal = FaultJson.readRenewal(body(exchange));
           answer(exchange, faults.of(node.id()).renew(renewal.ids(), renewal.leaseMillis()));
         }
-        case "DELETE faults" -> answer(exchange, clearFaults(node, rest));
+        case "DELETE faults" ->
+            answer(exchange, clearFaults(node, exchange.getRequestURI().getQuery()));
         default -> throw new Refusal(409, "nodes that run another program do not support this");
       }
     } catch (Refusal e) {
@@ -109,6 +109,7 @@ final class AdminServer implements AutoCloseable {
     json.put("term", status.term());
     json.put("faults", faults.of(node.id()).list().size());
     POSITIONS.forEach(unknown -> json.put(unknown, -1));
+    json.put("appliedIndex", status.applied());
     return json;
   }
 
@@ -125,10 +126,15 @@ final class AdminServer implements AutoCloseable {
     return faults.add(node.id(), FaultJson.readRequest(request));
   }
 
-  private List<FaultView> clearFaults(ProxiedNode node, String id) throws Refusal {
-    if (id.isEmpty()) {
+  /** Clears the fault {@code ?id=f1}, or all. */
+  private List<FaultView> clearFaults(ProxiedNode node, String query) throws Refusal {
+    if (query == null) {
       return faults.of(node.id()).clearAll();
     }
+    if (!query.startsWith("id=")) {
+      throw new Refusal(400, "the only parameter is id; got " + query);
+    }
+    String id = query.substring("id=".length());
     List<FaultView> cleared = faults.of(node.id()).clear(id);
     if (cleared.isEmpty()) {
       throw new Refusal(404, "fault " + id + " is not active");

@@ -34,6 +34,7 @@ public final class ClientProgram implements AutoCloseable {
   private final String name;
   private final List<String> command;
   private final Map<String, Object> addresses;
+  private final Consumer<String> errors;
   private volatile Process process;
   private long lastId;
 
@@ -43,18 +44,25 @@ public final class ClientProgram implements AutoCloseable {
   private volatile Request current;
   private volatile String lastError = "it printed no error";
 
-  private ClientProgram(String name, List<String> command, Map<String, Object> addresses) {
+  private ClientProgram(
+      String name, List<String> command, Map<String, Object> addresses, Consumer<String> errors) {
+    this.errors = errors;
     this.name = name;
     this.command = command;
     this.addresses = addresses;
   }
 
-  /** Creates a client with a name such as {@code c3}. */
-  public static ClientProgram of(String name, List<String> command, List<ProxyConfig.Node> nodes) {
+  /**
+   * Creates a client with a name such as {@code c3}.
+   *
+   * @param errors receives each line of the program's standard error
+   */
+  public static ClientProgram of(
+      String name, List<String> command, List<ProxyConfig.Node> nodes, Consumer<String> errors) {
     Map<String, Object> addresses = new LinkedHashMap<>();
     nodes.forEach(
         node -> addresses.put(node.id().toString(), node.clientUrl().replaceFirst("^.*//", "")));
-    return new ClientProgram(name, command, addresses);
+    return new ClientProgram(name, command, addresses, errors);
   }
 
   /**
@@ -66,10 +74,12 @@ public final class ClientProgram implements AutoCloseable {
     if (process != null && process.isAlive()) {
       return;
     }
-    Process started = new ProcessBuilder(command).start();
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put(ProxyConfig.CLIENT_VARIABLE, name);
+    Process started = builder.start();
     process = started;
     read(started.getInputStream(), this::receive, () -> ended(started));
-    read(started.getErrorStream(), line -> lastError = line, () -> {});
+    read(started.getErrorStream(), errors.andThen(line -> lastError = line), () -> {});
     Map<String, Object> init = new LinkedHashMap<>();
     init.put("type", "init");
     init.put("node_id", name);

@@ -1,11 +1,14 @@
 package io.mq.ctl.proxy;
 
 import io.mq.shared.id.NodeId;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -24,22 +27,29 @@ final class Connection {
   private final Relay backward;
   private final NodeId from;
   private final NodeId to;
+  private final boolean isIdentified;
   private final LinkFaults faults;
   private final Consumer<Connection> onEnd;
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicInteger directionsLeft = new AtomicInteger(2);
   private boolean ended;
 
+  /**
+   * Creates a connection; {@link #start} starts it.
+   *
+   * @param caller the node that dialled, which is {@code to} for clients; empty if it is unknown
+   */
   Connection(
       Socket source,
-      NodeId from,
+      Optional<NodeId> caller,
       NodeId to,
       InetSocketAddress address,
       LinkFaults faults,
       Consumer<Connection> onEnd) {
     this.source = source;
     this.address = address;
-    this.from = from;
+    this.from = caller.orElse(to);
+    this.isIdentified = caller.isPresent();
     this.to = to;
     this.faults = faults;
     this.onEnd = onEnd;
@@ -53,11 +63,11 @@ final class Connection {
 
   void start() {
     // Reads at once, to notice if the source gives up while the link is blocked.
-    thread(() -> endIfFailed(forward.read(source.getInputStream())));
+    thread(() -> endIfFailed(forward.read(input(source))));
     thread(
         () -> {
           connect();
-          thread(() -> endIfFailed(backward.read(target.getInputStream())));
+          thread(() -> endIfFailed(backward.read(input(target))));
           thread(
               () -> {
                 backward.write(source.getOutputStream());
@@ -70,8 +80,28 @@ final class Connection {
         });
   }
 
+  /** No fault can hold back the data of an unknown caller, so faults that should are unproven. */
+  private InputStream input(Socket socket) throws IOException {
+    if (isIdentified) {
+      return socket.getInputStream();
+    }
+    String doubt =
+        "%s exchanged data with a caller that could not be identified (from port %s)"
+            .formatted(to, source.getPort());
+    return new FilterInputStream(socket.getInputStream()) {
+      @Override
+      public int read(byte[] buffer, int offset, int length) throws IOException {
+        int count = super.read(buffer, offset, length);
+        if (count > 0) {
+          faults.doubtAll(to, doubt);
+        }
+        return count;
+      }
+    };
+  }
+
   private void connect() throws IOException, InterruptedException {
-    faults.awaitUnblocked(from, to);
+    faults.awaitConnect(from, to);
     target.setTcpNoDelay(true);
     target.connect(address, CONNECT_TIMEOUT_MILLIS);
   }

@@ -9,6 +9,7 @@ import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.Effect.Delay;
 import io.mq.shared.fault.Effect.Drop;
 import io.mq.shared.fault.Effect.Reset;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultTable;
 import io.mq.shared.fault.FaultView;
@@ -147,26 +148,61 @@ public final class LinkFaults implements AutoCloseable {
     return carriedTraffic;
   }
 
-  /** Decides what happens to the next piece on a link. */
-  Passage next(NodeId from, NodeId to) {
-    return next(from, to, Optional.empty());
+  /** Decides what happens to the next piece of a stream, which has that many bytes. */
+  Passage next(NodeId from, NodeId to, int bytes) {
+    return next(from, to, Optional.empty(), new FaultEvidence(0, bytes, 0, ""));
   }
 
-  /** Decides what happens to a message, or to the next piece of a stream if the type is empty. */
-  public synchronized Passage next(NodeId from, NodeId to, Optional<MessageType> type) {
+  /** Decides what happens to a message. */
+  public Passage next(NodeId from, NodeId to, Optional<MessageType> type) {
+    return next(from, to, type, FaultEvidence.ofMessage(0));
+  }
+
+  private synchronized Passage next(
+      NodeId from, NodeId to, Optional<MessageType> type, FaultEvidence traffic) {
     carriedTraffic = true;
     Passage passage = Passage.FREE;
     for (ActiveFault fault : affecting(from, to, type)) {
       RandomGenerator random = randoms.computeIfAbsent(fault, each -> each.random(0));
-      passage = passage.and(passage(fault.spec().effect(), random));
+      Passage own = passage(fault.spec().effect(), random);
+      if (!own.equals(Passage.FREE)) {
+        fault.record(traffic);
+      }
+      passage = passage.and(own);
     }
     return passage;
   }
 
+  /** Records that traffic between two nodes has escaped the faults of their link. */
+  void doubt(NodeId one, NodeId other, String reason) {
+    FaultEvidence doubt = new FaultEvidence(0, 0, 0, reason);
+    affecting(one, other, Optional.empty()).forEach(fault -> fault.record(doubt));
+    affecting(other, one, Optional.empty()).forEach(fault -> fault.record(doubt));
+  }
+
+  /** Records that a node has exchanged data with a caller that may be any other node. */
+  void doubtAll(NodeId node, String reason) {
+    tables.keySet().forEach(other -> doubt(node, other, reason));
+  }
+
+  /** Waits until some fault is active. */
+  synchronized void awaitAny() throws InterruptedException {
+    while (tables.values().stream().allMatch(FaultTable::isEmpty)) {
+      wait();
+    }
+  }
+
+  /** What the sender blocks does not reach the faults of the receiver, so that it counts once. */
   private List<ActiveFault> affecting(NodeId from, NodeId to, Optional<MessageType> type) {
     List<ActiveFault> faults = new ArrayList<>(of(from).affecting(Direction.OUT, to, type));
-    faults.addAll(of(to).affecting(Direction.IN, from, type));
+    if (faults.stream().noneMatch(LinkFaults::blocks)) {
+      faults.addAll(of(to).affecting(Direction.IN, from, type));
+    }
     return faults;
+  }
+
+  private static boolean blocks(ActiveFault fault) {
+    return fault.spec().effect() instanceof Block;
   }
 
   /** Holds a permit for each byte that delays may buffer. */
@@ -174,10 +210,17 @@ public final class LinkFaults implements AutoCloseable {
     return delayBuffer;
   }
 
+  /** Waits until one node may connect to another. */
+  synchronized void awaitConnect(NodeId from, NodeId to) throws InterruptedException {
+    affecting(from, to, Optional.empty()).stream()
+        .filter(LinkFaults::blocks)
+        .forEach(fault -> fault.record(new FaultEvidence(0, 0, 1, "")));
+    awaitUnblocked(from, to);
+  }
+
   /** Waits until a link is not blocked. */
   synchronized void awaitUnblocked(NodeId from, NodeId to) throws InterruptedException {
-    while (affecting(from, to, Optional.empty()).stream()
-        .anyMatch(fault -> fault.spec().effect() instanceof Block)) {
+    while (affecting(from, to, Optional.empty()).stream().anyMatch(LinkFaults::blocks)) {
       wait();
     }
   }

@@ -5,11 +5,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import java.util.concurrent.Semaphore;
 
 /**
  * The proxy from one node to another. Listens at the address of the target, and accepts up to
@@ -22,6 +21,8 @@ final class LinkProxy implements AutoCloseable {
 
   private final ProxyConfig.Link link;
   private final LinkFaults faults;
+  private final Callers callers;
+  private final Semaphore free = new Semaphore(MAX_CONNECTIONS);
   private final ServerSocket server;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
 
@@ -30,9 +31,10 @@ final class LinkProxy implements AutoCloseable {
    *
    * @throws IOException if the port is in use
    */
-  LinkProxy(ProxyConfig.Link link, LinkFaults faults) throws IOException {
+  LinkProxy(ProxyConfig.Link link, LinkFaults faults, Callers callers) throws IOException {
     this.link = link;
     this.faults = faults;
+    this.callers = callers;
     server = new ServerSocket();
     server.setReuseAddress(true);
     try {
@@ -59,34 +61,43 @@ final class LinkProxy implements AutoCloseable {
   }
 
   private void take(Socket source) throws IOException {
-    if (connections.size() >= MAX_CONNECTIONS) {
+    source.setTcpNoDelay(true);
+    if (!free.tryAcquire()) {
       source.close();
       return;
     }
-    source.setTcpNoDelay(true);
+    // A caller must be identified before it closes its socket, so none waits for another.
+    Thread.ofVirtual().start(() -> relay(source));
+  }
+
+  private void relay(Socket source) {
     InetSocketAddress target = new InetSocketAddress(link.host(), link.targetPort());
-    NodeId from = link.from().equals(link.to()) ? caller(source).orElse(link.to()) : link.from();
     Connection connection =
-        new Connection(source, from, link.to(), target, faults, connections::remove);
+        new Connection(
+            source,
+            caller(source),
+            link.to(),
+            target,
+            faults,
+            ended -> {
+              connections.remove(ended);
+              free.release();
+            });
     connections.add(connection);
     connection.start();
+    if (server.isClosed()) {
+      connection.end();
+    }
   }
 
-  /** Returns the node that opened a connection: the environment of its process names it. */
-  private static Optional<NodeId> caller(Socket accepted) {
-    return Sockets.callers(
-            accepted.getPort(), accepted.getLocalPort(), process -> node(process).isPresent())
-        .flatMap(process -> node(process).stream())
-        .findFirst();
-  }
-
-  private static Optional<NodeId> node(Path process) {
-    String prefix = ProxyConfig.NODE_VARIABLE + "=";
-    return Sockets.lines(process.resolve("environ")).stream()
-        .flatMap(line -> Stream.of(line.split("\0")))
-        .filter(variable -> variable.startsWith(prefix))
-        .findFirst()
-        .flatMap(variable -> NodeId.parse(variable.substring(prefix.length())));
+  /** No fault applies between a node and itself, so a client counts as the node that it calls. */
+  private Optional<NodeId> caller(Socket source) {
+    if (!link.from().equals(link.to())) {
+      return Optional.of(link.from());
+    }
+    return callers
+        .identify(source.getPort(), source.getLocalPort())
+        .map(owner -> owner.node().orElse(link.to()));
   }
 
   private void pauseUnlessClosed() {

@@ -29,8 +29,18 @@ final class ProxiedNode implements AutoCloseable {
 
   private static final int MAX_EVENTS = 500;
 
-  /** The role is in upper case; the term is 0 if the program has none. */
-  record Status(String role, long term) {}
+  /** The names under which programs tell how far they have caught up; the first one counts. */
+  private static final List<String> POSITIONS =
+      List.of("applied", "last_applied", "lastApplied", "commit_index", "commitIndex");
+
+  /**
+   * What a node says about itself.
+   *
+   * @param role in upper case
+   * @param term 0 if the program has none
+   * @param applied how many changes it has applied; -1 if it does not tell
+   */
+  record Status(String role, long term, long applied) {}
 
   /** An event in the JSON format of mqnode. */
   record Event(long id, Map<String, Object> json) {}
@@ -81,7 +91,14 @@ final class ProxiedNode implements AutoCloseable {
     if (json.text("type", "").equals("error")) {
       throw new IOException(json.text("text", "the client program knows no status"));
     }
-    return new Status(json.text("role").toUpperCase(Locale.ROOT), json.number("term", 0));
+    long applied =
+        POSITIONS.stream()
+            .map(json.fields()::get)
+            .filter(Long.class::isInstance)
+            .map(Long.class::cast)
+            .findFirst()
+            .orElse(-1L);
+    return new Status(json.text("role").toUpperCase(Locale.ROOT), json.number("term", 0), applied);
   }
 
   NodeId id() {
@@ -103,7 +120,8 @@ final class ProxiedNode implements AutoCloseable {
       while (true) {
         Optional<Status> status = Optional.empty();
         try {
-          status = Optional.of(status());
+          // A new position is no event.
+          status = Optional.of(status()).map(now -> new Status(now.role(), now.term(), -1));
         } catch (IOException e) {
           // It is down, paused or starting.
         }

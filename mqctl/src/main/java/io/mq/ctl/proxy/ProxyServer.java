@@ -14,12 +14,15 @@ public final class ProxyServer implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MILLIS = 300;
   private static final int MAX_IDLE_CONNECTIONS = 8;
 
+  private static final long BYPASS_MILLIS = 2_000;
+
   private final Consumer<String> log;
   private final Http http = new Http(CONNECT_TIMEOUT_MILLIS, MAX_IDLE_CONNECTIONS);
   private final List<ProxiedNode> nodes = new ArrayList<>();
   private final List<LinkProxy> links = new ArrayList<>();
   private LinkFaults faults;
   private AdminServer admin;
+  private Thread bypassWatch;
 
   private ProxyServer(Consumer<String> log) {
     this.log = log;
@@ -37,20 +40,51 @@ public final class ProxyServer implements AutoCloseable {
       server.faults =
           new LinkFaults(
               plan.nodes().stream().map(ProxyConfig.Node::id).toList(), server::logFault);
+      Callers callers = new Callers(plan.nodes());
       for (ProxyConfig.Link link : plan.links()) {
-        server.links.add(new LinkProxy(link, server.faults));
+        server.links.add(new LinkProxy(link, server.faults, callers));
       }
       for (ProxyConfig.Node node : plan.nodes()) {
         server.nodes.add(
             plan.client().isEmpty()
                 ? new ProxiedNode(node, () -> ProxiedNode.ask(node, server.http), () -> {})
-                : ProxiedNode.of(node, ClientProgram.of("mqctl", plan.client(), plan.nodes())));
+                : ProxiedNode.of(
+                    node,
+                    ClientProgram.of(
+                        "mqctl",
+                        plan.client(),
+                        plan.nodes(),
+                        line ->
+                            log.accept("client for the status of " + node.id() + ": " + line))));
       }
       server.admin = new AdminServer(plan, server.nodes, server.faults);
+      if (!plan.client().isEmpty()) {
+        server.bypassWatch =
+            Thread.ofVirtual().name("bypasses").start(() -> server.watchBypasses(callers));
+      }
       return server;
     } catch (IOException e) {
       server.close();
       throw e;
+    }
+  }
+
+  /** A fault proves little if the nodes also have connections that no proxy sees. */
+  private void watchBypasses(Callers callers) {
+    try {
+      while (true) {
+        faults.awaitAny();
+        for (Callers.Bypass bypass : callers.bypasses()) {
+          faults.doubt(
+              bypass.from(),
+              bypass.to(),
+              "%s is connected to port %s of %s around the proxies; nodes must name each other by {peer_port} or {proxied_port}"
+                  .formatted(bypass.from(), bypass.port(), bypass.to()));
+        }
+        Thread.sleep(BYPASS_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -65,6 +99,9 @@ public final class ProxyServer implements AutoCloseable {
   public void close() throws IOException {
     if (admin != null) {
       admin.close();
+    }
+    if (bypassWatch != null) {
+      bypassWatch.interrupt();
     }
     nodes.forEach(ProxiedNode::close);
     for (LinkProxy link : links) {

@@ -60,7 +60,7 @@ final class Relay implements AutoCloseable {
     byte[] buffer = new byte[PIECE_BYTES];
     while (true) {
       int count = in.read(buffer);
-      Passage passage = faults.next(from, to);
+      Passage passage = faults.next(from, to, Math.max(0, count));
       if (passage.fate() == Fate.RESET || (count < 0 && (passage.blocked() || silent))) {
         return false;
       }

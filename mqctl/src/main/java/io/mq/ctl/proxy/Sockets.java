@@ -1,14 +1,16 @@
 package io.mq.ctl.proxy;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -18,54 +20,100 @@ import java.util.stream.Stream;
 public final class Sockets {
 
   private static final Path PROC = Path.of("/proc");
+  private static final Pattern SPACES = Pattern.compile(" +");
   private static final int LOCAL = 1;
   private static final int REMOTE = 2;
   private static final int STATE = 3;
+  private static final int UID = 7;
   private static final int INODE = 9;
   private static final String LISTENING = "0A";
 
+  private static final String FIND_AS_USER =
+      "exec setpriv --reuid \"$0\" --regid \"$(id -g \"$0\")\" --clear-groups"
+          + " find /proc/[0-9]*/fd -maxdepth 1 -lname \"socket:?$1?\" -print -quit";
+
+  /** An open socket, and the id of the user who created it. */
+  record Entry(int localPort, int remotePort, boolean isListening, String user, String inode) {
+
+    /** Returns its name among the open files of a process. */
+    String file() {
+      return "socket:[" + inode + "]";
+    }
+  }
+
   private Sockets() {}
 
-  /** Returns the process that listens on a port. */
+  /** Returns the processes that listen on a port, lowest pid first: children inherit sockets. */
   public static Stream<Path> listeners(int port) {
-    return owners(
-        fields -> fields[STATE].equals(LISTENING) && isPort(fields[LOCAL], port), _ -> true);
-  }
-
-  /** Returns those of the {@code likely} processes that connected from one port to another. */
-  static Stream<Path> callers(int port, int to, Predicate<Path> likely) {
-    return owners(fields -> isPort(fields[LOCAL], port) && isPort(fields[REMOTE], to), likely);
-  }
-
-  private static boolean isPort(String address, int port) {
-    return address.endsWith(":%04X".formatted(port));
-  }
-
-  /** Lowest pid first: children inherit the sockets of their parent. */
-  private static Stream<Path> owners(Predicate<String[]> wanted, Predicate<Path> likely) {
-    Set<String> sockets =
-        Stream.of("net/tcp", "net/tcp6")
-            .flatMap(table -> lines(PROC.resolve(table)).stream().skip(1))
-            .map(line -> line.strip().split("\\s+"))
-            .filter(fields -> fields.length > INODE && wanted.test(fields))
-            .map(fields -> "socket:[" + fields[INODE] + "]")
-            .collect(Collectors.toSet());
+    List<String> sockets =
+        all().stream()
+            .filter(socket -> socket.isListening() && socket.localPort() == port)
+            .map(Entry::file)
+            .toList();
     return sockets.isEmpty()
         ? Stream.empty()
-        : files(PROC).stream()
-            .filter(file -> file.getFileName().toString().matches("\\d+"))
-            .sorted(Comparator.comparingLong(file -> Long.parseLong(file.getFileName().toString())))
-            .filter(likely)
-            .filter(
-                process ->
-                    files(process.resolve("fd")).stream()
-                        .anyMatch(file -> sockets.contains(target(file))));
+        : processes().stream()
+            .filter(process -> !Collections.disjoint(openFiles(process), sockets));
+  }
+
+  /** Returns the sockets that some process has open. */
+  static List<Entry> all() {
+    return Stream.of("net/tcp", "net/tcp6")
+        .flatMap(table -> lines(PROC.resolve(table)).stream().skip(1))
+        .map(line -> SPACES.split(line.strip()))
+        .filter(fields -> fields.length > INODE && !fields[INODE].equals("0"))
+        .map(
+            fields ->
+                new Entry(
+                    port(fields[LOCAL]),
+                    port(fields[REMOTE]),
+                    fields[STATE].equals(LISTENING),
+                    fields[UID],
+                    fields[INODE]))
+        .toList();
+  }
+
+  private static int port(String address) {
+    return Integer.parseInt(address.substring(address.indexOf(':') + 1), 16);
+  }
+
+  /** Returns the folders of all processes, lowest pid first. */
+  static List<Path> processes() {
+    return files(PROC).stream()
+        .filter(file -> Character.isDigit(file.getFileName().toString().charAt(0)))
+        .sorted(Comparator.comparingLong(file -> Long.parseLong(file.getFileName().toString())))
+        .toList();
+  }
+
+  /** Returns the paths and sockets that a process has open. */
+  static List<String> openFiles(Path process) {
+    return files(process.resolve("fd")).stream().map(Sockets::target).toList();
+  }
+
+  /**
+   * Looks for the process of a socket with the rights of its user. In most containers root may not
+   * see the open files of other users, but may become one of them.
+   */
+  static Optional<Path> ownerAsSeenByItsUser(Entry socket) {
+    if (socket.user().equals("0") || !System.getProperty("user.name").equals("root")) {
+      return Optional.empty();
+    }
+    ProcessBuilder find =
+        new ProcessBuilder("/bin/sh", "-c", FIND_AS_USER, socket.user(), socket.inode())
+            .directory(PROC.toFile())
+            .redirectError(ProcessBuilder.Redirect.DISCARD);
+    try (BufferedReader output = find.start().inputReader(StandardCharsets.US_ASCII)) {
+      return Optional.ofNullable(output.readLine())
+          .map(file -> Path.of(file).getParent().getParent());
+    } catch (IOException e) {
+      return Optional.empty();
+    }
   }
 
   private static List<Path> files(Path folder) {
     try (Stream<Path> files = Files.list(folder)) {
       return files.toList();
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       return List.of(); // The process has ended or belongs to another user.
     }
   }
@@ -79,7 +127,8 @@ public final class Sockets {
     }
   }
 
-  private static String target(Path link) {
+  /** Returns where a link of {@code /proc} points; empty if it cannot be read. */
+  static String target(Path link) {
     try {
       return Files.readSymbolicLink(link).toString();
     } catch (IOException e) {

@@ -8,7 +8,6 @@ import io.mq.ctl.proxy.ClientProgram;
 import io.mq.ctl.proxy.ProxyConfig;
 import io.mq.shared.config.OtherProgram;
 import io.mq.shared.config.OtherSystem;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -42,7 +41,7 @@ final class AnySystem extends ClusterSystem {
     return traits;
   }
 
-  /** Connects a client that stays with its node, as applications do. */
+  /** Connects a client that stays with its node, as applications do, unless followers refuse. */
   @Override
   public Client connect(String name, int firstNode, boolean withSession) {
     String node = nodes().get(firstNode % nodes().size()).toString();
@@ -50,13 +49,13 @@ final class AnySystem extends ClusterSystem {
         cluster().state().nodes().stream()
             .map(each -> new ProxyConfig.Node(each.id(), each.clientUrl()))
             .toList();
-    ClientProgram program = ClientProgram.of(name, system.client(), addresses);
-    try {
-      program.start();
-    } catch (IOException e) {
-      // The first request tries it again and reports the reason.
-    }
-    return new ProgramClient(program, messages, node, node);
+    ClientProgram program = startClient(name, system.client(), addresses);
+    return system.leaderOnly()
+        ? new LeaderClient(
+            node,
+            next -> new ProgramClient(program, messages, next, next),
+            () -> health().leader().map(leader -> leader.id().toString()))
+        : new ProgramClient(program, messages, node, node);
   }
 
   /** The keys go with the cluster, or stay: the protocol cannot delete them. */

@@ -9,6 +9,8 @@ import io.mq.ctl.cluster.Progress;
 import io.mq.ctl.events.EventFeed;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Faults;
+import io.mq.ctl.proxy.ClientProgram;
+import io.mq.ctl.proxy.ProxyConfig;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Checkpoint;
 import io.mq.shared.wire.NodeEvent;
@@ -31,6 +33,8 @@ abstract class ClusterSystem implements SystemUnderTest {
   private final Faults faults;
   private final LeasedFaults leasedFaults;
   private final PauseGuard pauseGuard = new PauseGuard();
+  private final ClientLogs clientLogs = new ClientLogs();
+  private final long proxyLogSize;
   private final Map<NodeId, Long> logSizes = new TreeMap<>();
 
   ClusterSystem(Cluster cluster) {
@@ -39,6 +43,19 @@ abstract class ClusterSystem implements SystemUnderTest {
     this.faults = new Faults(cluster::state);
     this.leasedFaults = new LeasedFaults(faults);
     nodes().forEach(node -> logSizes.put(node, cluster.log(node).size()));
+    proxyLogSize = new NodeLog(cluster.folder().proxyLogFile()).size();
+  }
+
+  /** Starts a client program whose standard error is kept with the logs of the nodes. */
+  final ClientProgram startClient(
+      String name, List<String> command, List<ProxyConfig.Node> addresses) {
+    ClientProgram program = ClientProgram.of(name, command, addresses, clientLogs.of(name));
+    try {
+      program.start();
+    } catch (IOException e) {
+      // The first request tries it again and reports the reason.
+    }
+    return program;
   }
 
   final Cluster cluster() {
@@ -88,7 +105,7 @@ abstract class ClusterSystem implements SystemUnderTest {
   }
 
   @Override
-  public final Runnable inject(FaultPlan plan) {
+  public final Injection inject(FaultPlan plan) {
     return leasedFaults.inject(plan);
   }
 
@@ -115,6 +132,11 @@ abstract class ClusterSystem implements SystemUnderTest {
     for (NodeId node : everNodes()) {
       new NodeLog(cluster.folder().logFile(node))
           .copy(logSizes.getOrDefault(node, 0L), folder.resolve(node + ".log"));
+    }
+    clientLogs.save(folder);
+    if (Files.exists(cluster.folder().proxyLogFile())) {
+      new NodeLog(cluster.folder().proxyLogFile())
+          .copy(proxyLogSize, folder.resolve("proxies.log"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.mq.ctl.systems;
 
+import io.mq.ctl.chaos.SystemUnderTest.Injection;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.proxy.LinkFaults;
@@ -178,11 +179,12 @@ final class MaelstromNetwork implements AutoCloseable {
   }
 
   /**
-   * Injects faults and returns what clears them.
+   * Injects faults.
    *
    * @throws ClusterException if one selects only messages that no node has sent
    */
-  Runnable inject(FaultPlan plan) {
+  Injection inject(FaultPlan plan) {
+    List<FaultView> cleared = new ArrayList<>();
     List<Runnable> clear = new ArrayList<>();
     plan.specs().values().forEach(specs -> specs.forEach(this::requireKnownTypes));
     plan.specs()
@@ -190,9 +192,9 @@ final class MaelstromNetwork implements AutoCloseable {
             (node, specs) -> {
               List<String> ids = faults.add(node, specs).stream().map(FaultView::id).toList();
               var _ = faults.of(node).renew(ids, LEASE_MILLIS);
-              clear.add(() -> ids.forEach(faults.of(node)::clear));
+              clear.add(() -> ids.forEach(id -> cleared.addAll(faults.of(node).clear(id))));
             });
-    return () -> clear.forEach(Runnable::run);
+    return new Injection(() -> clear.forEach(Runnable::run), () -> FaultView.total(cleared));
   }
 
   private void requireKnownTypes(FaultSpec spec) {

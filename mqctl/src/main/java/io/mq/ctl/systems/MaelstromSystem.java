@@ -312,7 +312,7 @@ public final class MaelstromSystem implements SystemUnderTest {
   }
 
   @Override
-  public Runnable inject(FaultPlan plan) {
+  public Injection inject(FaultPlan plan) {
     return network.inject(plan);
   }
 

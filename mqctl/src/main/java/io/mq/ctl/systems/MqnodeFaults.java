@@ -202,9 +202,7 @@ final class MqnodeFaults {
     nodes.forEach(node -> specs.put(node, List.of(noEntries)));
     Injected injected =
         target.inject(new FaultPlan(specs), nodes, "receives no entries, then starts an election");
-    return new Injected(
-        injected.detail(),
-        injected.victims(),
+    return injected.withClear(
         () -> {
           system.cluster().startElections(nodes);
           Threads.sleep(VOTE_MILLIS);

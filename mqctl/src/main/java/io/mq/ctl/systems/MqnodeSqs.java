@@ -38,7 +38,7 @@ final class MqnodeSqs extends Mqnode {
     try (InputStream script = MqnodeSqs.class.getResourceAsStream("client.py")) {
       String text = new String(script.readAllBytes(), StandardCharsets.UTF_8);
       List<String> command = List.of("python3", "-c", text);
-      try (ClientProgram program = ClientProgram.of("setup", command, address(cluster))) {
+      try (ClientProgram program = ClientProgram.of("setup", command, address(cluster), _ -> {})) {
         program.start();
       } catch (IOException e) {
         throw ClusterException.usage(
@@ -73,12 +73,7 @@ final class MqnodeSqs extends Mqnode {
   @Override
   public Client connect(String name, int firstNode, boolean withSession) {
     List<ProxyConfig.Node> address = address(cluster());
-    ClientProgram program = ClientProgram.of(name, command, address);
-    try {
-      program.start();
-    } catch (IOException e) {
-      // The first request tries it again and reports the reason.
-    }
+    ClientProgram program = startClient(name, command, address);
     return new ProgramClient(program, MESSAGES, address.getFirst().id().toString(), null);
   }
 

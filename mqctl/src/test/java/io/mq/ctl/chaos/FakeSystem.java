@@ -215,16 +215,18 @@ final class FakeSystem implements SystemUnderTest {
   }
 
   @Override
-  public synchronized Runnable inject(FaultPlan plan) {
+  public synchronized Injection inject(FaultPlan plan) {
     clientsAtFault = clients.get();
     Threads.sleep(setupMillis);
     faults.add(plan);
     hadFault = true;
     RunClock inEffect = RunClock.startNow();
-    return () -> {
-      clear(plan);
-      faultMillis = inEffect.millis();
-    };
+    return new Injection(
+        () -> {
+          clear(plan);
+          faultMillis = inEffect.millis();
+        },
+        Optional::empty);
   }
 
   private synchronized void clear(FaultPlan plan) {

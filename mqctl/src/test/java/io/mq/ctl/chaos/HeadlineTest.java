@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -159,7 +160,8 @@ class HeadlineTest {
         new Timeline(
             List.of("n1", "n2"),
             List.of(
-                new Leader("n1", 1, 0, 20 * SECOND), new Leader("n2", 2, 5 * SECOND, 20 * SECOND)));
+                new Leader("n1", 1, 0, 20 * SECOND), new Leader("n2", 2, 5 * SECOND, 20 * SECOND)),
+            Optional.of(new Leader("n1", 1, 0, 20 * SECOND)));
 
     String headline =
         headline(

@@ -53,7 +53,7 @@ class ClientProgramTest {
   void the_start_of_a_program_does_not_count_for_the_timeout() throws IOException {
     List<String> slow =
         List.of("/bin/sh", "-c", ANSWER + "sleep 0.5; while read line; do answer; done");
-    try (ClientProgram client = ClientProgram.of("c1", slow, NODES)) {
+    try (ClientProgram client = ClientProgram.of("c1", slow, NODES, _ -> {})) {
       assertEquals(2, client.request("n1", READ, 400).number("value"));
     }
   }
@@ -61,6 +61,6 @@ class ClientProgramTest {
   /** Runs a script that begins after the initial message. */
   private static ClientProgram program(String script) {
     return ClientProgram.of(
-        "c1", List.of("/bin/sh", "-c", ANSWER + "read line; answer; " + script), NODES);
+        "c1", List.of("/bin/sh", "-c", ANSWER + "read line; answer; " + script), NODES, _ -> {});
   }
 }

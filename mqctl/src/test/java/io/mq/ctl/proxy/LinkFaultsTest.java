@@ -40,7 +40,7 @@ class LinkFaultsTest {
   }
 
   private boolean isBlocked(NodeId from, NodeId to) {
-    return faults.next(from, to).blocked();
+    return faults.next(from, to, 1).blocked();
   }
 
   @Test
@@ -118,8 +118,8 @@ class LinkFaultsTest {
     faults.add(N1, List.of(fault(new Delay(20, 0)), fault(new Drop(1))));
     faults.add(N2, List.of(fault(new Delay(5, 0)), fault(new Reset(1))));
 
-    assertEquals(new Passage(Fate.RESET, false, 25, 0), faults.next(N1, N2));
-    assertEquals(new Passage(Fate.LOST, false, 20, 0), faults.next(N1, N3));
+    assertEquals(new Passage(Fate.RESET, false, 25, 0), faults.next(N1, N2, 1));
+    assertEquals(new Passage(Fate.LOST, false, 20, 0), faults.next(N1, N3, 1));
   }
 
   @Test

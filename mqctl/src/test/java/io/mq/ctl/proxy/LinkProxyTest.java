@@ -58,7 +58,9 @@ class LinkProxyTest {
     }
     open.add(
         new LinkProxy(
-            new ProxyConfig.Link(N1, N2, port, "127.0.0.1", echo.getLocalPort()), faults));
+            new ProxyConfig.Link(N1, N2, port, "127.0.0.1", echo.getLocalPort()),
+            faults,
+            new Callers(List.of())));
   }
 
   @AfterEach
@@ -143,7 +145,9 @@ class LinkProxyTest {
     try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2"));
         LinkProxy _ =
             new LinkProxy(
-                new ProxyConfig.Link(N1, N2, port, "127.0.0.2", node.getLocalPort()), faults);
+                new ProxyConfig.Link(N1, N2, port, "127.0.0.2", node.getLocalPort()),
+                faults,
+                new Callers(List.of()));
         Socket dialler = new Socket("127.0.0.2", port);
         Socket dialled = node.accept()) {
       send(dialler, "hello");

@@ -73,7 +73,7 @@ class MaelstromNetworkTest {
     Options options =
         new Options(Set.of(new MessageType("append_entries")), OptionalLong.empty(), 60_000);
     Runnable clear =
-        network.inject(FaultPlan.ofLinks(new Block(), List.of(new Link(N0, N1)), options));
+        network.inject(FaultPlan.ofLinks(new Block(), List.of(new Link(N0, N1)), options)).clear();
     delivered.clear();
 
     send(N0, "n1", "'type':'append_entries'");

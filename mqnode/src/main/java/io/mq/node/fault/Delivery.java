@@ -47,8 +47,13 @@ final class Delivery {
   /**
    * Applies one fault. Draws from its random generator for every message, even if another fault has
    * dropped it, so that the seed alone determines which messages are affected.
+   *
+   * @return whether the fault has changed the delivery
    */
-  void apply(NetworkEffect effect, FaultState state, int bytes) {
+  boolean apply(NetworkEffect effect, FaultState state, int bytes) {
+    boolean wasLost = isLost();
+    long dueBefore = dueNanos;
+    int copiesBefore = copies;
     switch (effect) {
       case Block() -> lost = true;
       case Drop(double rate) -> lost |= state.happens(rate);
@@ -71,6 +76,10 @@ final class Delivery {
         dueNanos = state.inOrder(state.inOrder(dueNanos) + (long) nanos);
       }
     }
+    return effect instanceof Block
+        || isLost() != wasLost
+        || dueNanos != dueBefore
+        || copies != copiesBefore;
   }
 
   /** Returns true if the message is dropped. */

@@ -4,6 +4,7 @@ import io.mq.node.codec.MessageCodec;
 import io.mq.shared.fault.ActiveFault;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.NetworkEffect;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultTable;
 import io.mq.shared.fault.Timers;
 import io.mq.shared.id.NodeId;
@@ -98,7 +99,9 @@ final class FaultyLink {
     for (ActiveFault fault : faults) {
       if (fault.spec().effect() instanceof NetworkEffect effect) {
         long before = delivery.dueNanos();
-        delivery.apply(effect, state(fault, now), message.remaining());
+        if (delivery.apply(effect, state(fault, now), message.remaining())) {
+          fault.record(FaultEvidence.ofMessage(message.remaining()));
+        }
         if (delivery.dueNanos() != before) {
           delaying.add(fault);
         }

@@ -1,14 +1,17 @@
 package io.mq.shared.fault;
 
 import io.mq.shared.id.NodeId;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 
-/** An active fault. Only the end of its lease changes. Thread-safe. */
+/** An active fault. Only the end of its lease and its evidence change. Thread-safe. */
 public final class ActiveFault {
 
   private final String id;
   private final FaultSpec spec;
+  private final AtomicReference<FaultEvidence> evidence = new AtomicReference<>(FaultEvidence.NONE);
   private volatile long endNanos;
 
   /**
@@ -45,8 +48,19 @@ public final class ActiveFault {
     }
   }
 
+  /** Adds to the record of what the fault has affected. */
+  public void record(FaultEvidence more) {
+    evidence.accumulateAndGet(more, FaultEvidence::plus);
+  }
+
   FaultView view(long nowNanos) {
-    return new FaultView(id, spec, Math.max(0, (endNanos - nowNanos) / 1_000_000));
+    return new FaultView(
+        id,
+        spec,
+        Math.max(0, (endNanos - nowNanos) / 1_000_000),
+        spec.effect() instanceof Effect.NetworkEffect
+            ? Optional.of(evidence.get())
+            : Optional.empty());
   }
 
   /** Returns the random generator for one use of the fault, independent of its other uses. */

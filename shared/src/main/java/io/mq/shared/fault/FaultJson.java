@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -31,6 +32,9 @@ public final class FaultJson {
   private static final String ID = "id";
   private static final String RENEW = "renew";
   private static final String REMAINING = "remainingMillis";
+
+  /** Beside the list, by id, because older versions reject unknown fields in a fault. */
+  private static final String EVIDENCE = "evidence";
 
   private FaultJson() {}
 
@@ -165,14 +169,17 @@ public final class FaultJson {
   /** Writes the response of a node that has these faults or has cleared them. */
   public static String answer(List<FaultView> views) {
     List<Map<String, Object>> list = new ArrayList<>();
+    Map<String, Object> evidence = new LinkedHashMap<>();
     for (FaultView view : views) {
       Map<String, Object> json = new LinkedHashMap<>();
       json.put(ID, view.id());
       json.putAll(json(view.spec()));
       json.put(REMAINING, view.remainingMillis());
       list.add(json);
+      view.evidence().ifPresent(known -> evidence.put(view.id(), Json.fields(known)));
     }
-    return Json.write(Map.of(FAULTS, list));
+    return Json.write(
+        evidence.isEmpty() ? Map.of(FAULTS, list) : Json.object(FAULTS, list, EVIDENCE, evidence));
   }
 
   /**
@@ -187,7 +194,11 @@ public final class FaultJson {
         FaultFields fields = new FaultFields(each);
         String id = fields.text(ID);
         long remainingMillis = fields.number(REMAINING);
-        views.add(new FaultView(id, spec(fields), remainingMillis));
+        Optional<FaultEvidence> evidence =
+            json.has(EVIDENCE) && json.object(EVIDENCE).has(id)
+                ? Optional.of(json.object(EVIDENCE).object(id).as(FaultEvidence.class))
+                : Optional.empty();
+        views.add(new FaultView(id, spec(fields), remainingMillis, evidence));
       }
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
