@@ -25,6 +25,14 @@ public record HttpResponse(
     return field.find() ? field.group(1).equals("true") : status / 100 == 2;
   }
 
+  /**
+   * Returns true if the body reports a failure, as nodes do and proxies in front of them do not.
+   */
+  boolean reportsFailure() {
+    Matcher field = SUCCESS.matcher(body);
+    return field.find() && field.group(1).equals("false");
+  }
+
   /** Parses the body as a JSON object. */
   public JsonObject json() throws IOException {
     return Json.parse(body);

@@ -15,7 +15,9 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * Sends requests that take effect exactly once, however often they are retried. Opens its session
@@ -56,6 +58,12 @@ public final class MqSession {
 
   private static final long UNOPENED = 0;
 
+  /** Clients, proxies and servers remove such segments from a path, even if they are encoded. */
+  private static final Pattern UNUSABLE_SEGMENT = Pattern.compile("/\\.{0,2}(/|$)");
+
+  /** Stands in a path for a name without an encoding. No UTF-8 contains this byte. */
+  private static final String NOT_UNICODE = "%FF";
+
   /** Longer waits take several requests, so that a node that hangs is noticed. */
   private static final long MAX_WAIT_MILLIS = 10_000;
 
@@ -84,6 +92,9 @@ public final class MqSession {
 
   /** Creates an empty topic. */
   public Outcome<Boolean> createTopic(String topic) {
+    if (UNUSABLE_SEGMENT.matcher("/" + encode(topic)).find()) {
+      return unusableName();
+    }
     String body = Json.write(Map.of("topic", topic));
     return change(HttpRequest.json("PUT", "/topic", body), response -> true);
   }
@@ -265,6 +276,10 @@ public final class MqSession {
   }
 
   private <T> Outcome<T> ask(HttpRequest request, Reader<T> reader) {
+    Optional<Outcome<T>> refusal = refusal(request);
+    if (refusal.isPresent()) {
+      return refusal.get();
+    }
     return run(
         new RetryingCall<>(client, Retry.IDEMPOTENT, reader, new Backoff(timeoutMillis)), request);
   }
@@ -275,6 +290,10 @@ public final class MqSession {
   }
 
   private <T> Outcome<T> change(HttpRequest request, Reader<T> reader, long waitMillis) {
+    Optional<Outcome<T>> refusal = refusal(request);
+    if (refusal.isPresent()) {
+      return refusal.get();
+    }
     Backoff backoff = new Backoff(timeoutMillis, waitMillis);
     while (true) {
       if (supported && session == UNOPENED) {
@@ -296,6 +315,34 @@ public final class MqSession {
       client.sessions().remove(session);
       session = UNOPENED;
     }
+  }
+
+  /** Refuses a request that would arrive with another topic or text than the caller gave. */
+  private static <T> Optional<Outcome<T>> refusal(HttpRequest request) {
+    if (request.path().contains(NOT_UNICODE) || !isUnicode(request.body())) {
+      return Optional.of(
+          new Outcome.Refused<>(ErrorCode.BAD_REQUEST, "invalid text: unpaired surrogate"));
+    }
+    return UNUSABLE_SEGMENT.matcher(request.path()).find()
+        ? Optional.of(unusableName())
+        : Optional.empty();
+  }
+
+  private static <T> Outcome<T> unusableName() {
+    return new Outcome.Refused<>(
+        ErrorCode.BAD_REQUEST,
+        "a topic name must not be empty, \".\" or \"..\", because URLs cannot contain these");
+  }
+
+  private static boolean isUnicode(String text) {
+    for (int i = 0; i < text.length(); ) {
+      int codePoint = text.codePointAt(i);
+      if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
+        return false;
+      }
+      i += Character.charCount(codePoint);
+    }
+    return true;
   }
 
   /** Each request confirms the responses to all requests before it. */
@@ -370,6 +417,8 @@ public final class MqSession {
   }
 
   private static String encode(String topic) {
-    return URLEncoder.encode(topic, StandardCharsets.UTF_8).replace("+", "%20");
+    return isUnicode(topic)
+        ? URLEncoder.encode(topic, StandardCharsets.UTF_8).replace("+", "%20")
+        : NOT_UNICODE;
   }
 }

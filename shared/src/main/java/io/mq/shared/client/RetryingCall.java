@@ -2,10 +2,10 @@ package io.mq.shared.client;
 
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
-import java.net.URI;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import okhttp3.HttpUrl;
 
 /**
  * Sends a request to one node after the other until it gets a final response or times out.
@@ -175,8 +175,13 @@ final class RetryingCall<T> {
   private Outcome<T> evaluate(String target, HttpRequest request, HttpResponse response) {
     if (response.isSuccess()) {
       try {
+        if (retry == Retry.IN_SESSION
+            && !response.body().isEmpty()
+            && !response.body().startsWith("{")) {
+          throw new IOException("it is not JSON"); // Such as the login page of a proxy.
+        }
         return new Outcome.Done<>(reader.read(response));
-      } catch (IOException e) {
+      } catch (IOException | IllegalArgumentException e) {
         return new Outcome.Unknown<>("invalid response from " + target + ": " + e.getMessage());
       }
     }
@@ -190,15 +195,21 @@ final class RetryingCall<T> {
         lastRefusal = Optional.of(new Outcome.Refused<>(code, detail(code, response)));
         yield failed(target, code.name(), false);
       }
-      case WITH_SESSION -> failed(target, code.name(), true);
+      case WITH_SESSION -> {
+        lastRefusal = Optional.empty();
+        yield failed(target, response.errorCode().orElse("status " + response.status()), true);
+      }
     };
   }
 
   private Outcome<T> redirected(String target, String location) {
-    URI uri = URI.create(location);
-    String leader = uri.getScheme() + "://" + uri.getAuthority();
+    HttpUrl url = HttpUrl.parse(location);
+    if (url == null) {
+      return failed(target, "redirected to the invalid URL " + location, false);
+    }
+    String leader = url.scheme() + "://" + url.uri().getRawAuthority();
     if (!client.settings().followsRedirects()) {
-      return refused(ErrorCode.NOT_LEADER, target + " is not the leader; ask " + leader);
+      return refused(ErrorCode.NOT_LEADER, target + " is not the leader; ask " + leader, false);
     }
     lastError = target + " redirected to " + leader;
     if (isIgnored(leader)) {
@@ -218,17 +229,17 @@ final class RetryingCall<T> {
     String detail = detail(code, response);
     return retry != Retry.IDEMPOTENT && !code.isDefinite()
         ? new Outcome.Unknown<>(detail)
-        : refused(code, detail);
+        : refused(code, detail, response.errorCode().filter(code.name()::equals).isPresent());
   }
 
   /**
    * After an attempt that may have taken effect, only the state machine's own response to this
    * sequence number is final: others may differ from node to node.
    */
-  private Outcome<T> refused(ErrorCode code, String detail) {
+  private Outcome<T> refused(ErrorCode code, String detail, boolean namedByNode) {
     boolean isFinal =
         switch (code) {
-          case TOPIC_UNKNOWN, TOPIC_EXISTS, QUEUE_EMPTY, RECEIPT_STALE -> true;
+          case TOPIC_UNKNOWN, TOPIC_EXISTS, QUEUE_EMPTY, RECEIPT_STALE -> namedByNode;
           default -> false;
         };
     return mayHaveTakenEffect && !isFinal
@@ -274,7 +285,7 @@ final class RetryingCall<T> {
   }
 
   /** Returns the {@code Mq-Error} of a response, or else derives the code from the HTTP status. */
-  private static ErrorCode code(HttpRequest request, HttpResponse response) {
+  private ErrorCode code(HttpRequest request, HttpResponse response) {
     for (ErrorCode code : ErrorCode.values()) {
       if (response.errorCode().filter(code.name()::equals).isPresent()) {
         return code;
@@ -284,8 +295,11 @@ final class RetryingCall<T> {
     if (request.path().startsWith("/v1/") && (status == 404 || status == 405 || status == 501)) {
       return ErrorCode.NOT_FOUND; // Another program, without the /v1 API.
     }
-    if (request.path().startsWith("/message/") && status != 307 && status != 503) {
-      return ErrorCode.QUEUE_EMPTY; // Other programs answer an empty topic with any status.
+    if (isFromProxy(response)) {
+      return ErrorCode.OUTCOME_UNKNOWN;
+    }
+    if (request.path().startsWith("/message/") && meansEmpty(response)) {
+      return ErrorCode.QUEUE_EMPTY;
     }
     return switch (status) {
       case 200, 201, 400, 405, 415 -> ErrorCode.BAD_REQUEST;
@@ -295,8 +309,33 @@ final class RetryingCall<T> {
       case 410 -> ErrorCode.SESSION_UNKNOWN;
       case 413 -> ErrorCode.TOO_LARGE;
       case 307, 503 -> ErrorCode.NO_LEADER;
-      case 504 -> ErrorCode.OUTCOME_UNKNOWN;
+
       default -> ErrorCode.INTERNAL;
+    };
+  }
+
+  /**
+   * Returns true for the statuses with which a proxy reports that it got no response. It may have
+   * passed the request on before, even if it answers 503.
+   */
+  private static boolean isFromProxy(HttpResponse response) {
+    int status = response.status();
+    boolean isFromNode = response.reportsFailure() || response.errorCode().isPresent();
+    return status == 502 || status == 504 || (status == 503 && !isFromNode);
+  }
+
+  /**
+   * Other programs have no error codes, and answer a get from an empty topic with many statuses.
+   */
+  private boolean meansEmpty(HttpResponse response) {
+    if (response.errorCode().isPresent()) {
+      return false; // A code of a later release.
+    }
+    return switch (response.status()) {
+      case 307, 401, 403, 408, 429 -> false;
+      case 400, 404 -> response.reportsFailure() || client.settings().asksForLeader();
+      case 500 -> response.reportsFailure() && retry != Retry.IN_SESSION;
+      default -> response.reportsFailure() && response.status() < 500;
     };
   }
 }

@@ -442,4 +442,58 @@ class MqClientTest {
     assertEquals(ErrorCode.NO_LEADER, refusal(session.put("t", "a")));
     assertTrue(follower.asked.stream().allMatch("GET /status"::equals), follower.asked.toString());
   }
+
+  @Test
+  void no_answer_of_a_proxy_is_reported_as_empty_or_refused() {
+    for (int status : new int[] {408, 429, 500, 502, 503, 504, 520}) {
+      FakeNode proxy = node().answers(status, "<html>no upstream</html>").answers(status, "");
+      MqSession session =
+          new MqClient(List.of(proxy.url()), ClientSettings.DEFAULT).withoutSession();
+
+      assertInstanceOf(Unknown.class, session.get("t"), "get, " + status);
+      assertInstanceOf(Unknown.class, session.put("t", "a"), "put, " + status);
+      assertEquals(2, proxy.asked.size(), "nothing was sent twice");
+    }
+  }
+
+  @Test
+  void in_a_session_a_get_is_retried_after_a_bad_gateway() {
+    FakeNode proxy =
+        node()
+            .answers(201, SESSION_7)
+            .answers(502, "{\"success\":false}")
+            .answers(200, "{\"success\":true,\"message\":\"a\"}");
+
+    assertEquals(new Done<>("a"), session(ClientSettings.DEFAULT, proxy.url()).get("t"));
+    assertEquals(proxy.asked.get(1), proxy.asked.get(2));
+  }
+
+  @Test
+  void pages_of_a_proxy_neither_settle_an_unknown_outcome_nor_acknowledge_a_put() {
+    FakeNode proxy =
+        node()
+            .answers(201, SESSION_7)
+            .answers(502, "")
+            .answers(404, "no route")
+            .answers(200, "<html>Log in</html>");
+    MqSession session = session(ClientSettings.DEFAULT, proxy.url());
+
+    assertInstanceOf(Unknown.class, session.get("t"));
+    assertInstanceOf(Unknown.class, session.put("t", "a"));
+  }
+
+  @Test
+  void texts_that_would_arrive_changed_are_not_sent() {
+    FakeNode node = node();
+    MqSession session = session(ClientSettings.DEFAULT, node.url());
+    String halfOfAPair = String.valueOf(Character.MIN_SURROGATE);
+
+    for (String topic : List.of("", ".", "..", halfOfAPair)) {
+      assertEquals(ErrorCode.BAD_REQUEST, refusal(session.createTopic(topic)));
+      assertEquals(ErrorCode.BAD_REQUEST, refusal(session.purge(topic)));
+      assertEquals(ErrorCode.BAD_REQUEST, refusal(session.topic(topic)));
+    }
+    assertEquals(ErrorCode.BAD_REQUEST, refusal(session.put("t", halfOfAPair)));
+    assertEquals(List.of(), node.asked);
+  }
 }
