@@ -19,6 +19,7 @@ import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
+import io.mq.shared.json.JsonLimits;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
 public final class AdminApi {
 
   private static final int MAX_BODY_BYTES = 1 << 20;
+  private static final int MAX_JSON_VALUES = 10_000;
   private static final long MAX_ELECTION_DELAY_MILLIS = 60_000;
   private static final long TIMEOUT_MILLIS = 5_000;
   private static final int MAX_LOG_ENTRIES = 100;
@@ -338,7 +340,7 @@ public final class AdminApi {
   private static JsonObject json(Context ctx, List<String> fields)
       throws ApiException, JsonException {
     String body = body(ctx);
-    JsonObject json = Json.parse(body.isEmpty() ? "{}" : body);
+    JsonObject json = Json.parse(body.isEmpty() ? "{}" : body, new JsonLimits(MAX_JSON_VALUES));
     for (String field : json.fields().keySet()) {
       if (!fields.contains(field)) {
         throw ApiException.badRequest(

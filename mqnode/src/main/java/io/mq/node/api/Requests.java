@@ -2,13 +2,14 @@ package io.mq.node.api;
 
 import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.PercentEncoding;
+import io.mq.node.http.RequestJson;
 import io.mq.node.http.Transfer;
 import io.mq.node.queue.Body;
 import io.mq.node.queue.Command;
 import io.mq.node.queue.Command.TopicCommand;
 import io.mq.node.queue.Message;
 import io.mq.node.queue.Receipt;
-import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.ErrorCode;
@@ -38,6 +39,9 @@ final class Requests {
 
   private static final int MAX_RECEIPTS = 1000;
 
+  /** Enough for the most messages of a put, each with all options and 40 attributes. */
+  private static final int MAX_JSON_VALUES = 50_000;
+
   private static final Pattern RECEIPT = Pattern.compile("([1-9][0-9]{0,17})-([1-9][0-9]{0,8})");
 
   private static final List<String> MESSAGE_FIELDS =
@@ -45,13 +49,23 @@ final class Requests {
 
   private Requests() {}
 
-  static JsonObject json(Context ctx) throws JsonException {
-    return Json.parse(Transfer.of(ctx).body());
+  static JsonObject json(Context ctx) throws ApiException, JsonException {
+    return RequestJson.parse(Transfer.of(ctx), MAX_JSON_VALUES);
   }
 
-  /** Returns the topic in the path. */
+  /** Returns the topic in the path. Javalin's own decoding would make a plus of the name %2B. */
   static String topic(Context ctx) throws ApiException {
-    return topic(ctx.pathParam("topic"));
+    String path = ctx.path();
+    if (path.indexOf('%') < 0) {
+      return topic(ctx.pathParam("topic"));
+    }
+    String segment = path.split("/")[path.startsWith("/v1/") ? 3 : 2];
+    return topic(
+        PercentEncoding.segment(segment)
+            .orElseThrow(
+                () ->
+                    ApiException.badRequest(
+                        "the topic name in the path is not percent-encoded UTF-8")));
   }
 
   /** Returns {@code name} if it is a valid topic name. */
@@ -190,7 +204,8 @@ final class Requests {
     for (String text : texts) {
       Matcher parts = RECEIPT.matcher(text);
       if (!parts.matches()) {
-        throw ApiException.badRequest("invalid receipt " + text + "; expected one such as 5-1");
+        throw ApiException.badRequest(
+            "invalid receipt " + JsonObject.describe(text) + "; expected one such as 5-1");
       }
       receipts.add(new Receipt(Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2))));
     }

@@ -1,10 +1,13 @@
 package io.mq.node.sqs;
 
 import io.javalin.http.Context;
+import io.mq.node.http.ApiException;
+import io.mq.node.http.RequestJson;
 import io.mq.node.http.Transfer;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import java.util.Map;
+import okhttp3.Call;
 
 /** AWS JSON 1.0, which SDKs speak since the end of 2023. */
 record JsonProtocol() implements Protocol {
@@ -16,7 +19,7 @@ record JsonProtocol() implements Protocol {
   private static final String CONTENT_TYPE = "application/x-amz-json-1.0";
 
   @Override
-  public Call read(Context ctx) throws SqsException {
+  public Call read(Context ctx) throws SqsException, ApiException {
     String target = ctx.header(TARGET);
     if (!target.startsWith(TARGET_PREFIX)) {
       throw new SqsException(
@@ -27,7 +30,10 @@ record JsonProtocol() implements Protocol {
     try {
       return new Call(
           target.substring(TARGET_PREFIX.length()),
-          new Parameters(body.length == 0 ? Map.of() : Json.parse(body).fields()));
+          new Parameters(
+              body.length == 0
+                  ? Map.of()
+                  : RequestJson.parse(Transfer.of(ctx), Parameters.MAX_VALUES).fields()));
     } catch (JsonException e) {
       throw new SqsException(SqsError.MALFORMED, e.getMessage());
     }

@@ -1,6 +1,7 @@
 package io.mq.node.sqs;
 
 import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonLimits;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -106,6 +107,10 @@ record MessageAttributes(SortedMap<String, Attribute> all) {
     try {
       var _ = attribute.bytes();
       if (type.startsWith("Number")) {
+        if (attribute.value.length() > JsonLimits.MAX_NUMBER_LENGTH) {
+          throw wrong(
+              name, "is a number of more than " + JsonLimits.MAX_NUMBER_LENGTH + " characters");
+        }
         var _ = new BigDecimal(attribute.value);
       }
       if (!XmlText.isValid(attribute.value)) {

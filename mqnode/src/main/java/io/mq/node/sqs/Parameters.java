@@ -13,6 +13,9 @@ import java.util.OptionalInt;
  */
 record Parameters(Map<String, Object> fields) {
 
+  /** The most values of a request. A batch of ten with all attributes has about 500. */
+  static final int MAX_VALUES = 2_000;
+
   /** Returns a text, or empty if it is missing or empty. */
   Optional<String> text(String name) throws SqsException {
     return given(name).filter(text -> !text.isEmpty());
@@ -20,7 +23,10 @@ record Parameters(Map<String, Object> fields) {
 
   /** Returns a text, which may be empty. */
   Optional<String> given(String name) throws SqsException {
-    Object value = fields.get(name);
+    return scalar(name, fields.get(name));
+  }
+
+  private static Optional<String> scalar(String name, Object value) throws SqsException {
     if (value instanceof Map || value instanceof List) {
       throw malformed(name, "a string");
     }
@@ -57,7 +63,7 @@ record Parameters(Map<String, Object> fields) {
   List<String> texts(String name) throws SqsException {
     List<String> texts = new ArrayList<>();
     for (Object element : list(name)) {
-      texts.add(String.valueOf(element));
+      texts.add(scalar(name + ".N", element).orElse(""));
     }
     return texts;
   }
@@ -74,9 +80,9 @@ record Parameters(Map<String, Object> fields) {
   /** Returns a map from names to texts; empty if it is missing. */
   Map<String, String> textMap(String name) throws SqsException {
     Map<String, String> texts = new LinkedHashMap<>();
-    structure(name, fields.get(name))
-        .fields
-        .forEach((key, value) -> texts.put(key, value == null ? "" : value.toString()));
+    for (Map.Entry<String, Object> entry : structure(name, fields.get(name)).fields.entrySet()) {
+      texts.put(entry.getKey(), scalar(name + "." + entry.getKey(), entry.getValue()).orElse(""));
+    }
     return texts;
   }
 

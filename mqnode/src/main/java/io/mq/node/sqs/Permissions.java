@@ -2,6 +2,7 @@ package io.mq.node.sqs;
 
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
+import io.mq.shared.json.JsonLimits;
 import io.mq.shared.json.JsonObject;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -102,7 +103,7 @@ final class Permissions {
         return new Policy(new JsonObject(fields), new ArrayList<>());
       }
       try {
-        JsonObject all = Json.parse(text);
+        JsonObject all = Json.parse(text, new JsonLimits(Parameters.MAX_VALUES));
         return new Policy(all, all.objects("Statement"));
       } catch (JsonException e) {
         throw SqsException.invalid("Policy", text, e.getMessage());

@@ -1,6 +1,7 @@
 package io.mq.node.sqs;
 
 import io.javalin.http.Context;
+import io.mq.node.http.ApiException;
 import java.util.Map;
 
 /**
@@ -15,7 +16,7 @@ sealed interface Protocol permits JsonProtocol, QueryProtocol {
   }
 
   /** Reads the name of the operation and its parameters. */
-  Call read(Context ctx) throws SqsException;
+  Call read(Context ctx) throws SqsException, ApiException;
 
   /** Writes a successful response. */
   void respond(Context ctx, String operation, Map<String, Object> result);

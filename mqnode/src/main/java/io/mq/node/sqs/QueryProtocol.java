@@ -1,13 +1,17 @@
 package io.mq.node.sqs;
 
 import io.javalin.http.Context;
+import io.mq.node.http.ApiException;
+import io.mq.node.http.PercentEncoding;
 import io.mq.node.http.Transfer;
-import java.net.URLDecoder;
+import io.mq.shared.json.JsonLimits;
+import io.mq.shared.wire.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import okhttp3.Call;
 
 /**
  * The older protocol: form fields and XML. It writes a list or map as repeated fields with the
@@ -26,15 +30,27 @@ record QueryProtocol() implements Protocol {
   /** The deepest field is the value of a message attribute in a batch. */
   private static final int MAX_DEPTH = 8;
 
+  private static final int FIELDS_PER_STEP = 16;
+
   @Override
-  public Call read(Context ctx) throws SqsException {
+  public Call read(Context ctx) throws SqsException, ApiException {
     Map<String, Object> fields = new LinkedHashMap<>();
+    Transfer transfer = Transfer.of(ctx);
     String inUrl = ctx.queryString() == null ? "" : ctx.queryString();
-    String inBody = new String(Transfer.of(ctx).body(), StandardCharsets.UTF_8);
-    for (String pair : (inUrl + "&" + inBody).split("&")) {
-      if (!pair.isEmpty()) {
-        String[] parts = pair.split("=", 2);
-        add(fields, decode(parts[0]), parts.length == 1 ? "" : decode(parts[1]));
+    int count = 0;
+    for (byte[] form : List.of(inUrl.getBytes(StandardCharsets.UTF_8), transfer.body())) {
+      for (int start = 0; start < form.length; ) {
+        int end = indexOf(form, '&', start, form.length);
+        if (end > start) {
+          admit(++count, transfer);
+          int equals = indexOf(form, '=', start, end);
+          if (equals - start > JsonLimits.MAX_NAME_LENGTH) {
+            throw tooLarge(
+                "the name of a parameter exceeds " + JsonLimits.MAX_NAME_LENGTH + " bytes");
+          }
+          add(fields, decode(form, start, equals), decode(form, Math.min(equals + 1, end), end));
+        }
+        start = end + 1;
       }
     }
     if (!(fields.remove("Action") instanceof String operation)) {
@@ -47,12 +63,36 @@ record QueryProtocol() implements Protocol {
     return new Call(operation, new Parameters(structure(fields)));
   }
 
-  private static String decode(String text) throws SqsException {
-    try {
-      return URLDecoder.decode(text, StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException e) {
-      throw new SqsException(SqsError.MALFORMED, "invalid form field: " + e.getMessage());
+  /** Reserves memory for the fields, each of which may be a chain of nested maps. */
+  private static void admit(int count, Transfer transfer) throws ApiException {
+    if (count > Parameters.MAX_VALUES) {
+      throw tooLarge("the request has more than " + Parameters.MAX_VALUES + " parameters");
     }
+    long bytes = (long) FIELDS_PER_STEP * MAX_DEPTH * JsonLimits.VALUE_BYTES;
+    if (count % FIELDS_PER_STEP == 0 && !transfer.reserve(bytes)) {
+      throw new ApiException(ErrorCode.BUSY, "no memory for more request bodies; try again");
+    }
+  }
+
+  private static ApiException tooLarge(String what) {
+    return new ApiException(ErrorCode.TOO_LARGE, what);
+  }
+
+  /** Returns {@code end} if the character does not occur. */
+  private static int indexOf(byte[] form, char wanted, int start, int end) {
+    int index = start;
+    while (index < end && form[index] != wanted) {
+      index++;
+    }
+    return index;
+  }
+
+  private static String decode(byte[] form, int start, int end) throws SqsException {
+    return PercentEncoding.field(form, start, end)
+        .orElseThrow(
+            () ->
+                new SqsException(
+                    SqsError.MALFORMED, "invalid form field: it is not percent-encoded UTF-8"));
   }
 
   /** Adds the value of a name such as {@code Tag.1.Key} to nested maps. */
@@ -147,7 +187,8 @@ record QueryProtocol() implements Protocol {
     xml.open("Error");
     xml.text("Type", error.isSenderFault() ? "Sender" : "Receiver");
     xml.text("Code", error.code());
-    xml.text("Message", error == SqsError.QUEUE_UNKNOWN ? QUEUE_UNKNOWN : e.getMessage());
+    xml.text(
+        "Message", error == SqsError.QUEUE_UNKNOWN ? QUEUE_UNKNOWN : XmlText.valid(e.getMessage()));
     xml.text("Detail", "");
     xml.close("Error");
     xml.text("RequestId", Responses.requestId(ctx));

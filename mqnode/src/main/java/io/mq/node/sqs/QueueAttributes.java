@@ -6,6 +6,7 @@ import io.mq.node.queue.TopicSettings.Deduplication;
 import io.mq.node.queue.TopicSettings.Limits;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
+import io.mq.shared.json.JsonLimits;
 import io.mq.shared.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -207,7 +208,7 @@ final class QueueAttributes {
       return Optional.empty();
     }
     try {
-      JsonObject json = Json.parse(policy);
+      JsonObject json = Json.parse(policy, new JsonLimits(Parameters.MAX_VALUES));
       Object receives = json.fields().get("maxReceiveCount");
       int count = receives == null ? 0 : Integer.parseInt(receives.toString());
       if (count >= 1 && count <= MAX_RECEIVES) {

@@ -133,6 +133,7 @@ public final class SqsApi implements AutoCloseable {
   private void repeat(Request request, InFlightLimit inFlight, Operations.Operation operation)
       throws SqsException, ApiException {
     long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    ApiException unknown = null;
     while (true) {
       inFlight.acquire();
       ApiException failure;
@@ -146,7 +147,11 @@ public final class SqsApi implements AutoCloseable {
       }
       boolean isOver = System.nanoTime() - endNanos > 0 || !isPassing(failure.code());
       if (isOver || request.ctx().header(FORWARDED) != null) {
-        throw failure;
+        // A refusal says nothing about an earlier attempt that may have taken effect.
+        throw unknown == null ? failure : unknown;
+      }
+      if (!failure.code().isDefinite()) {
+        unknown = failure;
       }
       if (failure.leaderUrl().isPresent() && forwardIfRoom(request, failure.leaderUrl().get())) {
         return;

@@ -6,7 +6,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
@@ -16,7 +17,7 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
 import java.math.BigInteger;
-import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,19 @@ public final class Json {
           // By default each thread has buffers of its own: new ones for each virtual thread.
           .recyclerPool(JsonRecyclerPools.newConcurrentDequePool())
           .build();
+
+  private static final JsonFactory LIMITED =
+      new JsonFactoryBuilder(FACTORY)
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(JsonLimits.MAX_DEPTH)
+                  .maxNumberLength(JsonLimits.MAX_NUMBER_LENGTH)
+                  .maxNameLength(JsonLimits.MAX_NAME_LENGTH)
+                  .build())
+          .recyclerPool(JsonRecyclerPools.newConcurrentDequePool())
+          .build();
+
+  private static final JsonLimits ANY_NUMBER_OF_VALUES = new JsonLimits(Integer.MAX_VALUE);
 
   private static final ClassValue<RecordComponent[]> COMPONENTS =
       new ClassValue<>() {
@@ -89,57 +103,30 @@ public final class Json {
     }
   }
 
+  /** Parses an object in UTF-8 from a client; see {@link JsonLimits}. */
+  public static JsonObject parse(byte[] utf8, JsonLimits limits) throws JsonException {
+    try (JsonParser in = LIMITED.createParser(utf8)) {
+      return JsonObject.of(new JsonReader(in, limits).document(), "");
+    } catch (IOException e) {
+      throw invalid(e);
+    }
+  }
+
+  /** Parses an object from a client; see {@link JsonLimits}. */
+  public static JsonObject parse(String text, JsonLimits limits) throws JsonException {
+    return parse(text.getBytes(StandardCharsets.UTF_8), limits);
+  }
+
   private static Object document(JsonParser in) throws IOException {
-    if (in.nextToken() == null) {
-      throw new JsonException("invalid JSON: the text is empty");
-    }
-    Object value = value(in);
-    if (in.nextToken() != null) {
-      throw new JsonException("invalid JSON: unexpected text after the end");
-    }
-    return value;
-  }
-
-  private static Object value(JsonParser in) throws IOException {
-    return switch (in.currentToken()) {
-      case START_OBJECT -> object(in);
-      case START_ARRAY -> list(in);
-      case VALUE_NUMBER_INT ->
-          in.getNumberType() == JsonParser.NumberType.BIG_INTEGER
-              ? in.getBigIntegerValue()
-              : in.getLongValue();
-      case VALUE_NUMBER_FLOAT -> in.getDoubleValue();
-      case VALUE_TRUE -> true;
-      case VALUE_FALSE -> false;
-      case VALUE_NULL -> null;
-      default -> in.getText();
-    };
-  }
-
-  private static Map<String, Object> object(JsonParser in) throws IOException {
-    Map<String, Object> object = new LinkedHashMap<>();
-    while (in.nextToken() != JsonToken.END_OBJECT) {
-      String name = in.currentName();
-      if (object.containsKey(name)) {
-        throw new JsonException("invalid JSON: duplicate field " + name);
-      }
-      in.nextToken();
-      object.put(name, value(in));
-    }
-    return object;
-  }
-
-  private static List<Object> list(JsonParser in) throws IOException {
-    List<Object> list = new ArrayList<>();
-    while (in.nextToken() != JsonToken.END_ARRAY) {
-      list.add(value(in));
-    }
-    return list;
+    return new JsonReader(in, ANY_NUMBER_OF_VALUES).document();
   }
 
   private static JsonException invalid(IOException e) {
     if (e instanceof JsonException known) {
       return known;
+    }
+    if (e instanceof StreamConstraintsException limit) {
+      return new JsonException(JsonException.Kind.TOO_LARGE, describe(limit));
     }
     String what = e.getMessage();
     String where = "";
@@ -149,6 +136,12 @@ public final class Json {
       where = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
     }
     return new JsonException("invalid JSON" + where + ": " + what.lines().findFirst().orElse(""));
+  }
+
+  /** Returns which limit a text exceeds, without the name of Jackson's setting. */
+  public static String describe(StreamConstraintsException e) {
+    String sentence = e.getOriginalMessage().replaceFirst(", from `[^`]*`", "");
+    return Character.toLowerCase(sentence.charAt(0)) + sentence.substring(1);
   }
 
   /** Returns an object with these names and values, in this order. */

@@ -128,7 +128,8 @@ public record JsonObject(Map<String, Object> fields, String path) {
             : path + name + " must be " + expected + "; got " + describe(value));
   }
 
-  private static String describe(Object value) {
+  /** Returns a value as JSON for an error message, shortened if it is long. */
+  public static String describe(Object value) {
     String text = Json.write(value);
     return text.length() <= 60 ? text : text.substring(0, 60) + "...";
   }

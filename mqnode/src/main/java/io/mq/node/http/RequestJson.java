@@ -1,0 +1,32 @@
+package io.mq.node.http;
+
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonException;
+import io.mq.shared.json.JsonLimits;
+import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.ErrorCode;
+
+/** Parses request bodies within limits, and counts their values against the memory of transfers. */
+public final class RequestJson {
+
+  private RequestJson() {}
+
+  /**
+   * Parses the body of a request.
+   *
+   * @throws ApiException TOO_LARGE if it exceeds a limit, BUSY if memory is low
+   * @throws JsonException if it is no JSON object
+   */
+  public static JsonObject parse(Transfer transfer, int maxValues)
+      throws ApiException, JsonException {
+    try {
+      return Json.parse(transfer.body(), new JsonLimits(maxValues, transfer::reserve));
+    } catch (JsonException e) {
+      if (e.kind() == JsonException.Kind.INVALID) {
+        throw e;
+      }
+      boolean isTooLarge = e.kind() == JsonException.Kind.TOO_LARGE;
+      throw new ApiException(isTooLarge ? ErrorCode.TOO_LARGE : ErrorCode.BUSY, e.getMessage());
+    }
+  }
+}
