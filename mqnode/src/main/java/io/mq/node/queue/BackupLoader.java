@@ -4,6 +4,7 @@ import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.TopicQueue.Clock;
 import io.mq.shared.backup.BackupContent;
 import io.mq.shared.backup.BackupMessage;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
   private final Log<E> log;
   private long index;
   private long timeMillis;
-  private String name;
+  private String name = "";
   private TopicSettings settings;
   private TopicQueue topic;
 
@@ -60,16 +61,48 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
     topic = new TopicQueue(name, index, settings, nextMessageId, new Clock(0, 0));
   }
 
+  /** Adds a message that is on lease to the current topic. Backups have none. */
+  public void leased(Receipt receipt, long untilMillis, byte[] body) throws E {
+    QueuedMessage message =
+        new QueuedMessage(
+            receipt.messageId(), store(body), receipt.attempt(), 0, 0, Optional.empty());
+    topic.messages().lease(new Timed(message, untilMillis));
+  }
+
+  /** Stores a message that is in no topic, for an answer that a {@link #session} remembers. */
+  public BodyRef store(byte[] body) throws E {
+    return store(Message.of(Body.of(body)), 0);
+  }
+
+  private BodyRef store(Message message, long putMillis) throws E {
+    index++;
+    log.append(index, putMillis, new Command.Put(name, List.of(message)));
+    return new BodyRef(index, 0, message.size());
+  }
+
+  /**
+   * Adds a session. Backups have none. The log must continue after {@code id}, too, because the ids
+   * of sessions are log indexes.
+   *
+   * @param lastSequence the highest sequence number that it has seen
+   * @param answers by sequence number
+   */
+  public void session(
+      long id, long idleMillis, long expiresMillis, long lastSequence, Map<Long, Result> answers) {
+    List<Sessions.Remembered> remembered = new ArrayList<>();
+    answers.forEach(
+        (sequence, answer) -> remembered.add(new Sessions.Remembered(sequence, answer)));
+    state.restore(new Sessions.Snapshot(id, idleMillis, expiresMillis, lastSequence, remembered));
+  }
+
   @Override
   public void message(BackupMessage saved, byte[] body) throws E {
-    index++;
     Message message = SavedMessage.message(saved, body);
-    log.append(index, saved.putMillis(), new Command.Put(name, List.of(message)));
     Optional<DeadLetter> deadLetter = SavedMessage.deadLetter(saved);
     QueuedMessage queued =
         new QueuedMessage(
             saved.id(),
-            new BodyRef(index, 0, message.size()),
+            store(message, saved.putMillis()),
             saved.attempts(),
             settings.timeToLiveMillis() == 0 ? 0 : SavedMessage.sinceMillis(saved),
             settings.ordered() || deadLetter.isPresent() ? QueuedMessage.groupOf(message) : 0,
