@@ -5,16 +5,20 @@ import io.mq.node.queue.Feature;
 import io.mq.node.raft.RaftCore;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Formats;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
  * Changes the cluster to a newer format once all members support it. Until then, the leader rejects
  * commands that need it.
+ *
+ * <p>A member that has not connected yet may run any release, so it counts as supporting {@link
+ * Formats#OF_ALL_RELEASES}. A new cluster therefore starts with that format, even if members are
+ * missing.
  */
 final class FormatUpgrade {
 
@@ -38,7 +42,10 @@ final class FormatUpgrade {
   }
 
   void supports(NodeId node, int newestFormat) {
-    newest.put(node, newestFormat);
+    Integer before = newest.put(node, newestFormat);
+    if (before == null || before != newestFormat) {
+      nextTick = 0; // This may be the member that the change was waiting for.
+    }
   }
 
   /**
@@ -61,8 +68,8 @@ final class FormatUpgrade {
   }
 
   private SortedSet<NodeId> supporting(int format) {
-    SortedSet<NodeId> supporting = new TreeSet<>(newest.keySet());
-    supporting.removeIf(node -> newest.get(node) < format);
+    SortedSet<NodeId> supporting = core.configuration().members();
+    supporting.removeIf(node -> newest.getOrDefault(node, Formats.OF_ALL_RELEASES) < format);
     return supporting;
   }
 

@@ -453,6 +453,8 @@ public final class Replica {
   }
 
   private void propose(Command command, AnswerMemory memory, Consumer<Answer> client) {
+    // The first commands of a new cluster may come before its leader's next tick.
+    upgrade.due(queues.format(), tick).ifPresent(change -> addToBatch(change, _ -> {}));
     Optional<Answer> rejection =
         upgrade
             .rejection(command, queues.format())

@@ -134,6 +134,8 @@ class ReplicaTest {
       replica.tick();
       replica.persisted(forced);
     }
+    replica.tick(); // The leader changes the format.
+    replica.endBatch();
     replica.persisted(forced);
     writtenEntries.clear();
     for (int i = 1; i <= 3; i++) {

@@ -28,6 +28,9 @@ public record Formats(int current, int newest) {
   /** The format that follows those of the release with {@link #RETRIED_LEASES}. */
   public static final int STRONG_HASHES = 9;
 
+  /** Every release that can be a member of a cluster supports this format. */
+  public static final int OF_ALL_RELEASES = RETRIED_LEASES;
+
   /** The newest format that this version supports. */
   public static final int NEWEST = STRONG_HASHES;
 
