@@ -45,11 +45,15 @@ public record RunFolder(Path path) {
 
   /** Ignores failures: some file systems have no links. */
   private static void link(Path runs, Path target) {
+    Path latest = runs.resolve("latest");
+    if (Files.exists(latest) && !Files.isSymbolicLink(latest)) {
+      return; // It is the user's.
+    }
     try {
       Path fresh = runs.resolve(".latest-" + ProcessHandle.current().pid());
       Files.deleteIfExists(fresh);
       Files.createSymbolicLink(fresh, target);
-      Files.move(fresh, runs.resolve("latest"), StandardCopyOption.ATOMIC_MOVE);
+      Files.move(fresh, latest, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException | UnsupportedOperationException e) {
       return;
     }
@@ -66,6 +70,17 @@ public record RunFolder(Path path) {
       throw ClusterException.usage(path + " is not the folder of a run: it has no history.jsonl.");
     }
     return folder;
+  }
+
+  /**
+   * Writes a file of results. A symbolic link in its place is replaced and not followed, because
+   * the folder may have come from somebody else.
+   */
+  public static void write(Path file, CharSequence text) throws IOException {
+    if (Files.isSymbolicLink(file)) {
+      Files.delete(file);
+    }
+    Files.writeString(file, text);
   }
 
   public Path history() {

@@ -220,12 +220,12 @@ final class ChaosCommands extends CommandGroup {
         try {
           result = shrinker.shrink(repeat);
         } catch (InterruptedException e) {
-          Files.writeString(small, ScheduleFile.write(shrinker.smallest()));
+          RunFolder.write(small, ScheduleFile.write(shrinker.smallest()));
           note("Interrupted; " + small + " has the smallest failing schedule so far.");
           throw e;
         }
       }
-      Files.writeString(small, ScheduleFile.write(result.schedule()));
+      RunFolder.write(small, ScheduleFile.write(result.schedule()));
       if (result.schedule().faults().isEmpty()) {
         note("No fault is needed: the violation appears without any.");
       }

@@ -167,12 +167,21 @@ public final class CommandTree implements CommandRunner {
     if (line.isEmpty()) {
       line.add(context.terminals().in() && context.terminals().out() ? "repl" : "--help");
     }
-    CommandLine root = built.computeIfAbsent(branch(line.getFirst()), this::build);
-    root.setOut(out);
-    root.setErr(err);
+    if (!context.enterCommand()) {
+      err.println(
+          "mqctl: commands are nested more than "
+              + Context.MAX_NESTING
+              + " deep; does a script run itself?");
+      err.flush();
+      return ExitCode.USAGE.status();
+    }
     try {
+      CommandLine root = built.computeIfAbsent(branch(line.getFirst()), this::build);
+      root.setOut(out);
+      root.setErr(err);
       return root.execute(line.toArray(String[]::new));
     } finally {
+      context.leaveCommand();
       out.flush();
       err.flush();
     }
@@ -206,6 +215,7 @@ public final class CommandTree implements CommandRunner {
     root.setParameterExceptionHandler(errors);
     root.registerConverter(TimeSpan.class, TimeSpan::parse);
     root.setCaseInsensitiveEnumValuesAllowed(true);
+    root.setExpandAtFiles(false); // A word that begins with @ is that text.
     root.setUsageHelpAutoWidth(false);
     root.setHelpFactory(HelpPage::new);
     return root;

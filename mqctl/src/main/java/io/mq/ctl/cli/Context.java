@@ -26,6 +26,9 @@ import java.util.function.Function;
  */
 public final class Context implements AutoCloseable {
 
+  /** How deep scripts may run other scripts. */
+  static final int MAX_NESTING = 32;
+
   private final Map<String, String> environment;
   private final InputStream in;
   private final PrintWriter out;
@@ -33,6 +36,7 @@ public final class Context implements AutoCloseable {
   private final Terminals terminals;
   private final Clusters clusters;
   private volatile Optional<String> cluster;
+  private int nesting;
   private boolean shared;
   private boolean quiet;
   private boolean plain;
@@ -85,6 +89,19 @@ public final class Context implements AutoCloseable {
 
   boolean isQuiet() {
     return quiet;
+  }
+
+  /** Counts a command that runs within the current one. Returns false at the limit. */
+  boolean enterCommand() {
+    if (nesting == MAX_NESTING) {
+      return false;
+    }
+    nesting++;
+    return true;
+  }
+
+  void leaveCommand() {
+    nesting--;
   }
 
   /** Returns whether colors are disabled. */
@@ -174,6 +191,7 @@ public final class Context implements AutoCloseable {
     Context copy = new Context(environment, in, out, err, terminals);
     copy.setDefaults(cluster, quiet, plain);
     copy.setPrompt(prompt);
+    copy.nesting = nesting;
     return copy;
   }
 

@@ -3,11 +3,13 @@ package io.mq.ctl.cli;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.complete.Suggestions;
 import io.mq.ctl.script.ScriptException;
+import io.mq.ctl.script.Utf8Lines;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.history.HistoryFormatException;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import picocli.CommandLine;
@@ -34,6 +36,8 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
       case ConfigException _,
           HistoryFormatException _,
           NoSuchFileException _,
+          InvalidPathException _,
+          Utf8Lines.InvalidLineException _,
           ParameterException _ ->
           ExitCode.USAGE;
       default -> ExitCode.FAILED;
@@ -72,6 +76,7 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
       case ScriptException e -> e.getMessage();
       case ConfigException e -> e.getMessage() + ".";
       case NoSuchFileException e -> e.getMessage() + " does not exist.";
+      case InvalidPathException e -> "invalid file name: " + e.getMessage() + ".";
       case IOException e -> e.getMessage() + ".";
       default -> "internal error: " + thrown + " (use -v for the stack trace).";
     };

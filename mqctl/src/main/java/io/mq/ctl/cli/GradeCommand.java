@@ -2,6 +2,7 @@ package io.mq.ctl.cli;
 
 import io.mq.ctl.chaos.ChaosRun;
 import io.mq.ctl.chaos.ChaosRun.Patience;
+import io.mq.ctl.chaos.RunFolder;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.RunVerdict;
 import io.mq.ctl.chaos.RunVerdict.Status;
@@ -11,7 +12,9 @@ import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.report.Report;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.json.Json;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -46,6 +49,7 @@ final class GradeCommand extends BaseCommand {
 
   private static final Patience PATIENCE = new Patience(30_000, 7_000);
   private static final String FINISHED = "finished.jsonl";
+  private static final String CSV_HEADER = "program,passed,result,finding,seconds,report";
 
   /** The levels, in the order in which programs climb them. */
   @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
@@ -101,6 +105,7 @@ final class GradeCommand extends BaseCommand {
     long[] each = ChaosRunCommand.seeds("--seeds", seeds);
     requireRange("--jobs", jobs, 1, Integer.MAX_VALUE);
     Files.createDirectories(runs);
+    requireOwnResults();
     Map<String, Map<String, Object>> finished = finished();
     List<Path> files = files();
     List<Path> left =
@@ -123,16 +128,34 @@ final class GradeCommand extends BaseCommand {
     Map<String, Map<String, Object>> grades = finished();
     grades.keySet().retainAll(files.stream().map(Path::toString).toList());
     Table table = new Table("program", "passed", "result", "finding", "seconds");
-    StringBuilder csv = new StringBuilder("program,passed,result,finding,seconds,report\n");
+    StringBuilder csv = new StringBuilder(CSV_HEADER + "\n");
     for (Map<String, Object> grade : grades.values()) {
       List<Object> cells = new ArrayList<>(grade.values());
       csv.append(String.join(",", cells.stream().map(GradeCommand::quoted).toList())).append('\n');
       table.add(cells.subList(0, 5).toArray());
     }
-    Files.writeString(runs.resolve("grades.csv"), csv);
+    RunFolder.write(runs.resolve("grades.csv"), csv);
     Report.writeGrades(runs.resolve("grades.html"), List.copyOf(grades.values()));
     printer().rows(table);
     return ExitCode.OK;
+  }
+
+  /** Refuses to replace grades that a teacher has written, or has added columns to. */
+  private void requireOwnResults() throws IOException {
+    Path csv = runs.resolve("grades.csv");
+    boolean ownsCsv = false;
+    if (Files.exists(csv)) {
+      try (BufferedReader in = Files.newBufferedReader(csv, StandardCharsets.ISO_8859_1)) {
+        ownsCsv = CSV_HEADER.equals(in.readLine());
+      }
+    }
+    Path other = Files.exists(csv) ? csv : runs.resolve("grades.html");
+    if (!ownsCsv
+        && Files.exists(other)
+        && (other.equals(csv) || !Files.exists(runs.resolve(FINISHED)))) {
+      throw ClusterException.usage(
+          other + " is not as mqctl wrote it; move it away, or choose another --runs.");
+    }
   }
 
   private List<Path> files() throws IOException {
@@ -160,8 +183,13 @@ final class GradeCommand extends BaseCommand {
     return grades;
   }
 
-  private static String quoted(Object cell) {
-    return "\"" + cell.toString().replace("\"", "\"\"") + "\"";
+  /**
+   * Spreadsheets run a cell that begins like a formula, even in quotes, unless an apostrophe leads.
+   */
+  static String quoted(Object cell) {
+    String text = cell.toString();
+    String inert = text.matches("(?s)(\\s*[=+@-]|[\t\r]).*") ? "'" + text : text;
+    return "\"" + inert.replace("\"", "\"\"") + "\"";
   }
 
   private Void judge(Path file, long[] each) throws IOException, InterruptedException {

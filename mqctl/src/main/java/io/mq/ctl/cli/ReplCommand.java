@@ -12,9 +12,7 @@ import io.mq.ctl.shell.TerminalLines;
 import io.mq.ctl.shell.TerminalLines.Prompt;
 import io.mq.ctl.shell.Tty;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -40,8 +38,7 @@ final class ReplCommand extends BaseCommand {
       runOnTerminal(commands);
       return ExitCode.OK;
     }
-    InputStreamReader in = new InputStreamReader(context().in(), StandardCharsets.UTF_8);
-    try (LineReader lines = new TextLines(in, "")) {
+    try (LineReader lines = new TextLines(context().in(), "")) {
       return ExitCode.of(run(commands, lines));
     }
   }

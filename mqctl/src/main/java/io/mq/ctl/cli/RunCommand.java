@@ -9,9 +9,9 @@ import io.mq.ctl.script.Script;
 import io.mq.ctl.script.TextLines;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +86,8 @@ final class RunCommand extends BaseCommand {
   private ExitCode run(PrintWriter out, PrintWriter err) throws IOException {
     BufferedReader in =
         new BufferedReader(new InputStreamReader(context().in(), StandardCharsets.UTF_8));
-    Reader file = script.equals(STDIN) ? in : Files.newBufferedReader(requireFile(Path.of(script)));
+    InputStream file =
+        script.equals(STDIN) ? context().in() : Files.newInputStream(requireFile(Path.of(script)));
     Optional<PrintWriter> echo = isQuiet() && !step ? Optional.empty() : Optional.of(err);
     Script.Pause pause = line -> !step || waitForEnter(in, err, line);
     // Scripts run without confirmation.

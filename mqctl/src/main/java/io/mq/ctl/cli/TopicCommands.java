@@ -2,19 +2,18 @@ package io.mq.ctl.cli;
 
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.Threads;
+import io.mq.ctl.script.Utf8Lines;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.MqSession.LeasedMessage;
 import io.mq.shared.client.MqSession.TopicInfo;
 import io.mq.shared.client.Outcome;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -224,18 +223,24 @@ final class TopicCommands extends CommandGroup {
         names = "--attribute",
         paramLabel = "NAME=VALUE",
         description = "Attribute of the messages; may be repeated")
-    Map<String, String> attributes;
+    List<String> attributes;
+
+    @Option(
+        names = "--literal",
+        description = "Put a single - as that text instead of reading stdin")
+    boolean literal;
 
     private long count;
 
     @Override
     ExitCode run(MqSession session) throws IOException {
-      if (id != null && (messages.size() > 1 || messages.equals(List.of(STDIN)))) {
+      boolean readsStdin = !literal && messages.equals(List.of(STDIN));
+      if (id != null && (messages.size() > 1 || readsStdin)) {
         throw ClusterException.usage("--id requires a single message.");
       }
       count = 0;
       try {
-        if (messages.equals(List.of(STDIN))) {
+        if (readsStdin) {
           putLines(session);
         } else {
           put(session, messages);
@@ -259,20 +264,37 @@ final class TopicCommands extends CommandGroup {
 
     /** Puts lines that arrive together in one request. */
     private void putLines(MqSession session) throws IOException {
-      BufferedReader in =
-          new BufferedReader(new InputStreamReader(context().in(), StandardCharsets.UTF_8));
+      Utf8Lines in = new Utf8Lines(context().in(), "stdin");
       List<String> lines = new ArrayList<>();
       int chars = 0;
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        lines.add(line);
-        chars += line.length();
-        if (lines.size() == BATCH || chars >= BATCH_CHARS || !in.ready()) {
-          put(session, lines);
-          lines.clear();
-          chars = 0;
+      try {
+        for (Optional<String> line = in.next(); line.isPresent(); line = in.next()) {
+          lines.add(line.get());
+          chars += line.get().length();
+          if (lines.size() == BATCH || chars >= BATCH_CHARS || !in.isReady()) {
+            put(session, lines);
+            lines.clear();
+            chars = 0;
+          }
         }
+      } catch (Utf8Lines.InvalidLineException e) {
+        put(session, lines); // So that the user can continue at the line that the error names.
+        throw e;
       }
       put(session, lines);
+    }
+
+    /** Splits at the first equals sign. Picocli would give quotes a meaning. */
+    private Map<String, String> attributes() {
+      Map<String, String> split = new LinkedHashMap<>();
+      for (String attribute : attributes) {
+        int equals = attribute.indexOf('=');
+        if (equals < 0) {
+          throw ClusterException.usage("--attribute must be NAME=VALUE; got " + attribute + ".");
+        }
+        split.put(attribute.substring(0, equals), attribute.substring(equals + 1));
+      }
+      return split;
     }
 
     private void put(MqSession session, List<String> batch) {
@@ -280,7 +302,7 @@ final class TopicCommands extends CommandGroup {
       options.put("delayMillis", delay == null ? null : delay.millis());
       options.put("group", group);
       options.put("deduplicationId", id);
-      options.put("attributes", attributes);
+      options.put("attributes", attributes == null ? null : attributes());
       options.values().removeIf(value -> value == null);
       if (batch.size() > 1 && options.isEmpty() && cluster().state().program().isEmpty()) {
         RequestException.require(topic, session.putAll(topic, batch));

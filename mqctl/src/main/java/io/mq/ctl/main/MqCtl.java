@@ -2,6 +2,7 @@ package io.mq.ctl.main;
 
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.Context;
+import io.mq.ctl.cli.ExitCode;
 import io.mq.ctl.cli.Terminals;
 import io.mq.ctl.cli.Version;
 import java.io.BufferedWriter;
@@ -9,6 +10,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -25,12 +27,21 @@ public final class MqCtl {
       out.flush();
       return;
     }
+    List<String> words;
+    try {
+      words = Arguments.of(args);
+    } catch (CharacterCodingException e) {
+      System.err.println(
+          "mqctl: an argument is not UTF-8; convert it, and use a locale such as C.UTF-8.");
+      System.exit(ExitCode.USAGE.status());
+      return;
+    }
     Context context =
         new Context(
             System.getenv(), System.in, out, writer(FileDescriptor.err), Terminals.detect());
     // Also after Ctrl-C: closes the session, which the cluster would otherwise keep for minutes.
     Runtime.getRuntime().addShutdownHook(new Thread(context::close, "close"));
-    System.exit(new CommandTree(context).run(List.of(args)));
+    System.exit(new CommandTree(context).run(words));
   }
 
   private static PrintWriter writer(FileDescriptor descriptor) {

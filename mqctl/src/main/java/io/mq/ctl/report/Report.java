@@ -3,7 +3,8 @@ package io.mq.ctl.report;
 import io.mq.ctl.chaos.RunFolder;
 import io.mq.shared.page.PageFile;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,9 @@ public final class Report {
    */
   public static void write(RunFolder folder) throws IOException {
     ReportData data = ReportData.read(folder);
-    Map<String, String> embedded = Map.of("journal", data.journal(), "data", data.run());
-    Files.writeString(folder.report(), PageFile.of("report.html", embedded));
+    Map<String, String> embedded =
+        Map.of("journal", inScript(data.journal()), "data", inScript(data.run()));
+    RunFolder.write(folder.report(), PageFile.of("report.html", embedded));
   }
 
   /**
@@ -39,12 +41,21 @@ public final class Report {
             String text = html(value.toString());
             boolean isLink = name.equals("report") && !text.isEmpty();
             rows.append("<td>")
-                .append(isLink ? "<a href=\"" + text + "\">report</a>" : text)
+                .append(isLink ? "<a href=\"" + url(value.toString()) + "\">report</a>" : text)
                 .append("</td>");
           });
       rows.append("</tr>\n");
     }
-    Files.writeString(file, PageFile.of("grades.html", Map.of()).replace("<tbody>", rows));
+    RunFolder.write(file, PageFile.of("grades.html", Map.of()).replace("<tbody>", rows));
+  }
+
+  /** Escapes JSON, in which only strings contain this sign, so that no text ends its element. */
+  private static String inScript(String json) {
+    return json.replace("<", "\\u003c");
+  }
+
+  private static String url(String path) {
+    return URLEncoder.encode(path, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
   }
 
   private static String html(String text) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
@@ -44,6 +45,7 @@ public final class Interpreter implements AutoCloseable {
   private static final Pattern RANGE = Pattern.compile("([0-9]{1,9})(?:\\.\\.([0-9]{1,9}))?");
   private static final String COUNTER = "i";
   private static final String SAY = "say ";
+  private static final int MAX_KEYWORDS = 32;
   private static final long RETRY_MILLIS = 50;
   private static final long BACKGROUND_MILLIS = 60_000;
 
@@ -57,6 +59,7 @@ public final class Interpreter implements AutoCloseable {
   private final CommandRunner runner;
   private final PrintWriter out;
   private PrintWriter err;
+  private int depth;
   private final UnaryOperator<String> narration;
   private final Map<String, String> variables = new LinkedHashMap<>();
   private final Background background = new Background();
@@ -91,15 +94,25 @@ public final class Interpreter implements AutoCloseable {
   public int run(String line) {
     if (line.strip().startsWith(SAY)) {
       // Not split into words, so that an apostrophe does not start a quote.
-      return print(narration.apply(substitute(line.strip().substring(SAY.length()).strip())));
+      return print(
+          narration.apply(substitute(line.strip().substring(SAY.length()).strip(), Set.of())));
     }
     return run(Words.of(line));
   }
 
   private int run(List<Word> words) {
-    if (words.isEmpty()) {
-      return 0;
+    if (depth == MAX_KEYWORDS) {
+      throw new ScriptException("a line can nest at most " + MAX_KEYWORDS + " keywords");
     }
+    depth++;
+    try {
+      return words.isEmpty() ? 0 : dispatch(words);
+    } finally {
+      depth--;
+    }
+  }
+
+  private int dispatch(List<Word> words) {
     Word first = words.getFirst();
     List<Word> rest = words.subList(1, words.size());
     if (first.quoted()) {
@@ -246,7 +259,7 @@ public final class Interpreter implements AutoCloseable {
       default -> {
         String text = substitute(words).getFirst();
         Result result = capture(words.subList(1, words.size()));
-        boolean met = result.exitCode() == 0 && result.out().equals(text.strip());
+        boolean met = result.exitCode() == 0 && result.out().strip().equals(text.strip());
         check(met, "\"" + text + "\"", result);
       }
     }
@@ -280,7 +293,8 @@ public final class Interpreter implements AutoCloseable {
         PrintWriter toMessages = new PrintWriter(messages)) {
       exitCode = runner.run(substitute(words), toPrinted, toMessages);
     }
-    return new Result(exitCode, printed.toString().strip(), messages.toString().strip());
+    return new Result(
+        exitCode, printed.toString().replaceFirst("\n\\z", ""), messages.toString().strip());
   }
 
   private int within(List<Word> words) {
@@ -369,11 +383,13 @@ public final class Interpreter implements AutoCloseable {
             .forBackground()
             .orElseThrow(() -> new ScriptException("background only works in a script"));
     Map<String, String> known = new LinkedHashMap<>(variables);
+    int outerDepth = depth;
     background.start(
         text(words),
         output -> {
           try (Interpreter copy = new Interpreter(concurrent, output, output, narration)) {
             copy.variables.putAll(known);
+            copy.depth = outerDepth;
             return copy.run(words);
           }
         });
@@ -408,15 +424,25 @@ public final class Interpreter implements AutoCloseable {
   /** Replaces variables such as {name}. Unknown names are left unchanged. */
   private List<String> substitute(List<Word> words) {
     List<String> texts = new ArrayList<>();
-    words.forEach(word -> texts.add(substitute(word.text())));
+    words.forEach(word -> texts.add(substitute(word.text(), word.escapedBraces())));
     return texts;
   }
 
-  private String substitute(String text) {
-    return VARIABLE
-        .matcher(text)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(variables.getOrDefault(found.group(1), found.group())));
+  private String substitute(String text, Set<Integer> escapedBraces) {
+    StringBuilder result = new StringBuilder();
+    int copied = 0;
+    for (Matcher found = VARIABLE.matcher(text); found.find(); ) {
+      if (variables.containsKey(found.group(1)) && !escapedBraces.contains(found.start())) {
+        result.append(text, copied, found.start()).append(variables.get(found.group(1)));
+        copied = found.end();
+      }
+      if (result.length() > Utf8Lines.MAX_LINE_BYTES) {
+        throw new ScriptException(
+            "with its variables, a word is longer than "
+                + (Utf8Lines.MAX_LINE_BYTES >> 20)
+                + " MiB");
+      }
+    }
+    return result.append(text, copied, text.length()).toString();
   }
 }

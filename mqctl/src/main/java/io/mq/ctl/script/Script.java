@@ -55,7 +55,7 @@ public final class Script {
           return false;
         }
       }
-      runLine(line.place().isEmpty() ? "" : line.place() + ": ", text);
+      runLine(line.place().isEmpty() ? "" : line.place() + ": ", line.text());
     }
     try {
       interpreter.finish();
@@ -74,7 +74,7 @@ public final class Script {
     }
     if (exitCode != 0) {
       throw new ScriptException(
-          place + "expected \"" + text + "\" to succeed, got exit code " + exitCode);
+          place + "expected \"" + text.strip() + "\" to succeed, got exit code " + exitCode);
     }
   }
 }

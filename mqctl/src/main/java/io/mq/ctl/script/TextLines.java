@@ -1,47 +1,57 @@
 package io.mq.ctl.script;
 
-import java.io.BufferedReader;
+import io.mq.ctl.script.LineReader.Line;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.InputStream;
 import java.util.Optional;
 
 /** Reads lines from a file or pipe. A line that ends in a backslash continues on the next. */
 public final class TextLines implements LineReader {
 
-  private final BufferedReader in;
+  /** Some editors on Windows begin a file with it. */
+  private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+  private final Utf8Lines in;
   private final String name;
-  private int number;
 
   /**
    * Creates a reader.
    *
    * @param name the file's name, for the places of the lines; empty for none
    */
-  public TextLines(Reader in, String name) {
-    this.in = new BufferedReader(in);
+  public TextLines(InputStream in, String name) {
+    this.in = new Utf8Lines(in, name.isEmpty() ? "stdin" : name);
     this.name = name;
   }
 
   @Override
   public Optional<Line> next() throws IOException {
-    String text = read();
-    if (text == null) {
+    Optional<String> part = in.next();
+    if (part.isEmpty()) {
       return Optional.empty();
     }
-    String place = name.isEmpty() ? "" : name + ":" + number;
-    while (text.endsWith("\\")) {
-      String more = read();
-      text = text.substring(0, text.length() - 1) + (more == null ? "" : more);
-      if (more == null) {
-        break;
-      }
+    if (in.number() == 1 && part.get().startsWith(BYTE_ORDER_MARK)) {
+      part = part.map(first -> first.substring(1));
     }
-    return Optional.of(new Line(place, text));
+    String place = name.isEmpty() ? "" : name + ":" + in.number();
+    StringBuilder text = new StringBuilder();
+    while (part.isPresent() && continues(part.get())) {
+      text.append(part.get(), 0, part.get().length() - 1);
+      if (text.length() > Utf8Lines.MAX_LINE_BYTES) {
+        throw in.tooLong();
+      }
+      part = in.next();
+    }
+    return Optional.of(new Line(place, text.append(part.orElse("")).toString()));
   }
 
-  private String read() throws IOException {
-    number++;
-    return in.readLine();
+  /** Two backslashes are an escaped one, and continue nothing. */
+  private static boolean continues(String line) {
+    int end = line.length();
+    while (end > 0 && line.charAt(end - 1) == '\\') {
+      end--;
+    }
+    return (line.length() - end) % 2 == 1;
   }
 
   @Override

@@ -10,6 +10,7 @@ import org.jline.reader.CompletingParsedLine;
 import org.jline.reader.EOFError;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
+import org.jline.reader.Parser.ParseContext;
 
 /**
  * Splits typed lines into words like scripts do. A line with an open quote or a backslash at its
@@ -77,14 +78,17 @@ final class LineParser implements Parser {
     @Override
     public CharSequence escape(CharSequence candidate, boolean complete) {
       String text = candidate.toString();
-      boolean needsNoQuotes = text.chars().noneMatch(c -> " \t\n\"'\\#".indexOf(c) >= 0);
+      boolean needsNoQuotes = text.chars().noneMatch(c -> " \t\n\"'\\#{".indexOf(c) >= 0);
       if (needsNoQuotes && openQuote.isEmpty()) {
         return text;
       }
-      if (openQuote.filter(quote -> quote == '\'').isPresent() && text.indexOf('\'') < 0) {
+      if (openQuote.filter(quote -> quote == '\'').isPresent()
+          && text.indexOf('\'') < 0
+          && text.indexOf('{') < 0) {
         return "'" + text + (complete ? "'" : "");
       }
-      String escaped = text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+      String escaped =
+          text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n").replace("{", "\\{");
       return '"' + escaped + (complete ? "\"" : "");
     }
 

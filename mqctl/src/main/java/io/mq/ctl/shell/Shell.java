@@ -29,7 +29,7 @@ public final class Shell {
       if (text.equals("exit") || text.equals("quit")) {
         break;
       }
-      int exitCode = run(text);
+      int exitCode = run(next.get().text());
       if (Thread.interrupted()) {
         err.println("cancelled.");
         err.flush();

@@ -234,7 +234,8 @@ public final class UiServer implements AutoCloseable {
           case 5 -> "unknown";
           default -> "failed";
         };
-    observer.ended(number, puts ? cell : new Cell(0, name, out.toString().strip()), outcome);
+    observer.ended(
+        number, puts ? cell : new Cell(0, name, out.toString().replaceFirst("\n\\z", "")), outcome);
     return status;
   }
 

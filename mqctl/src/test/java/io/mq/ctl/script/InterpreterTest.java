@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringReader;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +72,12 @@ class InterpreterTest {
     PrintWriter err = new PrintWriter(remarked);
     try (Interpreter interpreter = new Interpreter(commands, out, err, text -> "*" + text)) {
       Script script = new Script(interpreter, Optional.empty(), _ -> true);
-      assertTrue(script.run(new TextLines(new StringReader(String.join("\n", lines)), "demo.mq")));
+      assertTrue(
+          script.run(
+              new TextLines(
+                  new ByteArrayInputStream(
+                      String.join("\n", lines).getBytes(StandardCharsets.UTF_8)),
+                  "demo.mq")));
     }
     out.flush();
     err.flush();

@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.script.Interpreter;
 import io.mq.ctl.script.TextLines;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringReader;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,10 @@ class ShellTest {
             to,
             to);
     return new Shell(interpreter, to)
-        .run(new TextLines(new StringReader(String.join("\n", lines)), ""));
+        .run(
+            new TextLines(
+                new ByteArrayInputStream(String.join("\n", lines).getBytes(StandardCharsets.UTF_8)),
+                ""));
   }
 
   @Test

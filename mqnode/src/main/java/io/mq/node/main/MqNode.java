@@ -54,7 +54,7 @@ public final class MqNode implements Callable<Integer> {
   public static void main(String[] arguments) {
     if (arguments.length > 0 && arguments[0].equals("simulate")) {
       String[] rest = Arrays.copyOfRange(arguments, 1, arguments.length);
-      System.exit(new CommandLine(new SimulateCommand()).execute(rest));
+      System.exit(new CommandLine(new SimulateCommand()).setExpandAtFiles(false).execute(rest));
     }
     if (arguments.length > 0 && arguments[0].equals("inspect")) {
       String[] rest = Arrays.copyOfRange(arguments, 1, arguments.length);
@@ -69,6 +69,7 @@ public final class MqNode implements Callable<Integer> {
 
   static CommandLine commandLine(UnaryOperator<String> environment, NodeParts parts) {
     return new CommandLine(new MqNode(environment, parts).spec)
+        .setExpandAtFiles(false)
         .setExecutionExceptionHandler(
             (e, command, parsed) -> {
               command.getErr().println("mqnode: " + e.getMessage());

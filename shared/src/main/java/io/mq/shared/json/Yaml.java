@@ -3,9 +3,11 @@ package io.mq.shared.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator.Feature;
+import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.util.regex.Pattern;
 
 /** Writes YAML. Values have the types that {@link Json} uses. */
 public final class Yaml {
@@ -15,8 +17,26 @@ public final class Yaml {
           .disable(Feature.WRITE_DOC_START_MARKER)
           .disable(Feature.SPLIT_LINES)
           .enable(Feature.MINIMIZE_QUOTES)
+          .stringQuotingChecker(new Quoting())
           .enable(Feature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS)
           .build();
+
+  /**
+   * Also quotes what a reader of YAML 1.1 or 1.2 would take for a number, a date or a line break.
+   */
+  private static final class Quoting extends StringQuotingChecker.Default {
+    private static final long serialVersionUID = 1L;
+
+    private static final Pattern NO_TEXT =
+        Pattern.compile(
+            "(?s)[-+]?([0-9_]*+\\.?[0-9_]*+([eE][-+]?[0-9]+)?|0[xob][0-9a-fA-F_]+|\\.(?i:inf|nan))"
+                + "|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}|<<|=|.*[\\r\\x85\\u2028\\u2029].*");
+
+    @Override
+    public boolean needToQuoteValue(String value) {
+      return super.needToQuoteValue(value) || NO_TEXT.matcher(value).matches();
+    }
+  }
 
   private Yaml() {}
 

@@ -200,7 +200,7 @@ class Live {
     this.seek(null);
     byId('told').textContent = '…';
     const {out, err} = await this.run(...words);
-    byId('told').textContent = words[0] === 'get' && out ? `Got “${out.trim()}”.` : plain(err + out);
+    byId('told').textContent = words[0] === 'get' && out ? `Got “${out.replace(/\n$/, '')}”.` : plain(err + out);
   }
 
   nodeMenu(name, x, y) {
@@ -245,7 +245,7 @@ class Live {
     byId('told').textContent = plain(err);
     if (status) return;
     const topics = JSON.parse(out).map((each) => each.topic).slice(-MOST_TOPICS);
-    const put = (topic) => (text) => this.act('put', '--', topic, text || 'hello');
+    const put = (topic) => (text) => this.act('put', '--literal', '--', topic, text);
     openMenu({
       x, y, title: 'Be a client', input: 'hello',
       items: topics.length ? [
