@@ -12,6 +12,7 @@ import urllib.request
 
 STALE_READS = "STALE_READS" in os.environ
 LEASE_SECONDS = 2  # The least that etcd grants. Locks are held for milliseconds, so nothing renews it.
+DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))  # Ignores http_proxy.
 addresses = {}
 locks = {}
 
@@ -24,7 +25,7 @@ def call(node, path, body, timeout=10):
     request = urllib.request.Request(
         f"http://{addresses[node]}/v3/{path}", json.dumps(body).encode()
     )
-    with urllib.request.urlopen(request, timeout=timeout) as answer:
+    with DIRECT.open(request, timeout=timeout) as answer:
         return json.load(answer)
 
 
@@ -32,8 +33,12 @@ def encode(value):
     return base64.b64encode(str(value).encode()).decode()
 
 
-def decode(value):
-    return base64.b64decode(value).decode()
+def encode_json(value):
+    return encode(json.dumps(value))
+
+
+def decode_json(value):
+    return json.loads(base64.b64decode(value))
 
 
 def acquire(node, key):
@@ -56,22 +61,22 @@ def answer(node, body):
             # Without raftTerm: etcd does not read it together with the leader.
             leads = status.get("leader") == status["header"]["member_id"]
             return {"role": "leader" if leads else "follower"}
-        case "read" if "set" in key:
+        case "read" if key.endswith("g-set"):
             found = call(node, "kv/range", {"key": encode(key + "/"), "range_end": encode(key + "0")})
-            return {"value": [decode(each["value"]) for each in found.get("kvs", [])]}
+            return {"value": [decode_json(each["value"]) for each in found.get("kvs", [])]}
         case "read":
             found = call(node, "kv/range", {"key": encode(key), "serializable": STALE_READS})
             if "kvs" not in found:
                 raise Refused(20, "no such key")
-            return {"value": decode(found["kvs"][0]["value"])}
+            return {"value": decode_json(found["kvs"][0]["value"])}
         case "write":
-            call(node, "kv/put", {"key": encode(key), "value": encode(body["value"])})
+            call(node, "kv/put", {"key": encode(key), "value": encode_json(body["value"])})
         case "add":
             element = body["element"]
-            call(node, "kv/put", {"key": encode(f"{key}/{element}"), "value": encode(element)})
+            call(node, "kv/put", {"key": encode(f"{key}/{element}"), "value": encode_json(element)})
         case "cas":
-            expected = {"key": encode(key), "target": "VALUE", "value": encode(body["from"])}
-            put = {"request_put": {"key": encode(key), "value": encode(body["to"])}}
+            expected = {"key": encode(key), "target": "VALUE", "value": encode_json(body["from"])}
+            put = {"request_put": {"key": encode(key), "value": encode_json(body["to"])}}
             if not call(node, "kv/txn", {"compare": [expected], "success": [put]}).get("succeeded"):
                 raise Refused(22, "another value")
         case "acquire":

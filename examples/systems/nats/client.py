@@ -4,13 +4,15 @@ A register is the last message of a subject, and each element of a set has a sub
 """
 
 import base64
+import itertools
 import json
 import socket
 import sys
+import uuid
 
 STREAM = {"name": "mq", "subjects": ["mq.>"], "num_replicas": 3, "max_msgs_per_subject": 1}
 OPTIONS = '{"verbose": false, "headers": true, "no_responders": true}'
-ERRORS = {10037: 20, 10071: 22}  # No message found, wrong last sequence.
+DEFINITE_ERRORS = {10037: 20, 10071: 22}  # No message found, wrong last sequence.
 EXPECTED = "Nats-Expected-Last-Subject-Sequence"
 addresses = {}
 connections = {}
@@ -20,26 +22,38 @@ class Refused(Exception):
     """The operation had no effect and never will."""
 
 
+class Unknown(Exception):
+    """The operation may have had an effect."""
+
+
 class Connection:
     def __init__(self, address):
         self.socket = socket.create_connection(address.split(":"), timeout=5)
         self.send = lambda text: self.socket.sendall(text.encode())
         self.lines = self.socket.makefile("rb")
-        self.inbox = f"answers.{self.socket.getsockname()[1]}.{address[-5:]}"
-        self.send(f"CONNECT {OPTIONS}\r\nSUB {self.inbox} 1\r\n")
+        self.inboxes = f"answers.{uuid.uuid4().hex}"
+        self.numbers = itertools.count()
+        self.send(f"CONNECT {OPTIONS}\r\nSUB {self.inboxes}.* 1\r\n")
 
     def request(self, subject, body, headers):
+        # Each request has its own inbox: answers may come late, and from several nodes.
+        inbox = f"{self.inboxes}.{next(self.numbers)}"
         headers = f"NATS/1.0\r\n{headers}\r\n"
-        self.send(f"HPUB {subject} {self.inbox} {len(headers)} {len(headers + body)}\r\n")
+        self.send(f"HPUB {subject} {inbox} {len(headers)} {len(headers + body)}\r\n")
         self.send(f"{headers}{body}\r\n")
         while line := self.lines.readline().decode():
             match line.split():
                 case ["PING"]:
                     self.send("PONG\r\n")
-                case ["MSG", *_, size]:
-                    return json.loads(self.lines.read(int(size) + 2))
-                case ["HMSG", *_]:
-                    raise Refused(11, "JetStream does not answer")
+                case ["MSG" | "HMSG" as kind, to, *_, size]:
+                    content = self.lines.read(int(size) + 2)
+                    if to != inbox:
+                        continue
+                    if kind == "MSG":
+                        return json.loads(content)
+                    if content.startswith(b"NATS/1.0 503"):
+                        raise Refused(11, "no responders: the request was delivered to no server")
+                    raise Unknown(content.decode().strip())
         raise OSError("the connection was closed")
 
 
@@ -52,7 +66,10 @@ def ask(node, subject, body="", headers=""):
         connections.pop(node, None)
         raise
     if "error" in answer:
-        raise Refused(ERRORS.get(answer["error"]["err_code"], 11), answer["error"]["description"])
+        error = answer["error"]
+        if error.get("err_code") in DEFINITE_ERRORS:
+            raise Refused(DEFINITE_ERRORS[error["err_code"]], error["description"])
+        raise Unknown(error["description"])
     return answer
 
 
@@ -66,21 +83,24 @@ def answer(node, body):
             return {"role": "leader" if stream["cluster"].get("leader") == node else "follower"}
         case "add":
             ask(node, f"{subject}.{body['element']}")
-        case "read" if "set" in subject:
+        case "read" if subject.endswith("g-set"):
             elements = json.dumps({"subjects_filter": f"{subject}.>"})
-            state = ask(node, "$JS.API.STREAM.INFO.mq", elements)["state"]
-            return {"value": [name.split(".")[-1] for name in state.get("subjects") or []]}
+            stream = ask(node, "$JS.API.STREAM.INFO.mq", elements)
+            if not stream["cluster"].get("leader"):
+                raise Refused(11, "the stream has no leader, so a follower has answered")
+            names = stream["state"].get("subjects") or []
+            return {"value": [int(name.split(".")[-1]) for name in names]}
         case "read" | "cas" as kind:
             query = json.dumps({"last_by_subj": subject})
             last = ask(node, "$JS.API.STREAM.MSG.GET.mq", query)["message"]
-            value = base64.b64decode(last["data"]).decode()
+            value = json.loads(base64.b64decode(last["data"]))
             if kind == "read":
                 return {"value": value}
-            if value != str(body["from"]):
+            if value != body["from"]:
                 raise Refused(22, "another value")
-            ask(node, subject, str(body["to"]), f"{EXPECTED}: {last['seq']}\r\n")
+            ask(node, subject, json.dumps(body["to"]), f"{EXPECTED}: {last['seq']}\r\n")
         case "write":
-            ask(node, subject, str(body["value"]))
+            ask(node, subject, json.dumps(body["value"]))
         case other:
             raise Refused(10, f"{other} is not supported")
     return {}
@@ -93,7 +113,7 @@ for line in sys.stdin:
         reply = {"type": body["type"] + "_ok", **answer(message["dest"], body)}
     except Refused as e:
         reply = {"type": "error", "code": e.args[0], "text": e.args[1]}
-    except OSError as e:
+    except (Unknown, OSError) as e:
         code = 11 if isinstance(e, ConnectionRefusedError) else 0
         reply = {"type": "error", "code": code, "text": repr(e)}
     reply["in_reply_to"] = body["msg_id"]

@@ -5,11 +5,13 @@ A topic is a quorum queue. Each has its own leader, so every node reports that i
 
 import json
 import logging
+import random
 import sys
 
 import pika
 from pika.exceptions import AMQPConnectionError, AMQPError, ChannelClosedByBroker, UnroutableError
 
+PRECONDITION_FAILED = 406
 addresses = {}
 channels = {}
 
@@ -30,13 +32,15 @@ def connect(node):
     return channels[node]
 
 
-def create(node, queue):
+def create(channel, queue):
+    # Declaring a queue again succeeds, unless an argument differs. No run reaches this length.
+    arguments = {"x-queue-type": "quorum", "x-max-length": random.randint(10**9, 2 * 10**9)}
     try:
-        connect(node).queue_declare(queue, passive=True)
-    except ChannelClosedByBroker:  # There is no such queue.
-        connect(node).queue_declare(queue, durable=True, arguments={"x-queue-type": "quorum"})
-    else:
-        raise Refused(22, "the queue exists")
+        channel.queue_declare(queue, durable=True, arguments=arguments)
+    except ChannelClosedByBroker as e:
+        if e.reply_code == PRECONDITION_FAILED:
+            raise Refused(22, "the queue exists") from e
+        raise
 
 
 def answer(node, body):
@@ -50,12 +54,12 @@ def answer(node, body):
             channel.exchange_declare("amq.direct", passive=True)
             return {"role": "leader"}
         case "create-topic":
-            create(node, key)
+            create(channel, key)
         case "enqueue":
-            channel.basic_publish("", key, str(body["value"]).encode(), mandatory=True)
+            channel.basic_publish("", key, json.dumps(body["value"]).encode(), mandatory=True)
         case "dequeue":
             value = channel.basic_get(key, auto_ack=True)[2]
-            return {"value": value and value.decode()}
+            return {"value": json.loads(value or "null")}
         case other:
             raise Refused(10, f"{other} is not supported")
     return {}

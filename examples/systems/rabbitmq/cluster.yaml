@@ -8,12 +8,15 @@ needs:
 files:
   rabbitmq.conf: |
     listeners.tcp.1 = {ip}:{port}
+    distribution.listener.interface = 127.0.0.1
     {peer_lines}
   plugins: "[]."
 peer: cluster_formation.classic_config.nodes.{number} = mq{port}@localhost
 no_network_faults: Erlang nodes ask epmd for the ports of their peers
 command:
   - env
+  - ERL_EPMD_ADDRESS=127.0.0.1
+  - ERL_AFLAGS=-kernel inet_dist_use_interface {127,0,0,1}
   - RABBITMQ_NODENAME=mq{port}@localhost
   - RABBITMQ_DIST_PORT={internal_port}
   - RABBITMQ_CONFIG_FILE=rabbitmq.conf

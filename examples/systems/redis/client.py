@@ -51,21 +51,22 @@ def answer(node, body):
         case "status":
             return status(node, sentinel)
         case "create-topic":
-            redis.ping()
+            if not redis.sadd("topics", key):
+                raise Refused(22, "the topic exists")
         case "enqueue":
-            redis.rpush(key, body["value"])
+            redis.rpush(key, json.dumps(body["value"]))
         case "dequeue":
-            return {"value": redis.lpop(key)}
+            return {"value": json.loads(redis.lpop(key) or "null")}
         case "add":
-            redis.sadd(key, body["element"])
-        case "read" if "set" in key:
-            return {"value": list(redis.smembers(key))}
+            redis.sadd(key, json.dumps(body["element"]))
+        case "read" if key.endswith("g-set"):
+            return {"value": [json.loads(each) for each in redis.smembers(key)]}
         case "read":
-            return {"value": redis.get(key)}
+            return {"value": json.loads(redis.get(key) or "null")}
         case "write":
-            redis.set(key, body["value"])
+            redis.set(key, json.dumps(body["value"]))
         case "cas":
-            if not redis.eval(COMPARE_AND_SET, 1, key, body["from"], body["to"]):
+            if not redis.eval(COMPARE_AND_SET, 1, key, json.dumps(body["from"]), json.dumps(body["to"])):
                 raise Refused(22, "another value")
         case other:
             raise Refused(10, f"{other} is not supported")

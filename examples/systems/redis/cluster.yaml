@@ -2,6 +2,8 @@
 name: redis
 nodes: [{ip: 127.0.0.1}, {ip: 127.0.0.2}, {ip: 127.0.0.3}]
 one_by_one: true
+# Redis servers talk to each other on one port, Sentinels on another.
+peers_dial: both
 needs:
   redis-server: run apt-get install redis-server
   redis-sentinel: run apt-get install redis-sentinel
@@ -17,6 +19,7 @@ files:
     bind {ip}
     port {port}
     sentinel announce-ip {ip}
+    sentinel announce-port {proxied_port}
     sentinel monitor mq {n1.ip} {n1.peer_port} 2
     sentinel down-after-milliseconds mq 1000
     sentinel failover-timeout mq 5000

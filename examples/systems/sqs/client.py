@@ -10,6 +10,7 @@ import sys
 import time
 
 import boto3
+from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 
 VISIBILITY_SECONDS = 3
@@ -32,6 +33,7 @@ def connect(address):
         region_name="us-east-1",
         aws_access_key_id="any",
         aws_secret_access_key="any",
+        config=Config(proxies={}),  # Ignores http_proxy.
     )
 
 
@@ -61,7 +63,9 @@ def dequeue(sqs, queue):
     try:
         sqs.delete_message(QueueUrl=queue, ReceiptHandle=messages[0]["ReceiptHandle"])
     except ClientError as e:
-        if e.response["Error"]["Code"] == "InvalidParameterValue":
+        # If the SDK has retried, an earlier attempt may have deleted the message.
+        was_retried = e.response["ResponseMetadata"].get("RetryAttempts", 0) > 0
+        if e.response["Error"]["Code"] == "InvalidParameterValue" and not was_retried:
             raise Refused("the message has become visible again") from e
         raise
     if time.monotonic() - started > VISIBILITY_SECONDS:

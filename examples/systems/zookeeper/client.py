@@ -42,9 +42,13 @@ def status(node):
     return {"role": text.split("Mode: ")[1].split()[0]}
 
 
+def catch_up(zk):
+    """Reads are local. Only a write before them makes them linearizable: sync needs no quorum."""
+    zk.set_async("/", b"").get(timeout=TIMEOUT)
+
+
 def latest(zk, path):
-    """Reads are local unless the node catches up first."""
-    zk.sync_async(path).get(timeout=TIMEOUT)
+    catch_up(zk)
     return zk.get_async(path).get(timeout=TIMEOUT)
 
 
@@ -60,22 +64,22 @@ def answer(node, body):
         case "add":
             element = f"{path}/{body['element']}"
             zk.create_async(element, makepath=True).get(timeout=TIMEOUT)
-        case "read" if "set" in path:
-            zk.sync_async(path).get(timeout=TIMEOUT)
-            return {"value": zk.get_children_async(path).get(timeout=TIMEOUT)}
+        case "read" if path.endswith("g-set"):
+            catch_up(zk)
+            return {"value": [int(name) for name in zk.get_children_async(path).get(timeout=TIMEOUT)]}
         case "read":
-            return {"value": latest(zk, path)[0].decode()}
+            return {"value": json.loads(latest(zk, path)[0])}
         case "write":
-            value = str(body["value"]).encode()
+            value = json.dumps(body["value"]).encode()
             try:
                 zk.set_async(path, value).get(timeout=TIMEOUT)
             except exceptions.NoNodeError:
                 zk.create_async(path, value).get(timeout=TIMEOUT)
         case "cas":
             value, stat = latest(zk, path)
-            if value.decode() != str(body["from"]):
+            if json.loads(value) != body["from"]:
                 raise Refused(22, "another value")
-            zk.set_async(path, str(body["to"]).encode(), stat.version).get(timeout=TIMEOUT)
+            zk.set_async(path, json.dumps(body["to"]).encode(), stat.version).get(timeout=TIMEOUT)
         case other:
             raise Refused(10, f"{other} is not supported")
     return {}

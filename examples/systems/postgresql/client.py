@@ -1,0 +1,82 @@
+"""Turns mqctl's requests (docs/systems.md) into statements for PostgreSQL, through psycopg2.
+
+With STALE_READS=1 in the environment, standbys answer reads.
+"""
+
+import json
+import os
+import sys
+from typing import Any
+
+import psycopg2  # type: ignore[import-untyped]
+
+STALE_READS = "STALE_READS" in os.environ
+WRITE = "INSERT INTO registers VALUES (%s, %s) ON CONFLICT (key) DO UPDATE SET value = excluded.value"
+COMPARE_AND_SET = "UPDATE registers SET value = %s WHERE key = %s AND value = %s RETURNING key"
+addresses: dict[str, str] = {}
+connections: dict[str, Any] = {}
+
+
+class Refused(Exception):
+    """The operation had no effect and never will."""
+
+
+def execute(node: str, statement: str, *values: str) -> list[Any]:
+    """Runs a statement as a transaction of its own, and returns the first column of its result."""
+    if node not in connections or connections[node].closed:
+        host, port = addresses[node].split(":")
+        try:
+            connections[node] = psycopg2.connect(host=host, port=port, user="mq", dbname="postgres")
+        except psycopg2.OperationalError as e:
+            raise Refused(11, f"no connection: {e}") from e
+        connections[node].autocommit = True
+    with connections[node].cursor() as cursor:
+        cursor.execute(statement, values)
+        return [row[0] for row in cursor] if cursor.description else []
+
+
+def is_standby(node: str) -> bool:
+    return bool(execute(node, "SELECT pg_is_in_recovery()")[0])
+
+
+def answer(node: str, body: dict[str, Any]) -> dict[str, Any]:
+    key = body.get("key", "")
+    match body["type"]:
+        case "init":
+            addresses.update(body["addresses"])
+        case "status":
+            return {"role": "standby" if is_standby(node) else "leader"}
+        case "read" if not STALE_READS and is_standby(node):
+            raise Refused(11, "a standby may be behind")
+        case "read" if key.endswith("g-set"):
+            return {"value": execute(node, "SELECT element FROM elements WHERE key = %s", key)}
+        case "read":
+            found = execute(node, "SELECT value FROM registers WHERE key = %s", key)
+            if not found:
+                raise Refused(20, "no such key")
+            return {"value": found[0]}
+        case "write":
+            execute(node, WRITE, key, json.dumps(body["value"]))
+        case "cas":
+            if not execute(node, COMPARE_AND_SET, json.dumps(body["to"]), key, json.dumps(body["from"])):
+                raise Refused(22, "another value")
+        case "add" if "element" in body:
+            execute(node, "INSERT INTO elements VALUES (%s, %s)", key, json.dumps(body["element"]))
+        case other:
+            raise Refused(10, f"{other} is not supported")
+    return {}
+
+
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message["body"]
+    try:
+        reply = {"type": body["type"] + "_ok", **answer(message["dest"], body)}
+    except Refused as e:
+        reply = {"type": "error", "code": e.args[0], "text": e.args[1]}
+    except psycopg2.errors.ReadOnlySqlTransaction:
+        reply = {"type": "error", "code": 11, "text": "a standby does not write"}
+    except psycopg2.Error as e:
+        reply = {"type": "error", "code": 0, "text": str(e)}
+    reply["in_reply_to"] = body["msg_id"]
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
