@@ -8,7 +8,7 @@ import os
 import sys
 from typing import Any
 
-import psycopg2  # type: ignore[import-untyped]
+import psycopg2
 
 STALE_READS = "STALE_READS" in os.environ
 WRITE = "INSERT INTO registers VALUES (%s, %s) ON CONFLICT (key) DO UPDATE SET value = excluded.value"
@@ -39,31 +39,34 @@ def is_standby(node: str) -> bool:
     return bool(execute(node, "SELECT pg_is_in_recovery()")[0])
 
 
+def read(node: str, key: str) -> Any:
+    if not STALE_READS and is_standby(node):
+        raise Refused(11, "a standby may be behind")
+    if key.endswith("g-set"):
+        return execute(node, "SELECT element FROM elements WHERE key = %s", key)
+    found = execute(node, "SELECT value FROM registers WHERE key = %s", key)
+    if not found:
+        raise Refused(20, "no such key")
+    return found[0]
+
+
 def answer(node: str, body: dict[str, Any]) -> dict[str, Any]:
-    key = body.get("key", "")
-    match body["type"]:
-        case "init":
-            addresses.update(body["addresses"])
-        case "status":
-            return {"role": "standby" if is_standby(node) else "leader"}
-        case "read" if not STALE_READS and is_standby(node):
-            raise Refused(11, "a standby may be behind")
-        case "read" if key.endswith("g-set"):
-            return {"value": execute(node, "SELECT element FROM elements WHERE key = %s", key)}
-        case "read":
-            found = execute(node, "SELECT value FROM registers WHERE key = %s", key)
-            if not found:
-                raise Refused(20, "no such key")
-            return {"value": found[0]}
-        case "write":
-            execute(node, WRITE, key, json.dumps(body["value"]))
-        case "cas":
-            if not execute(node, COMPARE_AND_SET, json.dumps(body["to"]), key, json.dumps(body["from"])):
-                raise Refused(22, "another value")
-        case "add" if "element" in body:
-            execute(node, "INSERT INTO elements VALUES (%s, %s)", key, json.dumps(body["element"]))
-        case other:
-            raise Refused(10, f"{other} is not supported")
+    kind, key = body["type"], body.get("key", "")
+    if kind == "init":
+        addresses.update(body["addresses"])
+    elif kind == "status":
+        return {"role": "standby" if is_standby(node) else "leader"}
+    elif kind == "read":
+        return {"value": read(node, key)}
+    elif kind == "write":
+        execute(node, WRITE, key, json.dumps(body["value"]))
+    elif kind == "cas":
+        if not execute(node, COMPARE_AND_SET, json.dumps(body["to"]), key, json.dumps(body["from"])):
+            raise Refused(22, "another value")
+    elif kind == "add" and "element" in body:
+        execute(node, "INSERT INTO elements VALUES (%s, %s)", key, json.dumps(body["element"]))
+    else:
+        raise Refused(10, f"{kind} is not supported")
     return {}
 
 

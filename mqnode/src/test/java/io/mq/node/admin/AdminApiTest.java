@@ -39,6 +39,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -134,6 +136,12 @@ final class AdminApiTest {
     assertEquals(400, http.call("GET", "/admin/log?max=6", null, TOKEN).statusCode());
   }
 
+  private static String answer(String faults, String... ids) {
+    String none = "\"%s\":{\"messages\":0,\"bytes\":0,\"connections\":0,\"doubt\":\"\"}";
+    String evidence = Stream.of(ids).map(none::formatted).collect(Collectors.joining(","));
+    return "200 {\"faults\":[" + faults + "],\"evidence\":{" + evidence + "}}";
+  }
+
   @Test
   void faults_are_added_listed_renewed_and_cleared() throws Exception {
     String f1 =
@@ -143,30 +151,22 @@ final class AdminApiTest {
         "{\"id\":\"f2\",\"effect\":\"block\",\"direction\":\"both\",\"peers\":[\"n2\",\"n3\"],"
             + "\"leaseMillis\":60000,\"remainingMillis\":60000}";
 
-    assertEquals(
-        "200 {\"faults\":[" + f1 + "," + f2 + "]}",
-        http.answer(
-            "PUT",
-            "/admin/faults",
-            "{\"faults\":[{\"effect\":\"block\",\"direction\":\"in\",\"peers\":[\"n2\"],"
-                + "\"leaseMillis\":500},{\"effect\":\"block\"}]}",
-            TOKEN));
-    assertEquals(
-        "200 {\"faults\":[" + f1 + "," + f2 + "]}",
-        http.answer("GET", "/admin/faults", null, TOKEN));
+    String request =
+        "{\"faults\":[{\"effect\":\"block\",\"direction\":\"in\",\"peers\":[\"n2\"],"
+            + "\"leaseMillis\":500},{\"effect\":\"block\"}]}";
+    String both = answer(f1 + "," + f2, "f1", "f2");
+    assertEquals(both, http.answer("PUT", "/admin/faults", request, TOKEN));
+    assertEquals(both, http.answer("GET", "/admin/faults", null, TOKEN));
 
     String renewed = f1.replace("\"remainingMillis\":500", "\"remainingMillis\":900");
     assertEquals(
-        "200 {\"faults\":[" + renewed + "]}",
+        answer(renewed, "f1"),
         http.answer(
             "POST", "/admin/faults", "{\"renew\":[\"f1\",\"f9\"],\"leaseMillis\":900}", TOKEN));
 
-    assertEquals(
-        "200 {\"faults\":[" + renewed + "]}",
-        http.answer("DELETE", "/admin/faults?id=f1", null, TOKEN));
+    assertEquals(answer(renewed, "f1"), http.answer("DELETE", "/admin/faults?id=f1", null, TOKEN));
     assertEquals(404, http.call("DELETE", "/admin/faults?id=f1", null, TOKEN).statusCode());
-    assertEquals(
-        "200 {\"faults\":[" + f2 + "]}", http.answer("DELETE", "/admin/faults", null, TOKEN));
+    assertEquals(answer(f2, "f2"), http.answer("DELETE", "/admin/faults", null, TOKEN));
     assertEquals("200 {\"faults\":[]}", http.answer("DELETE", "/admin/faults", null, TOKEN));
     assertEquals("200 {\"faults\":[]}", http.answer("GET", "/admin/faults", null, TOKEN));
   }
