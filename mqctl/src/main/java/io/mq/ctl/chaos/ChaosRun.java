@@ -2,7 +2,10 @@ package io.mq.ctl.chaos;
 
 import io.mq.ctl.chaos.InvariantChecker.Breach;
 import io.mq.ctl.chaos.RunVerdict.Facts;
-import io.mq.ctl.chaos.Workload.Drained;
+import io.mq.ctl.chaos.workload.Availability;
+import io.mq.ctl.chaos.workload.Generator;
+import io.mq.ctl.chaos.workload.Generator.Drained;
+import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.Threads;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
@@ -32,6 +35,8 @@ import java.util.function.Consumer;
 public final class ChaosRun {
 
   private static final long PROGRESS_MILLIS = 2_000;
+  private static final long PREPARE_MILLIS = 10_000;
+  private static final long PAUSE_MILLIS = 50;
 
   /**
    * The settings of runs.
@@ -70,7 +75,7 @@ public final class ChaosRun {
   }
 
   private final SystemUnderTest system;
-  private final Workload workload;
+  private final Generator generator;
   private final Settings settings;
   private final Consumer<String> log;
 
@@ -80,9 +85,9 @@ public final class ChaosRun {
    * @param log receives progress messages from several threads
    */
   public ChaosRun(
-      SystemUnderTest system, Workload workload, Settings settings, Consumer<String> log) {
+      SystemUnderTest system, Generator generator, Settings settings, Consumer<String> log) {
     this.system = system;
-    this.workload = workload;
+    this.generator = generator;
     this.settings = settings;
     this.log = log;
   }
@@ -101,15 +106,13 @@ public final class ChaosRun {
     Files.writeString(folder.schedule(), ScheduleFile.write(schedule));
     Facts facts;
     RunClock clock = RunClock.startNow();
-    WorkloadPlan.Kind kind = settings.workload().kind();
-    History.Header header =
-        History.Header.of((kind.isOfQueues() ? WorkloadPlan.Kind.QUEUE : kind).toString(), seed);
+    History.Header header = header(seed, spec);
     try (HistoryWriter history =
             new HistoryWriter(
                 new BufferedOutputStream(Files.newOutputStream(folder.history())), header);
         Monitor monitor = new Monitor(system, clock, folder.events())) {
       HistoryRecorder recorder = new HistoryRecorder(history);
-      try (Load load = new Load(settings.workload(), system, workload, seed, clock, recorder)) {
+      try (Load load = new Load(settings.workload(), system, generator, seed, clock, recorder)) {
         facts = new Running(schedule, clock, load, monitor, recorder).run();
       } finally {
         if (!spec.startsCluster()) {
@@ -125,8 +128,15 @@ public final class ChaosRun {
     return new Result(folder, verdict);
   }
 
+  private History.Header header(long seed, RunSpec spec) {
+    Map<String, String> options = new LinkedHashMap<>();
+    settings.workload().options().forEach(option -> options.put(option.name(), option.value()));
+    spec.maelstrom().ifPresent(program -> options.put(Availability.MAELSTROM, program));
+    return History.Header.of(settings.workload().workload().nameInHistory(), seed).with(options);
+  }
+
   private void deleteKeys() {
-    List<String> keys = workload.keys();
+    List<String> keys = generator.keys();
     system
         .delete(keys)
         .ifPresent(
@@ -177,7 +187,7 @@ public final class ChaosRun {
             });
       }
       final long healedNanos = clock.nanos();
-      if (interrupted.isEmpty()) {
+      if (interrupted.isEmpty() && !hasProgramFailed()) {
         recoverAndDrain();
       }
       monitor.finish();
@@ -214,7 +224,9 @@ public final class ChaosRun {
       Thread progress = Thread.ofVirtual().name("progress").unstarted(this::logProgress);
       try {
         monitor.start();
-        workload.prepare(load.client("setup", true, 0));
+        if (!prepare()) {
+          return;
+        }
         progress.start();
         load.start();
         nemesis.run(settings.patience().idleMillis());
@@ -227,13 +239,45 @@ public final class ChaosRun {
       }
     }
 
+    /**
+     * Waits until a node serves the workload. Tries all of them, because followers may refuse.
+     *
+     * @return false if the program has failed, which decides the run
+     */
+    private boolean prepare() throws InterruptedException {
+      List<RecordedClient> clients = new ArrayList<>(List.of(load.client("setup", true, 0)));
+      if (generator.prepare(clients.getFirst())) {
+        return true;
+      }
+      int nodes = system.nodes().size();
+      long endMillis = clock.millis() + PREPARE_MILLIS;
+      for (int i = 1;
+          !generator.isServed(clients.get((i - 1) % nodes)) && !hasProgramFailed();
+          i++) {
+        if (i < nodes) {
+          clients.add(load.client("setup" + (i + 1), true, i));
+        } else if (clock.millis() > endMillis) {
+          throw ClusterException.unreachable(
+              "the system does not serve the workload %s: %s."
+                  .formatted(settings.workload().kind(), clients.getFirst().lastError()));
+        }
+        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+      }
+      return !hasProgramFailed();
+    }
+
+    private boolean hasProgramFailed() {
+      return monitor.breaches().stream()
+          .anyMatch(breach -> breach.kind() == InvariantChecker.Kind.PROGRAM_FAILED);
+    }
+
     private void recoverAndDrain() {
       Patience patience = settings.patience();
       try {
         Recovery result =
             Recovery.await(
                 system,
-                workload,
+                generator,
                 i -> load.client("recovery" + (i + 1), true, i),
                 patience.recoveryMillis(),
                 2 * patience.idleMillis());
@@ -245,7 +289,7 @@ public final class ChaosRun {
         if (result.isServing()) {
           drained =
               Optional.of(
-                  workload.drain(
+                  generator.drain(
                       i -> load.client("drain" + (i + 1), true, i), patience.idleMillis()));
         }
       } catch (InterruptedException e) {

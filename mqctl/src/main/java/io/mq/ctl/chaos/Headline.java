@@ -74,28 +74,20 @@ record Headline(HistoryVerdict history, Timeline timeline, Violation worst) {
 
   private String pattern() {
     String things = history.isOfQueue() ? "messages" : "values";
-    return switch (worst.kind()) {
-      case LOST -> "acknowledged " + things + " are gone";
-      case TOPIC_CREATED_TWICE -> "an acknowledged topic is gone";
-      case DUPLICATE ->
-          haveOverlappingGets()
-              ? "two overlapping gets took the same message"
-              : things + " came out twice";
-      case PHANTOM ->
-          otherTopic()
-              .map(topic -> "a message put to " + topic + " came out of " + worst.topic())
-              .orElse(things + " came out that were never put");
-      case BEFORE_PUT -> "a message came out before it was put";
-      case REORDERED -> "messages came out in the wrong order";
-      case FALSE_EMPTY -> "a get found the topic empty although it was not";
-      case NOT_LINEARIZABLE -> "no order of the operations explains the answers";
-      case TOPIC_BEFORE_CREATION -> "a topic was used before it was created";
-      case STALE_READ -> "a read returned a value that had been overwritten";
-      case LOST_UPDATE -> "two clients replaced the same value";
-      case WRONG_SUM -> "a counter is not the sum of what was added";
-      case WRONG_ECHO -> "an echo was not what the client had sent";
-      case HELD_TWICE -> "two clients held the same lock";
-    };
+    if (worst.kind() == Violation.Kind.LOST) {
+      return "acknowledged " + things + " are gone";
+    }
+    if (worst.kind() == Violation.Kind.DUPLICATE) {
+      return haveOverlappingGets()
+          ? "two overlapping gets took the same message"
+          : things + " came out twice";
+    }
+    if (worst.kind() == Violation.Kind.PHANTOM) {
+      return otherTopic()
+          .map(topic -> "a message put to " + topic + " came out of " + worst.topic())
+          .orElse(things + " came out that were never put");
+    }
+    return worst.kind().headline();
   }
 
   private boolean haveOverlappingGets() {
@@ -105,7 +97,7 @@ record Headline(HistoryVerdict history, Timeline timeline, Violation worst) {
   }
 
   private Optional<String> otherTopic() {
-    String value = worst.operations().getLast().value();
+    Object value = worst.operations().getLast().value();
     return history.history().operations().stream()
         .filter(o -> o.kind() == Operation.Kind.ENQUEUE && o.value().equals(value))
         .map(Operation::topic)

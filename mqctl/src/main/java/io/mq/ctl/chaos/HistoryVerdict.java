@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos;
 
+import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.shared.check.Accounting;
 import io.mq.shared.check.CheckReport;
 import io.mq.shared.check.CheckSettings;
-import io.mq.shared.check.HistoryChecker;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -38,7 +38,7 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
    */
   public static HistoryVerdict check(Path file, CheckSettings settings) throws IOException {
     History history = HistoryReader.read(file);
-    return new HistoryVerdict(file, history, new HistoryChecker(settings).check(history));
+    return new HistoryVerdict(file, history, Workloads.check(history, settings));
   }
 
   /** Returns {@code FILE: OK ...}, {@code FILE: VIOLATION ...} or {@code FILE: UNDECIDED ...}. */
@@ -51,27 +51,18 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
   /** Returns the violation that affects most messages, if there is one. */
   Optional<Violation> worst() {
     Accounting counts = report.accounting();
+    Map<Violation.Kind, Long> affected =
+        Map.of(
+            Violation.Kind.LOST,
+            counts.lost(),
+            Violation.Kind.DUPLICATE,
+            counts.duplicated(),
+            Violation.Kind.PHANTOM,
+            counts.phantoms(),
+            Violation.Kind.REORDERED,
+            counts.reordered());
     return report.violations().stream()
-        .max(
-            Comparator.comparingLong(
-                violation ->
-                    switch (violation.kind()) {
-                      case LOST -> counts.lost();
-                      case DUPLICATE -> counts.duplicated();
-                      case PHANTOM -> counts.phantoms();
-                      case REORDERED -> counts.reordered();
-                      case BEFORE_PUT,
-                          FALSE_EMPTY,
-                          NOT_LINEARIZABLE,
-                          STALE_READ,
-                          LOST_UPDATE,
-                          WRONG_SUM,
-                          WRONG_ECHO,
-                          HELD_TWICE,
-                          TOPIC_CREATED_TWICE,
-                          TOPIC_BEFORE_CREATION ->
-                          0;
-                    }));
+        .max(Comparator.comparingLong(violation -> affected.getOrDefault(violation.kind(), 0L)));
   }
 
   /** Returns the operations that prove the violation, and the faults that were active then. */
@@ -82,7 +73,10 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
     Violation violation = worst().get();
     List<String> lines = new ArrayList<>();
     List<Operation> operations = violation.subHistory();
-    operations.stream().limit(MAX_EVIDENCE).map(Operation::describe).forEach(lines::add);
+    operations.stream()
+        .limit(MAX_EVIDENCE)
+        .map(each -> Workloads.describe(history, each))
+        .forEach(lines::add);
     if (operations.size() > MAX_EVIDENCE) {
       lines.add("and " + (operations.size() - MAX_EVIDENCE) + " more operations");
     }
@@ -93,7 +87,7 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
         .limit(MAX_EVIDENCE)
         .map(HistoryVerdict::describe)
         .forEach(lines::add);
-    Set<Violation.Kind> named = EnumSet.of(violation.kind());
+    Set<Violation.Kind> named = new HashSet<>(List.of(violation.kind()));
     report.violations().stream()
         .filter(more -> named.add(more.kind()))
         .forEach(more -> lines.add("also " + more.kind() + ": " + more.explanation()));

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos;
 
 import io.mq.ctl.chaos.RecordedClient.Counts;
 import io.mq.ctl.chaos.SystemUnderTest.Client;
+import io.mq.ctl.chaos.workload.Generator;
 import io.mq.shared.history.HistoryRecorder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class Load implements AutoCloseable {
 
   private final WorkloadPlan plan;
   private final SystemUnderTest system;
-  private final Workload workload;
+  private final Generator generator;
   private final long seed;
   private final RunClock clock;
   private final HistoryRecorder recorder;
@@ -55,13 +56,13 @@ final class Load implements AutoCloseable {
   Load(
       WorkloadPlan plan,
       SystemUnderTest system,
-      Workload workload,
+      Generator generator,
       long seed,
       RunClock clock,
       HistoryRecorder recorder) {
     this.plan = plan;
     this.system = system;
-    this.workload = workload;
+    this.generator = generator;
     this.seed = seed;
     this.clock = clock;
     this.recorder = recorder;
@@ -116,7 +117,7 @@ final class Load implements AutoCloseable {
     try {
       while (!stopping) {
         TimeUnit.MILLISECONDS.sleep(LOOK_INTERVAL_MILLIS);
-        workload.look(reader);
+        generator.look(reader);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -221,7 +222,7 @@ final class Load implements AutoCloseable {
           long interval = intervalNanos(limited);
           next = Math.max(next + interval, System.nanoTime() - interval);
           client.setTimeoutMillis(timeoutMillis(withSession));
-          workload.operate(client, random);
+          generator.operate(client, random);
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

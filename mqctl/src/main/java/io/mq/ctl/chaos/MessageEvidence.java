@@ -40,7 +40,11 @@ record MessageEvidence(SentMessages messages, Timeline timeline) {
     if (violation.kind() != Violation.Kind.LOST) {
       return List.of();
     }
-    Pattern element = Pattern.compile("\\b" + violation.operations().getFirst().value() + "\\b");
+    Pattern element =
+        Pattern.compile(
+            "\\b"
+                + Pattern.quote(String.valueOf(violation.operations().getFirst().value()))
+                + "\\b");
     return messages.sorted().stream()
         .filter(message -> message.isLost() && element.matcher(message.content()).find())
         .limit(MAX_COPIES)

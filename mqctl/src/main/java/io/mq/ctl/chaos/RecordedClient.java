@@ -1,7 +1,10 @@
 package io.mq.ctl.chaos;
 
 import io.mq.ctl.chaos.SystemUnderTest.Client;
-import io.mq.ctl.chaos.SystemUnderTest.Reply;
+import io.mq.ctl.chaos.workload.Call;
+import io.mq.ctl.chaos.workload.Reply;
+import io.mq.ctl.chaos.workload.Request;
+import io.mq.ctl.chaos.workload.Session;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.Operation;
 import java.util.concurrent.CountDownLatch;
@@ -12,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * A client whose operations are recorded. After an unknown outcome it continues under a new name,
  * because the operation may still take effect. For one thread.
  */
-public final class RecordedClient {
+final class RecordedClient implements Session {
 
   /** Counts operations by outcome. Thread-safe. */
   static final class Counts {
@@ -74,6 +77,7 @@ public final class RecordedClient {
   private int timeoutMillis;
   private int unknownOutcomes;
   private long values;
+  private String lastError = "";
   private volatile CountDownLatch resumed = new CountDownLatch(0);
 
   RecordedClient(
@@ -113,19 +117,25 @@ public final class RecordedClient {
     }
   }
 
-  /** Returns a value that no client of the run has used. */
-  String uniqueValue() {
+  /** Returns why the last operation that failed did so. */
+  String lastError() {
+    return lastError;
+  }
+
+  @Override
+  public String uniqueValue() {
     values++;
     return name + "-" + values;
   }
 
-  /** Performs an operation; see {@link Client#invoke}. */
-  Reply perform(Operation.Kind kind, String key, String value) {
+  @Override
+  public Reply perform(Call call, String key, Object argument) {
     awaitResumed();
     String process = unknownOutcomes == 0 ? name : name + "." + unknownOutcomes;
     long calledNanos = clock.nanos();
-    long op = recorder.invoke(calledNanos, process, kind, key, value);
-    Reply reply = client.invoke(kind, key, value, timeoutMillis);
+    long op = recorder.invoke(calledNanos, process, call.f(), key, argument);
+    Request request = new Request(call, key, argument);
+    Reply reply = client.invoke(request, timeoutMillis);
     long nowNanos = clock.nanos();
     switch (reply.outcome()) {
       case OK -> recorder.ok(nowNanos, op, reply.value(), reply.node(), reply.status());
@@ -135,7 +145,8 @@ public final class RecordedClient {
         unknownOutcomes++;
       }
     }
-    counts.add(kind, reply, calledNanos, nowNanos);
+    lastError = reply.isOk() ? lastError : reply.error();
+    counts.add(request.kind(), reply, calledNanos, nowNanos);
     return reply;
   }
 }

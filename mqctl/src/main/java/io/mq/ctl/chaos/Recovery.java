@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos;
 
+import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.NodeHealth;
 import io.mq.ctl.cluster.NodeHealth.Condition;
@@ -76,7 +77,7 @@ record Recovery(long millis, boolean isServing, String problem, boolean isStarve
    */
   static Recovery await(
       SystemUnderTest system,
-      Workload workload,
+      Generator generator,
       IntFunction<RecordedClient> clients,
       long timeoutMillis,
       long stallMillis)
@@ -105,7 +106,7 @@ record Recovery(long millis, boolean isServing, String problem, boolean isStarve
       if (connected.size() < nodes && !isServing) {
         connected.add(clients.apply(i));
       }
-      isServing = isServing || workload.isServed(connected.get(i % nodes));
+      isServing = isServing || generator.isServed(connected.get(i % nodes));
       Optional<String> down = down(system);
       long upMillis = millisSince(upSinceNanos);
       long lostMillis = lost.getAsLong();

@@ -41,7 +41,7 @@ public record RunSpec(
     file.ifPresent(path -> command.append(" -f ").append(path));
     maelstrom.ifPresent(node -> command.append(" --maelstrom '").append(node).append('\''));
     WorkloadPlan defaults = WorkloadPlan.DEFAULT;
-    if (workload.kind() != defaults.kind()) {
+    if (!workload.kind().equals(defaults.kind())) {
       command.append(" --workload ").append(workload.kind());
     }
     if (workload.clients() != defaults.clients()) {

@@ -3,7 +3,7 @@ package io.mq.ctl.chaos;
 import io.mq.ctl.chaos.InvariantChecker.Breach;
 import io.mq.ctl.chaos.InvariantChecker.Kind;
 import io.mq.ctl.chaos.Timeline.Leader;
-import io.mq.ctl.chaos.Workload.Drained;
+import io.mq.ctl.chaos.workload.Generator.Drained;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.check.Violation;

@@ -1,11 +1,12 @@
 package io.mq.ctl.chaos;
 
+import io.mq.ctl.chaos.workload.Reply;
+import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.ClusterHealth;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.MessageType;
-import io.mq.shared.history.Operation;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Checkpoint;
 import io.mq.shared.wire.NodeEvent;
@@ -136,33 +137,11 @@ public interface SystemUnderTest extends AutoCloseable {
   /** A client. For one thread at a time. */
   interface Client extends AutoCloseable {
 
-    /**
-     * Performs an operation. Never throws: without an answer the outcome is unknown.
-     *
-     * @param key the topic, register or set
-     * @param value the argument, or null
-     */
-    Reply invoke(Operation.Kind kind, String key, String value, int timeoutMillis);
+    /** Performs an operation. Never throws: without an answer the outcome is unknown. */
+    Reply invoke(Request request, int timeoutMillis);
 
     @Override
     void close();
-  }
-
-  /**
-   * The outcome of an operation.
-   *
-   * @param outcome {@code FAIL} only if the operation had no effect and never will
-   * @param value the result, or null
-   * @param node that answered or was asked, or null
-   * @param status the HTTP status, or 0
-   * @param error why it failed or is unknown, or null
-   */
-  record Reply(Operation.Outcome outcome, String value, String node, int status, String error) {
-
-    /** Returns true if the operation was acknowledged. */
-    public boolean isOk() {
-      return outcome == Operation.Outcome.OK;
-    }
   }
 
   /** Starts those nodes that are down, without waiting until they answer. */

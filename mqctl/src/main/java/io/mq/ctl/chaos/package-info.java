@@ -27,9 +27,6 @@
  *       which has all of them.
  * </ol>
  *
- * <p><b>A workload.</b> Implement {@link io.mq.ctl.chaos.Workload}: what clients do, how to tell
- * that the system serves, and how to read what is left at the end. Operations are recorded by their
- * {@link io.mq.shared.history.Operation.Kind}, key and value; {@link
- * io.mq.ctl.chaos.HistoryVerdict#check} is the place to choose another checker.
+ * <p><b>A workload.</b> See {@link io.mq.ctl.chaos.workload}.
  */
 package io.mq.ctl.chaos;

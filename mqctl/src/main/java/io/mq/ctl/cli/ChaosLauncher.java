@@ -1,14 +1,13 @@
 package io.mq.ctl.cli;
 
 import io.mq.ctl.chaos.ChaosRun;
-import io.mq.ctl.chaos.ObjectWorkload;
-import io.mq.ctl.chaos.QueueWorkload;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.Schedule;
 import io.mq.ctl.chaos.SystemUnderTest;
 import io.mq.ctl.chaos.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.Workload;
 import io.mq.ctl.chaos.WorkloadPlan;
+import io.mq.ctl.chaos.workload.Generator;
+import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.Clusters;
@@ -67,14 +66,14 @@ final class ChaosLauncher {
       Schedule schedule = plan(planner, MaelstromSystem.traits(size));
       List<String> program = List.of(spec.maelstrom().get().strip().split("\\s+"));
       try (SystemUnderTest system =
-          MaelstromSystem.start(program, size, settings.workload().kind())) {
+          MaelstromSystem.start(program, size, settings.workload().workload())) {
         return run(system, schedule);
       }
     }
     Optional<ClusterFile> temporary = temporaryCluster();
     if (temporary.isEmpty()) {
       Cluster cluster = command.cluster();
-      try (SystemUnderTest system = Systems.open(cluster, settings.workload().kind())) {
+      try (SystemUnderTest system = Systems.open(cluster, settings.workload().workload())) {
         return run(system, plan(planner, system.traits()));
       }
     }
@@ -85,7 +84,7 @@ final class ChaosLauncher {
             Systems.traits(
                 temporary.get().nodes().size(),
                 temporary.get().program(),
-                settings.workload().kind()));
+                settings.workload().workload()));
     String name =
         command
             .context()
@@ -100,7 +99,7 @@ final class ChaosLauncher {
               .context()
               .clusters()
               .up(name, temporary, Optional.empty(), START_MILLIS, Progress.NONE);
-      try (SystemUnderTest system = Systems.open(cluster, settings.workload().kind())) {
+      try (SystemUnderTest system = Systems.open(cluster, settings.workload().workload())) {
         return run(system, schedule);
       }
     } catch (ClusterException e) {
@@ -139,11 +138,9 @@ final class ChaosLauncher {
     // A cluster that keeps running may still have topics of earlier runs.
     String prefix = spec.startsCluster() ? "" : Long.toString(System.currentTimeMillis(), 36) + "-";
     WorkloadPlan plan = settings.workload();
-    Workload workload =
-        plan.kind().isOfQueues()
-            ? new QueueWorkload(prefix, plan.topics())
-            : new ObjectWorkload(plan.kind(), prefix, plan.topics(), system.nodes().size());
-    ChaosRun.Result result = new ChaosRun(system, workload, settings, log).run(schedule, spec);
+    Generator generator =
+        plan.workload().generator(new Workload.Setup(prefix, plan.topics(), system.nodes().size()));
+    ChaosRun.Result result = new ChaosRun(system, generator, settings, log).run(schedule, spec);
     Report.write(result.folder());
     return result;
   }

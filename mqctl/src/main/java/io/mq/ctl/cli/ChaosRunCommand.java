@@ -8,6 +8,8 @@ import io.mq.ctl.chaos.ScheduleFile;
 import io.mq.ctl.chaos.ScheduleGenerator;
 import io.mq.ctl.chaos.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.WorkloadPlan;
+import io.mq.ctl.chaos.workload.QueueWorkload;
+import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.ProgramState;
 import io.mq.ctl.systems.Systems;
@@ -123,8 +125,9 @@ final class ChaosRunCommand extends BaseCommand {
       paramLabel = "NAME",
       description =
           "What the clients do: ${COMPLETION-CANDIDATES} (default: that of the cluster file, else"
-              + " queue)")
-  WorkloadPlan.Kind workload = WorkloadPlan.Kind.QUEUE;
+              + " queue)",
+      completionCandidates = WorkloadNames.class)
+  String workload = QueueWorkload.QUEUE.name();
 
   @Option(
       names = "--topics",
@@ -165,14 +168,22 @@ final class ChaosRunCommand extends BaseCommand {
     }
   }
 
+  /** The values of --workload, for help and completion. */
+  static final class WorkloadNames extends ArrayList<String> {
+    WorkloadNames() {
+      super(Workloads.names());
+    }
+  }
+
   @Override
   ExitCode run() throws Exception {
     if (!isGiven("--workload") && maelstrom == null) {
-      workload = Systems.defaultWorkload(program());
+      workload = Systems.defaultWorkload(program()).name();
     }
     checkOptions();
     long[] seeds = seeds("--seed", seed);
-    WorkloadPlan plan = new WorkloadPlan(workload, clients, rate, topics, sessions, timeoutMillis);
+    WorkloadPlan plan =
+        new WorkloadPlan(workload, clients, rate, topics, sessions, timeoutMillis, List.of());
     RunSpec spec =
         new RunSpec(
             Optional.ofNullable(nodes),
@@ -212,6 +223,7 @@ final class ChaosRunCommand extends BaseCommand {
   }
 
   private void checkOptions() {
+    workload = Workloads.named(workload).name();
     for (String option : List.of("--faults", "--interval", "--for")) {
       if (schedule != null && isGiven(option)) {
         throw ClusterException.usage("--schedule and " + option + " exclude each other.");
@@ -229,14 +241,14 @@ final class ChaosRunCommand extends BaseCommand {
               + name
               + "\".");
     }
-    if (maelstrom != null && (file != null || workload.isOfQueues())) {
+    if (maelstrom != null && (file != null || Workloads.named(workload).isOfQueues())) {
       throw ClusterException.usage(
           "--maelstrom needs a --workload other than queue and sqs, and no -f.");
     }
     if (maelstrom != null) {
       useDefaultsOfMaelstrom();
     }
-    if (workload == WorkloadPlan.Kind.SQS) {
+    if (workload.equals(QueueWorkload.SQS.name())) {
       useDefaultsOfSdk();
     }
     requireSize(nodes, file);

@@ -5,6 +5,7 @@ import io.mq.shared.history.Operation;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,9 +20,15 @@ import java.util.stream.Collectors;
  * @param topic empty if it concerns the nodes
  * @param atNanos when it was certain
  * @param operations the evidence; empty if it concerns the nodes
+ * @param sentences for each of the operations, by its {@code op}
  */
 record Finding(
-    String kind, String topic, String explanation, long atNanos, List<Operation> operations) {
+    String kind,
+    String topic,
+    String explanation,
+    long atNanos,
+    List<Operation> operations,
+    Map<Long, String> sentences) {
 
   /** A larger close-up shows nothing. */
   private static final int MAX_OPERATIONS = 40;
@@ -39,27 +46,30 @@ record Finding(
           .filter(more -> evidence.size() < MAX_OPERATIONS && !evidence.contains(more))
           .forEach(evidence::add);
       long end = evidence.stream().mapToLong(Finding::end).max().orElse(0);
-      all.add(of(violation, end, evidence).with(hints));
+      all.add(of(violation, end, evidence, history).with(hints));
       hints.clear();
     }
     for (JsonObject breach : verdict.objects("findings")) {
-      all.add(of(breach, breach.number("time", 0), List.of()));
+      all.add(of(breach, breach.number("time", 0), List.of(), history));
     }
     Map<String, Finding> first = new LinkedHashMap<>();
     all.forEach(finding -> first.putIfAbsent(finding.kind(), finding));
     return List.copyOf(first.values());
   }
 
-  private static Finding of(JsonObject json, long nanos, List<Operation> evidence)
+  private static Finding of(JsonObject json, long nanos, List<Operation> evidence, History history)
       throws IOException {
     String kind = json.text("kind").toLowerCase(Locale.ROOT).replace('_', ' ');
-    return new Finding(kind, json.text("topic", ""), json.text("explanation", ""), nanos, evidence);
+    Map<Long, String> sentences = new HashMap<>();
+    evidence.forEach(each -> sentences.put(each.op(), ReportData.sentence(history, each)));
+    return new Finding(
+        kind, json.text("topic", ""), json.text("explanation", ""), nanos, evidence, sentences);
   }
 
   private Finding with(List<String> hints) {
     StringBuilder all = new StringBuilder(explanation);
     hints.forEach(hint -> all.append(' ').append(hint).append('.'));
-    return new Finding(kind, topic, all.toString(), atNanos, operations);
+    return new Finding(kind, topic, all.toString(), atNanos, operations, sentences);
   }
 
   private static List<Operation> select(

@@ -2,6 +2,7 @@ package io.mq.ctl.report;
 
 import io.mq.ctl.chaos.RunFolder;
 import io.mq.ctl.chaos.SentMessages;
+import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.HistoryReader;
@@ -60,7 +61,7 @@ record ReportData(String journal, String run) {
     run.put("counts", counts(verdict));
     run.put("findings", findings.stream().map(ReportData::asMap).toList());
     run.put("messages", List.of(messages.sorted().size(), messages.total()));
-    addOperations(run, history.operations());
+    addOperations(run, history);
     return new ReportData(readable(journal), readable(Json.write(run).replace("<", "\\u003c")));
   }
 
@@ -107,7 +108,8 @@ record ReportData(String journal, String run) {
     }
   }
 
-  private static void addOperations(Map<String, Object> run, List<Operation> all) {
+  private static void addOperations(Map<String, Object> run, History history) {
+    List<Operation> all = history.operations();
     int step = Math.max(1, (all.size() + MAX_OPERATIONS - 1) / MAX_OPERATIONS);
     List<Object> operations = new ArrayList<>();
     for (int i = 0; i < all.size(); i += step) {
@@ -118,7 +120,7 @@ record ReportData(String journal, String run) {
               from,
               millis(Finding.end(operation)) - from,
               OUTCOMES.indexOf(operation.outcome()),
-              sentence(operation)));
+              sentence(history, operation)));
     }
     run.put("operations", operations);
     run.put("sampled", step);
@@ -139,8 +141,8 @@ record ReportData(String journal, String run) {
   }
 
   /** Returns a text such as {@code c3 put m7 to orders on n1: ok}. */
-  static String sentence(Operation operation) {
-    String text = TIMES.matcher(operation.describe()).replaceFirst(": ");
+  static String sentence(History history, Operation operation) {
+    String text = TIMES.matcher(Workloads.describe(history, operation)).replaceFirst(": ");
     return client(operation) + text.substring(operation.process().length());
   }
 

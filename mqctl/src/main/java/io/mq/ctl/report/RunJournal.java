@@ -161,7 +161,7 @@ final class RunJournal {
       long last = 0;
       for (Operation operation : finding.operations()) {
         if (known.add(operation.op())) {
-          last = addOperation(operation);
+          last = addOperation(operation, finding.sentences().get(operation.op()));
         }
       }
       Detail detail = new Detail.Violated(finding.kind(), finding.explanation());
@@ -180,12 +180,12 @@ final class RunJournal {
       return "empty";
     }
     boolean isNamed = operation.value() != null || operation.kind() == Kind.DEQUEUE;
-    return isNamed ? Objects.requireNonNullElse(operation.value(), "") : operation.topic();
+    return isNamed ? Objects.toString(operation.value(), "") : operation.topic();
   }
 
-  private long addOperation(Operation operation) {
+  private long addOperation(Operation operation, String says) {
     String client = ReportData.client(operation);
-    String says = ReportData.sentence(operation);
+
     Cell cell = new Cell(0, kind(operation), text(operation));
     boolean isKnown = operation.returnNanos() != Operation.NEVER;
     long begin =

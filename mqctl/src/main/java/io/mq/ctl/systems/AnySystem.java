@@ -2,7 +2,6 @@ package io.mq.ctl.systems;
 
 import io.mq.ctl.chaos.FaultKind;
 import io.mq.ctl.chaos.FaultKinds;
-import io.mq.ctl.chaos.WorkloadPlan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.proxy.ClientProgram;
 import io.mq.ctl.proxy.ProxyConfig;
@@ -16,13 +15,13 @@ import java.util.stream.Stream;
 final class AnySystem extends ClusterSystem {
 
   private final Traits traits;
-  private final Messages messages;
+
   private final OtherSystem system;
 
-  AnySystem(Cluster cluster, Traits traits, WorkloadPlan.Kind workload) {
+  AnySystem(Cluster cluster, Traits traits) {
     super(cluster);
     this.traits = traits;
-    this.messages = new Messages(workload);
+
     this.system = cluster.state().program().orElseThrow().program().system().orElseThrow();
   }
 
@@ -53,9 +52,9 @@ final class AnySystem extends ClusterSystem {
     return system.leaderOnly()
         ? new LeaderClient(
             node,
-            next -> new ProgramClient(program, messages, next, next),
+            next -> new ProgramClient(program, next, next),
             () -> health().leader().map(leader -> leader.id().toString()))
-        : new ProgramClient(program, messages, node, node);
+        : new ProgramClient(program, node, node);
   }
 
   /** The keys go with the cluster, or stay: the protocol cannot delete them. */

@@ -4,6 +4,9 @@ import io.mq.ctl.chaos.FaultKind;
 import io.mq.ctl.chaos.FaultKinds;
 import io.mq.ctl.chaos.SystemUnderTest;
 import io.mq.ctl.chaos.WorkloadPlan;
+import io.mq.ctl.chaos.workload.Reply;
+import io.mq.ctl.chaos.workload.Request;
+import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.ClusterHealth;
 import io.mq.ctl.cluster.NodeHealth;
@@ -12,7 +15,6 @@ import io.mq.ctl.cluster.NodeRecord;
 import io.mq.ctl.cluster.ProcessIdentity.Signal;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.systems.RaftRoles.Role;
-import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.JsonException;
@@ -52,8 +54,8 @@ public final class MaelstromSystem implements SystemUnderTest {
   /** Who sends the first messages, as in Maelstrom. */
   private static final String STARTER = "c0";
 
-  private final WorkloadPlan.Kind workload;
-  private final Messages messages;
+  private final Workload workload;
+
   private final Path folder;
   private final Map<NodeId, MaelstromNode> nodes = new TreeMap<>();
   private final MaelstromNetwork network;
@@ -61,10 +63,9 @@ public final class MaelstromSystem implements SystemUnderTest {
   private final AtomicInteger otherClients = new AtomicInteger(WorkloadPlan.MAX_CLIENTS);
   private volatile Consumer<NodeEvent> events = _ -> {};
 
-  private MaelstromSystem(List<String> command, int size, WorkloadPlan.Kind workload)
-      throws IOException {
+  private MaelstromSystem(List<String> command, int size, Workload workload) throws IOException {
     this.workload = workload;
-    this.messages = new Messages(workload);
+
     this.folder = Files.createTempDirectory("mqctl-maelstrom-");
     for (int i = 0; i < size; i++) {
       NodeId id = new NodeId(i);
@@ -100,7 +101,7 @@ public final class MaelstromSystem implements SystemUnderTest {
    *
    * @throws ClusterException if a node does not answer
    */
-  public static MaelstromSystem start(List<String> command, int size, WorkloadPlan.Kind workload)
+  public static MaelstromSystem start(List<String> command, int size, Workload workload)
       throws IOException {
     MaelstromSystem system = new MaelstromSystem(command, size, workload);
     try {
@@ -162,30 +163,9 @@ public final class MaelstromSystem implements SystemUnderTest {
     }
     List<String> names = nodes().stream().map(NodeId::toString).toList();
     ask(started, id -> Map.of("type", "init", "node_id", id.toString(), "node_ids", names));
-    if (workload == WorkloadPlan.Kind.BROADCAST) {
-      Map<String, Object> topology = Map.of("type", "topology", "topology", grid(names));
-      ask(started, _ -> topology);
+    for (Request request : workload.introduction(names)) {
+      ask(started, _ -> Messages.toNode(request));
     }
-  }
-
-  /** Returns the neighbours of each node in a square grid, which is Maelstrom's default. */
-  static Map<String, List<String>> grid(List<String> names) {
-    int width = (int) Math.ceil(Math.sqrt(names.size()));
-    Map<String, List<String>> neighbours = new LinkedHashMap<>();
-    for (int i = 0; i < names.size(); i++) {
-      int at = i;
-      neighbours.put(
-          names.get(i),
-          Stream.of(
-                  at % width == 0 ? -1 : at - 1,
-                  at % width == width - 1 ? -1 : at + 1,
-                  at - width,
-                  at + width)
-              .filter(other -> other >= 0 && other < names.size())
-              .map(names::get)
-              .toList());
-    }
-    return neighbours;
   }
 
   /** Sends a request to each of these nodes and waits for all answers. */
@@ -275,16 +255,11 @@ public final class MaelstromSystem implements SystemUnderTest {
     NodeId node = nodes().get(firstNode % nodes.size());
     return new Client() {
       @Override
-      public Reply invoke(Operation.Kind kind, String key, String value, int timeoutMillis) {
-        Map<String, Object> body = messages.request(kind, key, value);
-        if (workload == WorkloadPlan.Kind.LIN_KV) {
-          body.put("key", Long.valueOf(key.replaceAll("\\D", ""))); // Maelstrom's are numbers.
-        } else {
-          body.remove("key");
-        }
+      public Reply invoke(Request request, int timeoutMillis) {
         try {
-          JsonObject answer = await(network.request(id, node, body), timeoutMillis);
-          return messages.reply(kind, node.toString(), answer);
+          JsonObject answer =
+              await(network.request(id, node, Messages.toNode(request)), timeoutMillis);
+          return Messages.fromNode(request.call(), node.toString(), answer);
         } catch (IOException e) {
           return new Reply(Outcome.UNKNOWN, null, node.toString(), 0, e.getMessage());
         }

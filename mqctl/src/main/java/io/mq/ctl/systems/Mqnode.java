@@ -1,5 +1,7 @@
 package io.mq.ctl.systems;
 
+import io.mq.ctl.chaos.workload.Reply;
+import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterHealth;
 import io.mq.ctl.cluster.NodeRecord;
@@ -87,17 +89,19 @@ class Mqnode extends ClusterSystem {
     }
 
     @Override
-    public Reply invoke(Operation.Kind kind, String key, String value, int timeoutMillis) {
+    public Reply invoke(Request request, int timeoutMillis) {
       session.setDeadlineMillis(timeoutMillis);
-      return switch (kind) {
+      String key = request.key();
+      return switch (request.kind()) {
         case CREATE_TOPIC -> reply(session.createTopic(key).map(_ -> Optional.empty()), 200);
-        case ENQUEUE -> reply(session.put(key, value).map(_ -> Optional.empty()), 200);
+        case ENQUEUE ->
+            reply(session.put(key, (String) request.argument()).map(_ -> Optional.empty()), 200);
         case DEQUEUE ->
             onlyPeeks
                 ? peek(key)
                 : reply(emptyIfNone(session.get(key)), ErrorCode.QUEUE_EMPTY.httpStatus());
-        case READ, WRITE, CAS, ADD, FINAL_READ, GENERATE, ECHO, ACQUIRE, RELEASE ->
-            throw new IllegalArgumentException("mqnode has only queues; got " + kind);
+        case READ, WRITE, CAS, OTHER ->
+            throw new IllegalArgumentException("mqnode has only queues; got " + request.call().f());
       };
     }
 

@@ -1,7 +1,6 @@
 package io.mq.ctl.systems;
 
 import io.mq.ctl.chaos.FaultKind;
-import io.mq.ctl.chaos.WorkloadPlan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.NodeRecord;
@@ -19,8 +18,6 @@ import java.util.Optional;
  * address that all nodes share.
  */
 final class MqnodeSqs extends Mqnode {
-
-  private static final Messages MESSAGES = new Messages(WorkloadPlan.Kind.SQS);
 
   private final List<String> command;
 
@@ -74,7 +71,7 @@ final class MqnodeSqs extends Mqnode {
   public Client connect(String name, int firstNode, boolean withSession) {
     List<ProxyConfig.Node> address = address(cluster());
     ClientProgram program = startClient(name, command, address);
-    return new ProgramClient(program, MESSAGES, address.getFirst().id().toString(), null);
+    return new ProgramClient(program, address.getFirst().id().toString(), null);
   }
 
   /** SQS cannot peek. */

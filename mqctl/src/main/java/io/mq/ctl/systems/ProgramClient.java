@@ -1,7 +1,8 @@
 package io.mq.ctl.systems;
 
 import io.mq.ctl.chaos.SystemUnderTest.Client;
-import io.mq.ctl.chaos.SystemUnderTest.Reply;
+import io.mq.ctl.chaos.workload.Reply;
+import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.proxy.ClientProgram;
 import io.mq.shared.history.Operation;
 import java.io.IOException;
@@ -12,14 +13,15 @@ import java.io.IOException;
  * @param address the name of the address in the program's requests
  * @param node the node at this address, or null if several share it
  */
-record ProgramClient(ClientProgram program, Messages messages, String address, String node)
-    implements Client {
+record ProgramClient(ClientProgram program, String address, String node) implements Client {
 
   @Override
-  public Reply invoke(Operation.Kind kind, String key, String value, int timeoutMillis) {
+  public Reply invoke(Request request, int timeoutMillis) {
     try {
-      return messages.reply(
-          kind, node, program.request(address, messages.request(kind, key, value), timeoutMillis));
+      return Messages.fromClient(
+          request.call(),
+          node,
+          program.request(address, Messages.toClient(request), timeoutMillis));
     } catch (IOException e) {
       return new Reply(Operation.Outcome.UNKNOWN, null, node, 0, e.getMessage());
     }

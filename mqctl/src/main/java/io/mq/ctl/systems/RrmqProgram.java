@@ -1,6 +1,8 @@
 package io.mq.ctl.systems;
 
 import io.mq.ctl.chaos.FaultKinds;
+import io.mq.ctl.chaos.workload.Reply;
+import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.NodeHealth;
 import io.mq.ctl.cluster.NodeRecord;
@@ -75,7 +77,7 @@ final class RrmqProgram extends ClusterSystem {
     private long lookupNanos;
 
     @Override
-    public Reply invoke(Operation.Kind kind, String key, String value, int timeoutMillis) {
+    public Reply invoke(Request request, int timeoutMillis) {
       long startNanos = System.nanoTime();
       while (!findLeader()) {
         if (millisSince(startNanos) >= timeoutMillis || Thread.currentThread().isInterrupted()) {
@@ -87,8 +89,12 @@ final class RrmqProgram extends ClusterSystem {
       long leftMillis = Math.max(1, timeoutMillis - millisSince(startNanos));
       try {
         long sentNanos = System.nanoTime();
-        HttpResponse response = http.send(node.clientUrl(), request(kind, key, value), leftMillis);
-        return reply(kind, name, response, millisSince(sentNanos));
+        HttpResponse response =
+            http.send(
+                node.clientUrl(),
+                request(request.kind(), request.key(), request.argument()),
+                leftMillis);
+        return reply(request.kind(), name, response, millisSince(sentNanos));
       } catch (NoResponseException e) {
         leader = Optional.empty();
         Outcome outcome = e.wasSent() ? Outcome.UNKNOWN : Outcome.FAIL;
@@ -112,14 +118,14 @@ final class RrmqProgram extends ClusterSystem {
       return leader.isPresent();
     }
 
-    private static HttpRequest request(Operation.Kind kind, String topic, String message) {
+    private static HttpRequest request(Operation.Kind kind, String topic, Object message) {
       return switch (kind) {
         case CREATE_TOPIC -> HttpRequest.json("PUT", "/topic", Json.write(Map.of("topic", topic)));
         case ENQUEUE ->
             HttpRequest.json(
                 "PUT", "/message", Json.write(Map.of("topic", topic, "message", message)));
         case DEQUEUE -> HttpRequest.of("GET", "/message/" + topic);
-        case READ, WRITE, CAS, ADD, FINAL_READ, GENERATE, ECHO, ACQUIRE, RELEASE ->
+        case READ, WRITE, CAS, OTHER ->
             throw new IllegalArgumentException("the RRMQ API has only queues; got " + kind);
       };
     }

@@ -3,7 +3,9 @@ package io.mq.ctl.systems;
 import io.mq.ctl.chaos.FaultKind;
 import io.mq.ctl.chaos.SystemUnderTest;
 import io.mq.ctl.chaos.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.WorkloadPlan.Kind;
+import io.mq.ctl.chaos.workload.QueueWorkload;
+import io.mq.ctl.chaos.workload.Workload;
+import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.ProgramState;
@@ -11,8 +13,6 @@ import io.mq.shared.config.OtherProgram;
 import io.mq.shared.config.OtherSystem;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Chooses the system under test by the program that the nodes of a cluster run. */
 public final class Systems {
@@ -24,19 +24,23 @@ public final class Systems {
    *
    * @throws ClusterException if it does not support the workload
    */
-  public static Traits traits(int nodes, Optional<OtherProgram> program, Kind workload) {
+  public static Traits traits(int nodes, Optional<OtherProgram> program, Workload workload) {
     if (program.flatMap(OtherProgram::system).isPresent()) {
       return AnySystem.traits(nodes, program.get());
     }
-    if (!workload.isOfQueues() || (workload == Kind.SQS && program.isPresent())) {
+    if (!workload.isOfQueues() || (workload.equals(QueueWorkload.SQS) && program.isPresent())) {
       throw ClusterException.usage(
           "the workload "
-              + workload
+              + workload.name()
               + " needs a cluster file with a client; mqnode and RRMQ programs have only queues.");
     }
     return program
         .map(other -> RrmqProgram.traits(nodes, other))
-        .orElseGet(() -> workload == Kind.SQS ? MqnodeSqs.traits(nodes) : Mqnode.traits(nodes));
+        .orElseGet(
+            () ->
+                workload.equals(QueueWorkload.SQS)
+                    ? MqnodeSqs.traits(nodes)
+                    : Mqnode.traits(nodes));
   }
 
   /**
@@ -44,35 +48,29 @@ public final class Systems {
    *
    * @throws ClusterException if the cluster file names an unknown one
    */
-  public static Kind defaultWorkload(Optional<OtherProgram> program) {
+  public static Workload defaultWorkload(Optional<OtherProgram> program) {
     String name =
         program
             .flatMap(OtherProgram::system)
             .flatMap(OtherSystem::workload)
-            .orElse(Kind.QUEUE.toString());
-    return Stream.of(Kind.values())
-        .filter(kind -> kind.toString().equals(name))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                ClusterException.usage(
-                    "workload in the cluster file must be one of %s; got \"%s\"."
-                        .formatted(
-                            Stream.of(Kind.values())
-                                .map(Kind::toString)
-                                .collect(Collectors.joining(", ")),
-                            name)));
+            .orElse(QueueWorkload.QUEUE.name());
+    if (!Workloads.names().contains(name)) {
+      throw ClusterException.usage(
+          "workload in the cluster file must be one of %s; got \"%s\"."
+              .formatted(String.join(", ", Workloads.names()), name));
+    }
+    return Workloads.named(name);
   }
 
   /** Opens a running cluster. */
-  public static SystemUnderTest open(Cluster cluster, Kind workload) {
+  public static SystemUnderTest open(Cluster cluster, Workload workload) {
     Optional<OtherProgram> program = cluster.state().program().map(ProgramState::program);
     Traits traits = traits(cluster.state().nodes().size(), program, workload);
     if (program.isEmpty()) {
-      return workload == Kind.SQS ? MqnodeSqs.open(cluster) : new Mqnode(cluster);
+      return workload.equals(QueueWorkload.SQS) ? MqnodeSqs.open(cluster) : new Mqnode(cluster);
     }
     return program.get().system().isPresent()
-        ? new AnySystem(cluster, traits, workload)
+        ? new AnySystem(cluster, traits)
         : new RrmqProgram(cluster);
   }
 

@@ -9,6 +9,8 @@ import io.mq.ctl.chaos.ChaosRun.Settings;
 import io.mq.ctl.chaos.FakeSystem.Bug;
 import io.mq.ctl.chaos.RunVerdict.Status;
 import io.mq.ctl.chaos.WorkloadPlan.Sessions;
+import io.mq.ctl.chaos.workload.Generator;
+import io.mq.ctl.chaos.workload.QueueWorkload;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +45,7 @@ class ChaosRunTest {
 
   private Result run(FakeSystem system, Schedule schedule, long recoveryMillis) throws Exception {
     Settings settings = new Settings("test", PLAN, 1, folder, new Patience(recoveryMillis, 60));
-    QueueWorkload workload = new QueueWorkload("t-", PLAN.topics(), 20);
+    Generator workload = QueueWorkload.generator("t-", PLAN.topics(), 20);
     return new ChaosRun(system, workload, settings, log::add).run(schedule, SPEC);
   }
 

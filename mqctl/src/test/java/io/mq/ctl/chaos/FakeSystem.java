@@ -1,5 +1,7 @@
 package io.mq.ctl.chaos;
 
+import io.mq.ctl.chaos.workload.Reply;
+import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.ClusterHealth;
 import io.mq.ctl.cluster.NodeHealth;
@@ -120,7 +122,7 @@ final class FakeSystem implements SystemUnderTest {
     clients.incrementAndGet();
     return new Client() {
       @Override
-      public Reply invoke(Operation.Kind kind, String key, String value, int timeoutMillis) {
+      public Reply invoke(Request request, int timeoutMillis) {
         try {
           Thread.sleep(Math.min(answerMillis, timeoutMillis));
         } catch (InterruptedException e) {
@@ -132,7 +134,7 @@ final class FakeSystem implements SystemUnderTest {
         }
         return answerMillis > timeoutMillis
             ? new Reply(Outcome.UNKNOWN, null, null, 0, "timed out")
-            : perform(kind, key, value);
+            : perform(request.kind(), request.key(), (String) request.argument());
       }
 
       @Override
@@ -170,8 +172,7 @@ final class FakeSystem implements SystemUnderTest {
         boolean keeps = bugs.contains(Bug.DELIVERS_TWICE) && deliveries++ % 3 == 0;
         yield ok(keeps ? topic.peek() : topic.poll());
       }
-      case READ, WRITE, CAS, ADD, FINAL_READ, GENERATE, ECHO, ACQUIRE, RELEASE ->
-          throw new IllegalArgumentException("not of a queue: " + kind);
+      case READ, WRITE, CAS, OTHER -> throw new IllegalArgumentException("not of a queue: " + kind);
     };
   }
 

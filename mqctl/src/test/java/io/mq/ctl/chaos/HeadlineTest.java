@@ -130,10 +130,10 @@ class HeadlineTest {
             "g-set",
             TWO_NODES,
             recorder -> {
-              recorder.ok(2, recorder.invoke(1, "c1", Kind.ADD, "s", "7"), null, "n1", 0);
-              recorder.ok(2, recorder.invoke(1, "c2", Kind.ADD, "s", "8"), null, "n1", 0);
+              recorder.ok(2, recorder.invoke(1, "c1", "add", "s", 7L), null, "n1", 0);
+              recorder.ok(2, recorder.invoke(1, "c2", "add", "s", 8L), null, "n1", 0);
               fault(recorder, "kill", "n1");
-              recorder.ok(4, recorder.invoke(3, "c1", Kind.FINAL_READ, "s", null), "", "n1", 0);
+              recorder.ok(4, recorder.invoke(3, "c1", "final-read", "s", null), List.of(), "n1", 0);
             });
 
     assertEquals("After kill of n1: acknowledged values are gone (2 lost).", headline);
@@ -146,9 +146,9 @@ class HeadlineTest {
             "lock",
             TWO_NODES,
             recorder -> {
-              recorder.ok(2, recorder.invoke(1, "c1", Kind.ACQUIRE, "k1", null), null, "n1", 0);
+              recorder.ok(2, recorder.invoke(1, "c1", "acquire", "k1", null), null, "n1", 0);
               fault(recorder, "client-pause", "n1 n2");
-              recorder.ok(4, recorder.invoke(3, "c2", Kind.ACQUIRE, "k1", null), null, "n1", 0);
+              recorder.ok(4, recorder.invoke(3, "c2", "acquire", "k1", null), null, "n1", 0);
             });
 
     assertEquals("After client-pause: two clients held the same lock.", headline);

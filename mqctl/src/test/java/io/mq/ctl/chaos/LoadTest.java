@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.WorkloadPlan.Sessions;
+import io.mq.ctl.chaos.workload.Generator;
+import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.shared.history.HistoryEvent;
 import io.mq.shared.history.HistoryEvent.OperationEvent;
 import io.mq.shared.history.HistoryRecorder;
@@ -22,7 +24,7 @@ class LoadTest {
 
   private final List<HistoryEvent> history = new CopyOnWriteArrayList<>();
   private final FakeSystem system = new FakeSystem(true);
-  private final QueueWorkload workload = new QueueWorkload("", 1);
+  private final Generator workload = QueueWorkload.generator("", 1, 2_000);
   private final Load load =
       new Load(
           new WorkloadPlan(2, 800, 1, Sessions.NONE, 500),

@@ -7,7 +7,7 @@ import io.mq.ctl.chaos.InvariantChecker.Breach;
 import io.mq.ctl.chaos.InvariantChecker.Kind;
 import io.mq.ctl.chaos.RunVerdict.Facts;
 import io.mq.ctl.chaos.RunVerdict.Status;
-import io.mq.ctl.chaos.Workload.Drained;
+import io.mq.ctl.chaos.workload.Generator.Drained;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.chaos.PlannedFault.Trigger;
 import io.mq.ctl.chaos.SystemUnderTest.Selectable;
 import io.mq.ctl.chaos.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.systems.Systems;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
 
-  private static final Traits FIVE = Systems.traits(5, Optional.empty(), WorkloadPlan.Kind.QUEUE);
+  private static final Traits FIVE = Systems.traits(5, Optional.empty(), QueueWorkload.QUEUE);
 
   @Test
   void same_seed_generates_the_same_schedule() {

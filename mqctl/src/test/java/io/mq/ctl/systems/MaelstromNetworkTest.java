@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.FaultPlan.Options;
@@ -134,7 +135,11 @@ class MaelstromNetworkTest {
   @Test
   void nodes_of_the_grid_know_their_neighbours() {
     assertEquals(
-        "{n0=[n1, n3], n1=[n0, n2, n4], n2=[n1], n3=[n4, n0], n4=[n3, n1]}",
-        MaelstromSystem.grid(List.of("n0", "n1", "n2", "n3", "n4")).toString());
+        "{n0=[n3, n1], n1=[n4, n2, n0], n2=[n1], n3=[n0, n4], n4=[n1, n3]}",
+        Workloads.named("broadcast")
+            .introduction(List.of("n0", "n1", "n2", "n3", "n4"))
+            .getFirst()
+            .argument()
+            .toString());
   }
 }

@@ -195,7 +195,7 @@ final class QueueClient extends SimClient {
           case CREATE_TOPIC -> new Command.CreateTopic(step.topic());
           case ENQUEUE -> Command.Put.of(step.topic(), List.of(Body.of(step.value())));
           case DEQUEUE -> new Command.Get(step.topic(), 1);
-          case READ, WRITE, CAS, ADD, FINAL_READ, GENERATE, ECHO, ACQUIRE, RELEASE ->
+          case READ, WRITE, CAS, OTHER ->
               throw new IllegalStateException("not of a queue: " + step.kind());
         });
   }
@@ -273,7 +273,7 @@ final class QueueClient extends SimClient {
           case CREATE_TOPIC -> new Cell(0, "note", "create " + step.topic());
           case ENQUEUE -> new Cell(0, "put", step.value());
           case DEQUEUE -> new Cell(0, "get", got);
-          case READ, WRITE, CAS, ADD, FINAL_READ, GENERATE, ECHO, ACQUIRE, RELEASE ->
+          case READ, WRITE, CAS, OTHER ->
               throw new IllegalStateException("not of a queue: " + step.kind());
         };
   }

@@ -39,7 +39,7 @@ public record Accounting(
   public static final int MAX_VALUES = 100;
 
   /** Returns the accounting of a set that lost this number of elements. */
-  static Accounting ofLost(int elements) {
+  static Accounting ofLost(long elements) {
     Counter counter = new Counter();
     counter.lost = elements;
     return counter.total();
@@ -141,9 +141,9 @@ public record Accounting(
       }
     }
 
-    private static void addValue(List<String> values, String value) {
+    private static void addValue(List<String> values, Object value) {
       if (values.size() < MAX_VALUES) {
-        values.add(value);
+        values.add(String.valueOf(value));
       }
     }
 

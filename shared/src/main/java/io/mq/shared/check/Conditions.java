@@ -1,5 +1,7 @@
 package io.mq.shared.check;
 
+import static io.mq.shared.check.Findings.at;
+
 import io.mq.shared.check.Violation.Kind;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
@@ -224,14 +226,9 @@ final class Conditions {
     return new Violation(Kind.NOT_LINEARIZABLE, history.topic, explanation, all);
   }
 
-  /** Returns {@code at 12.30 ms}. */
-  static String at(long nanos) {
-    return "at " + Operation.millis(nanos);
-  }
-
   /** Returns {@code m1, m2, m3 and 4 more}. */
   static String values(List<Operation> operations) {
-    return names(operations.stream().map(Operation::value).toList());
+    return names(operations.stream().map(o -> String.valueOf(o.value())).toList());
   }
 
   /** Returns {@code m1, m2, m3 and 4 more}. */

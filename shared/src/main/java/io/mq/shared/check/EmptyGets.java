@@ -153,7 +153,7 @@ final class EmptyGets {
     if (isLoss) {
       String although =
           ", although a later get by %s (%s) found the topic empty"
-              .formatted(get.process(), Conditions.at(get.callNanos()));
+              .formatted(get.process(), Findings.at(get.callNanos()));
       String explanation = Conditions.explainLost(lost, although, unknownGets.size());
       return new Violation(Kind.LOST, history.topic, explanation, operations, subHistory);
     }

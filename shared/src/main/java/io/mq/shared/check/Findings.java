@@ -7,40 +7,60 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Collects what is wrong or undecided in a history. For one thread. */
-final class Findings {
+public final class Findings {
 
   private final List<Violation> violations = new ArrayList<>();
   private final List<String> undecided = new ArrayList<>();
-  private int lost;
+  private final CheckSettings settings;
+  private Accounting accounting = Accounting.ofLost(0);
 
-  void violation(Violation violation) {
+  /** Begins a check with these limits. */
+  public Findings(CheckSettings settings) {
+    this.settings = settings;
+  }
+
+  /** Returns the limits of the check. */
+  public CheckSettings settings() {
+    return settings;
+  }
+
+  /** Adds a violation. */
+  public void violation(Violation violation) {
     violations.add(violation);
   }
 
   /** Counts elements that a violation has reported as lost. */
-  void lost(int elements) {
-    lost += elements;
+  public void lost(int elements) {
+    accounting = Accounting.ofLost(accounting.lost() + elements);
   }
 
-  int lost() {
-    return lost;
+  void account(Accounting messages) {
+    accounting = messages;
   }
 
   /** Adds a reason why the verdict cannot be OK. */
-  void undecided(String reason) {
+  public void undecided(String reason) {
     undecided.add(reason);
   }
 
-  /** Returns the result; {@code ok} is its verdict if nothing was found. */
-  CheckReport report(
-      List<Operation> operations, Verdict.Ok ok, Accounting accounting, CheckSettings settings) {
+  /**
+   * Returns the result.
+   *
+   * @param promise what is proven if nothing was found, such as {@code all linearizable}
+   */
+  public CheckReport report(List<Operation> operations, String promise) {
     violations.sort(
         Comparator.<Violation>comparingInt(violation -> violation.subHistory().size())
             .thenComparingLong(violation -> violation.subHistory().getLast().callIndex()));
-    return new CheckReport(verdict(operations, ok, settings), List.copyOf(violations), accounting);
+    return new CheckReport(verdict(operations, promise), List.copyOf(violations), accounting);
   }
 
-  private Verdict verdict(List<Operation> operations, Verdict.Ok ok, CheckSettings settings) {
+  /** Formats a time for an explanation, as {@code at 12.30 ms}. */
+  public static String at(long nanos) {
+    return "at " + Operation.millis(nanos);
+  }
+
+  private Verdict verdict(List<Operation> operations, String promise) {
     if (!violations.isEmpty()) {
       return new Verdict.Violated(violations.getFirst());
     }
@@ -56,6 +76,6 @@ final class Findings {
               + settings.minimumAcknowledged()
               + " are needed for a verdict");
     }
-    return ok;
+    return new Verdict.Ok(operations.size(), promise);
   }
 }

@@ -29,10 +29,10 @@ import java.util.Set;
  * The time is exponential in the number of operations that overlap, hence the limits. For one
  * search.
  */
-final class LinearizationSearch {
+public final class LinearizationSearch {
 
   /** The result of a search. */
-  sealed interface Result {
+  public sealed interface Result {
 
     /** There is a valid order. */
     record Linearizable() implements Result {}
@@ -92,7 +92,7 @@ final class LinearizationSearch {
   private record Event(long index, Operation operation, boolean isReturn) {}
 
   /** Operations that do the same to any state. */
-  private record Effect(Kind kind, String value) {}
+  private record Effect(Kind kind, Object value) {}
 
   private static final int WORDS_PER_WAY = 24;
   private static final int FIRST_WIDTH = 8;
@@ -113,10 +113,10 @@ final class LinearizationSearch {
   private Ways ways;
 
   /** Prepares a search. Ignores operations that did not take effect. */
-  LinearizationSearch(List<Operation> operations, Model initial, CheckSettings settings) {
+  public LinearizationSearch(List<Operation> operations, Model initial, CheckSettings settings) {
     this.initial = initial;
     this.settings = settings;
-    Set<String> seen = new HashSet<>();
+    Set<Object> seen = new HashSet<>();
     operations.stream()
         .filter(operation -> operation.outcome() != Outcome.FAIL)
         .forEach(operation -> seen.add(seenValue(operation)));
@@ -133,7 +133,7 @@ final class LinearizationSearch {
   }
 
   /** Returns the value that the operation found, or null. */
-  static String seenValue(Operation operation) {
+  static Object seenValue(Operation operation) {
     return switch (operation.kind()) {
       case READ, DEQUEUE -> operation.value();
       case CAS -> operation.values().getFirst();
@@ -142,7 +142,7 @@ final class LinearizationSearch {
   }
 
   /** Returns the value that the operation left behind, or null. */
-  static String newValue(Operation operation) {
+  static Object newValue(Operation operation) {
     return switch (operation.kind()) {
       case WRITE, ENQUEUE -> operation.value();
       case CAS -> operation.values().getLast();
@@ -151,13 +151,13 @@ final class LinearizationSearch {
   }
 
   /** Returns false if an operation can be omitted because its effect was never observed. */
-  private static boolean leavesTrace(Operation operation, Set<String> seen) {
-    String value = newValue(operation);
+  private static boolean leavesTrace(Operation operation, Set<Object> seen) {
+    Object value = newValue(operation);
     return value == null ? operation.kind() != Kind.READ : seen.contains(value);
   }
 
   /** Runs the search. Must be called once. */
-  Result run() {
+  public Result run() {
     Result result = new Result.GaveUp();
     for (int width = FIRST_WIDTH; width > 0; width *= WIDTH_FACTOR) {
       isCut = false;

@@ -10,7 +10,7 @@ import java.util.Optional;
  * An object whose operations are executed one after the other, in one of its states. The initial
  * state defines the object.
  */
-interface Model {
+public interface Model {
 
   /**
    * Returns the state after an operation, or empty if the operation cannot have had its result. An
@@ -28,10 +28,10 @@ interface Model {
    *
    * @param known false if the register may contain anything
    */
-  record Register(boolean known, String value) implements Model {
+  record Register(boolean known, Object value) implements Model {
 
-    static final Register EMPTY = new Register(true, null);
-    static final Register ANY = new Register(false, null);
+    public static final Register EMPTY = new Register(true, null);
+    public static final Register ANY = new Register(false, null);
 
     @Override
     public Optional<Model> after(Operation operation) {
@@ -39,14 +39,14 @@ interface Model {
         case READ -> ifContains(operation.value(), operation.value());
         case WRITE -> Optional.of(new Register(true, operation.value()));
         case CAS -> {
-          List<String> change = operation.values();
+          List<?> change = operation.values();
           yield ifContains(change.getFirst(), change.getLast());
         }
         default -> throw new IllegalArgumentException("not of a register: " + operation.kind());
       };
     }
 
-    private Optional<Model> ifContains(String expected, String next) {
+    private Optional<Model> ifContains(Object expected, Object next) {
       return known && !Objects.equals(expected, value)
           ? Optional.empty()
           : Optional.of(new Register(true, next));
@@ -54,15 +54,15 @@ interface Model {
   }
 
   /** Messages that are taken in the order in which they were put. */
-  record FifoQueue(List<String> messages) implements Model {
+  record FifoQueue(List<Object> messages) implements Model {
 
-    static final FifoQueue EMPTY = new FifoQueue(List.of());
+    public static final FifoQueue EMPTY = new FifoQueue(List.of());
 
     @Override
     public Optional<Model> after(Operation operation) {
       return switch (operation.kind()) {
         case ENQUEUE -> {
-          List<String> longer = new ArrayList<>(messages);
+          List<Object> longer = new ArrayList<>(messages);
           longer.add(operation.value());
           yield Optional.of(new FifoQueue(longer));
         }

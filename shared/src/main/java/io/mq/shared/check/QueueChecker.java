@@ -39,20 +39,26 @@ public final class QueueChecker {
 
   /** Checks operations, which must be in the order of their calls. */
   public CheckReport check(List<Operation> operations) {
+    Findings findings = new Findings(settings);
+    check(operations, findings);
+    return findings.report(operations, "all linearizable");
+  }
+
+  /** Adds what is wrong with operations to the findings of a larger check. */
+  public void check(List<Operation> operations, Findings findings) {
     Map<String, List<Operation>> topics = new LinkedHashMap<>();
     for (Operation operation : operations) {
       topics.computeIfAbsent(operation.topic(), _ -> new ArrayList<>()).add(operation);
     }
     Accounting.Counter accounting = new Accounting.Counter();
-    Findings findings = new Findings();
+
     topics.forEach(
         (topic, all) -> {
           TopicHistory history = new TopicHistory(topic, all);
           check(history, findings);
           accounting.add(history);
         });
-    return findings.report(
-        operations, new Verdict.Ok(operations.size()), accounting.total(), settings);
+    findings.account(accounting.total());
   }
 
   private void check(TopicHistory history, Findings findings) {

@@ -1,6 +1,6 @@
 package io.mq.shared.check;
 
-import static io.mq.shared.check.Conditions.at;
+import static io.mq.shared.check.Findings.at;
 import static io.mq.shared.check.LinearizationSearch.newValue;
 import static io.mq.shared.check.LinearizationSearch.seenValue;
 
@@ -9,11 +9,11 @@ import io.mq.shared.check.Model.Register;
 import io.mq.shared.check.Violation.Kind;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
+import io.mq.shared.history.Values;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,18 +27,29 @@ import java.util.stream.Stream;
  * read, and every value with all of its operations, that is not needed. A linearizable history
  * remains so without a read, and without a value unless a compare-and-set expected it.
  */
-final class RegisterChecker {
+public final class RegisterChecker {
 
   /** Larger evidence is not minimized further: each step checks all of it again. */
   private static final int MAX_OPERATIONS_TO_MINIMIZE = 200;
 
+  private static final List<Operation.Kind> KINDS =
+      List.of(Operation.Kind.READ, Operation.Kind.WRITE, Operation.Kind.CAS);
+
   private final CheckSettings settings;
 
-  RegisterChecker(CheckSettings settings) {
+  /** Creates a checker with these limits. */
+  public RegisterChecker(CheckSettings settings) {
     this.settings = settings;
   }
 
-  void check(String key, List<Operation> operations, Findings findings) {
+  /** Checks the operations on one key, which must be in the order of their calls. */
+  public void check(String key, List<Operation> operations, Findings findings) {
+    for (Operation operation : operations) {
+      if (!KINDS.contains(operation.kind())) {
+        findings.undecided("a register has no operation " + operation.f());
+        return;
+      }
+    }
     List<Operation> effective =
         operations.stream().filter(operation -> operation.outcome() != Outcome.FAIL).toList();
     Optional<Violation> phantom = phantom(key, operations, effective);
@@ -64,7 +75,7 @@ final class RegisterChecker {
   /** Finds a value that was seen before anything could write it. */
   private static Optional<Violation> phantom(
       String key, List<Operation> operations, List<Operation> effective) {
-    Map<String, Long> firstCalls = new HashMap<>();
+    Map<Object, Long> firstCalls = new HashMap<>();
     effective.forEach(o -> firstCalls.putIfAbsent(newValue(o), o.callIndex()));
     return effective.stream()
         .filter(o -> o.outcome() == Outcome.OK && seenValue(o) != null)
@@ -74,7 +85,7 @@ final class RegisterChecker {
   }
 
   private static Violation phantom(
-      String key, String value, Operation reader, List<Operation> operations) {
+      String key, Object value, Operation reader, List<Operation> operations) {
     Optional<Operation> writer =
         operations.stream()
             .filter(o -> o.op() != reader.op() && value.equals(newValue(o)))
@@ -91,7 +102,7 @@ final class RegisterChecker {
         Kind.PHANTOM,
         key,
         "%s found %s in %s %s, %s."
-            .formatted(reader.process(), value, key, at(reader.returnNanos()), although),
+            .formatted(reader.process(), show(value), key, at(reader.returnNanos()), although),
         Stream.concat(writer.stream(), Stream.of(reader)).toList());
   }
 
@@ -108,7 +119,7 @@ final class RegisterChecker {
     }
     Operation culprit = originals(List.of(smallest.operation()), operations).getFirst();
     List<Operation> subHistory = new ArrayList<>(originals(evidence, operations));
-    String value = seenValue(culprit);
+    Object value = seenValue(culprit);
     before.reversed().stream()
         .filter(o -> value != null && value.equals(newValue(o)))
         .findFirst()
@@ -121,8 +132,9 @@ final class RegisterChecker {
             .formatted(
                 culprit.process(),
                 isRead
-                    ? "read " + (value == null ? "nothing" : value) + " from " + key
-                    : "changed %s from %s to %s".formatted(key, value, culprit.values().getLast()),
+                    ? "read " + show(value) + " from " + key
+                    : "changed %s from %s to %s"
+                        .formatted(key, show(value), show(culprit.values().getLast())),
                 at(culprit.returnNanos()),
                 key,
                 values(smallest.states())),
@@ -177,13 +189,13 @@ final class RegisterChecker {
 
   /** Removes a read, or all operations on the value that was written unless others need it. */
   private static List<Operation> without(Operation gone, List<Operation> operations) {
-    String value = newValue(gone);
+    Object value = newValue(gone);
     if (value == null) {
       return operations.stream().filter(operation -> operation.op() != gone.op()).toList();
     }
     boolean isNeeded =
         operations.stream()
-            .anyMatch(o -> o.kind() == Operation.Kind.CAS && o.values().getFirst().equals(value));
+            .anyMatch(o -> o.kind() == Operation.Kind.CAS && value.equals(seenValue(o)));
     return isNeeded
         ? operations
         : operations.stream()
@@ -197,12 +209,13 @@ final class RegisterChecker {
     return operations.stream().filter(operation -> ops.contains(operation.op())).toList();
   }
 
-  private static String values(Set<Model> states) {
+  private static Object values(Set<Model> states) {
     List<String> values =
-        states.stream()
-            .map(state -> Objects.requireNonNullElse(((Register) state).value(), "nothing"))
-            .sorted()
-            .toList();
+        states.stream().map(state -> show(((Register) state).value())).sorted().toList();
     return Conditions.names(values);
+  }
+
+  private static String show(Object value) {
+    return value == null ? "nothing" : Values.show(value);
   }
 }

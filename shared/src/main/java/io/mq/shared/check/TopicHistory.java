@@ -87,7 +87,7 @@ final class TopicHistory {
         case ENQUEUE -> (operation.outcome() == Outcome.FAIL ? refusedPuts : puts).add(operation);
         case DEQUEUE -> addGet(operation, delivered);
         case CREATE_TOPIC -> creations.add(operation);
-        case READ, WRITE, CAS, ADD, FINAL_READ, GENERATE, ECHO, ACQUIRE, RELEASE ->
+        case READ, WRITE, CAS, OTHER ->
             throw new IllegalArgumentException("not an operation of a queue: " + operation.kind());
       }
     }
@@ -120,7 +120,7 @@ final class TopicHistory {
   }
 
   /** Returns all puts and gets of this value. */
-  List<Operation> operationsOn(String value) {
+  List<Operation> operationsOn(Object value) {
     List<Operation> found = new ArrayList<>();
     for (int put = 0; put < puts.size(); put++) {
       if (puts.get(put).value().equals(value)) {
@@ -227,7 +227,7 @@ final class TopicHistory {
      * Returns the first put with this value that has not been claimed; {@link #NO_SUCH_VALUE} or
      * {@link #ALL_CLAIMED} if there is none.
      */
-    int claim(String value) {
+    int claim(Object value) {
       int first = slots[slotOf(value)];
       if (first == NONE) {
         return NO_SUCH_VALUE;
@@ -240,7 +240,7 @@ final class TopicHistory {
       return put;
     }
 
-    private int slotOf(String value) {
+    private int slotOf(Object value) {
       int mask = slots.length - 1;
       int hash = value.hashCode() * 0x9E3779B9;
       int slot = (hash ^ (hash >>> 15)) & mask;

@@ -20,36 +20,71 @@ public record Violation(
     List<Operation> operations,
     List<Operation> subHistory) {
 
-  /** What the system did wrong. */
-  public enum Kind {
+  /** What the system did wrong. A workload may define more, each as one constant. */
+  public static final class Kind {
+
     /** A value was returned that was never put, written or added, or whose put was refused. */
-    PHANTOM,
-    /** A get returned a message and ended before its put began. */
-    BEFORE_PUT,
+    public static final Kind PHANTOM = new Kind("PHANTOM", "values came out that were never put");
+
+    public static final Kind BEFORE_PUT =
+        new Kind("BEFORE_PUT", "a message came out before it was put");
+
     /** The same message, element or id was returned more than once. */
-    DUPLICATE,
-    /** A message was delivered before another one that had been put earlier. */
-    REORDERED,
+    public static final Kind DUPLICATE = new Kind("DUPLICATE", "values came out twice");
+
+    public static final Kind REORDERED =
+        new Kind("REORDERED", "messages came out in the wrong order");
+
     /** An acknowledged message or element was never returned, although it must have been. */
-    LOST,
-    /** A get found the topic empty although it contained messages. */
-    FALSE_EMPTY,
-    /** No order of the operations is valid. Only the search reports this. */
-    NOT_LINEARIZABLE,
-    /** A read returned a value that had been overwritten. */
-    STALE_READ,
+    public static final Kind LOST = new Kind("LOST", "acknowledged values are gone");
+
+    public static final Kind FALSE_EMPTY =
+        new Kind("FALSE_EMPTY", "a get found the topic empty although it was not");
+
+    /** Only the search reports this. */
+    public static final Kind NOT_LINEARIZABLE =
+        new Kind("NOT_LINEARIZABLE", "no order of the operations explains the answers");
+
+    public static final Kind STALE_READ =
+        new Kind("STALE_READ", "a read returned a value that had been overwritten");
+
     /** A compare-and-set succeeded although the register contained another value. */
-    LOST_UPDATE,
-    /** A counter is not the sum of what was added. */
-    WRONG_SUM,
-    /** An echo is not what was sent. */
-    WRONG_ECHO,
-    /** Two clients held a lock at the same time. */
-    HELD_TWICE,
+    public static final Kind LOST_UPDATE =
+        new Kind("LOST_UPDATE", "two clients replaced the same value");
+
     /** Two creations of the same topic succeeded. */
-    TOPIC_CREATED_TWICE,
-    /** An operation on a topic succeeded before the topic was created. */
-    TOPIC_BEFORE_CREATION
+    public static final Kind TOPIC_CREATED_TWICE =
+        new Kind("TOPIC_CREATED_TWICE", "an acknowledged topic is gone");
+
+    public static final Kind TOPIC_BEFORE_CREATION =
+        new Kind("TOPIC_BEFORE_CREATION", "a topic was used before it was created");
+
+    private final String name;
+    private final String headline;
+
+    /**
+     * Defines a kind.
+     *
+     * @param name for programs, such as {@code STALE_READ}
+     * @param headline what happened, for the first sentence of a verdict
+     */
+    public Kind(String name, String headline) {
+      this.name = name;
+      this.headline = headline;
+    }
+
+    public String name() {
+      return name;
+    }
+
+    public String headline() {
+      return headline;
+    }
+
+    @Override
+    public String toString() {
+      return name;
+    }
   }
 
   /** Sorts the operations by their calls and removes duplicates. */
@@ -59,7 +94,7 @@ public record Violation(
   }
 
   /** Creates a violation that is proven by the operations that its explanation mentions. */
-  Violation(Kind kind, String topic, String explanation, List<Operation> operations) {
+  public Violation(Kind kind, String topic, String explanation, List<Operation> operations) {
     this(kind, topic, explanation, operations, operations);
   }
 
@@ -67,7 +102,7 @@ public record Violation(
   String place() {
     return switch (operations.getFirst().kind()) {
       case ENQUEUE, DEQUEUE, CREATE_TOPIC -> "topic " + topic;
-      case READ, WRITE, CAS, ADD, FINAL_READ, GENERATE, ECHO, ACQUIRE, RELEASE -> topic;
+      case READ, WRITE, CAS, OTHER -> topic;
     };
   }
 

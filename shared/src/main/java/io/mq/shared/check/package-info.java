@@ -1,7 +1,6 @@
 /**
- * Job: checks that recorded histories are valid: that queues and registers are linearizable, sets
- * and counters complete, ids unique and locks exclusive. {@link io.mq.shared.check.HistoryChecker}
- * checks any of them. The simulator of {@code mqnode} and {@code mqctl chaos} use it.
+ * Job: checks that queues and registers are linearizable, and has the types in which every checker
+ * reports. The simulator of {@code mqnode} and the workloads of {@code mqctl chaos} use it.
  *
  * <p>Import rule: the JDK's collections and {@code shared.history}; no I/O, clock, thread or
  * randomness.

@@ -3,6 +3,7 @@ package io.mq.shared.history;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -22,15 +23,22 @@ public record History(
    * @param workload what the clients do, such as {@code queue}, which decides how it is checked
    * @param seed of the run, if any
    * @param clock the unit of {@code time}: {@code ns}
+   * @param options what else decides the verdict, such as {@code availability}
    */
-  public record Header(int version, String workload, OptionalLong seed, String clock) {
+  public record Header(
+      int version, String workload, OptionalLong seed, String clock, Map<String, String> options) {
 
-    /** The only version of the format. */
-    static final int VERSION = 1;
+    /** The version that is written. In version 1, all values were text. */
+    public static final int VERSION = 2;
 
     /** Creates the header of a run. */
     public static Header of(String workload, long seed) {
-      return new Header(VERSION, workload, OptionalLong.of(seed), "ns");
+      return new Header(VERSION, workload, OptionalLong.of(seed), "ns", Map.of());
+    }
+
+    /** Returns the same header with these options. */
+    public Header with(Map<String, String> others) {
+      return new Header(version, workload, seed, clock, others);
     }
 
     /** Creates the header of a run with queues. */
@@ -40,7 +48,7 @@ public record History(
 
     /** Creates the header of a run without a seed. */
     public static Header unseeded() {
-      return new Header(VERSION, "queue", OptionalLong.empty(), "ns");
+      return new Header(VERSION, "queue", OptionalLong.empty(), "ns", Map.of());
     }
   }
 

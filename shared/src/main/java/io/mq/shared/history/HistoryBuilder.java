@@ -52,9 +52,9 @@ public final class HistoryBuilder implements Consumer<HistoryEvent> {
   }
 
   private void begin(OperationEvent invoke) {
-    if (!invoke.kind().accepts(invoke.value())) {
+    if (!Operation.Kind.of(invoke.f()).accepts(invoke.value())) {
       throw new IllegalArgumentException(
-          "op %d is invoked without the value that %s needs".formatted(invoke.op(), invoke.kind()));
+          "op %d is invoked without the value that %s needs".formatted(invoke.op(), invoke.f()));
     }
     Pending before = pending.put(invoke.op(), new Pending(operations.size(), invoke));
     if (before != null) {
@@ -69,7 +69,7 @@ public final class HistoryBuilder implements Consumer<HistoryEvent> {
       throw new IllegalArgumentException("op " + end.op() + " has no invoke, or a second end");
     }
     OperationEvent invoke = begun.invoke();
-    if (invoke.kind() != end.kind() || !invoke.topic().equals(end.topic())) {
+    if (!invoke.f().equals(end.f()) || !invoke.topic().equals(end.topic())) {
       throw new IllegalArgumentException("op " + end.op() + " ends with a different f or topic");
     }
     boolean known = end.type() != HistoryEvent.Type.INFO;
@@ -96,13 +96,15 @@ public final class HistoryBuilder implements Consumer<HistoryEvent> {
       Outcome outcome,
       long returnIndex,
       long returnNanos) {
-    String returned = outcome == Outcome.OK ? end.value() : null;
+    Operation.Kind kind = Operation.Kind.of(invoke.f());
+    boolean isRead = kind == Operation.Kind.READ || kind == Operation.Kind.DEQUEUE;
     return new Operation(
         invoke.op(),
         invoke.process(),
-        invoke.kind(),
+        invoke.f(),
         invoke.topic(),
-        invoke.kind().returnsValue() ? returned : invoke.value(),
+        isRead ? null : invoke.value(),
+        outcome == Outcome.OK && kind.mayHaveResult() ? end.value() : null,
         outcome,
         invoke.index(),
         invoke.timeNanos(),

@@ -53,8 +53,9 @@ public sealed interface HistoryEvent {
    * The beginning or the end of a client's operation.
    *
    * @param process the client; continues under a new name after {@code info}
+   * @param f the name of the operation
    * @param topic the topic, key or other object
-   * @param value what is put, written or was returned, or null
+   * @param value the argument at the beginning; at the end the result, if the operation has one
    * @param node the node that responded or was asked, or null
    * @param status the HTTP status, or 0
    * @param error why it failed or is unknown, or null
@@ -65,9 +66,9 @@ public sealed interface HistoryEvent {
       String process,
       long op,
       Type type,
-      Operation.Kind kind,
+      String f,
       String topic,
-      String value,
+      Object value,
       String node,
       int status,
       String error)

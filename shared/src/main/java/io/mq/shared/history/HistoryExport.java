@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 
 /** Writes histories in the formats of other checkers. */
 public final class HistoryExport {
@@ -30,7 +31,7 @@ public final class HistoryExport {
           int process = processes.computeIfAbsent(operation.process(), _ -> processes.size());
           out.append(
               ", :process %d, :type :%s, :f :%s"
-                  .formatted(process, operation.type(), operation.kind()));
+                  .formatted(process, operation.type(), operation.f()));
           edn(out, ":value", operation.value());
           edn(out, ":topic", operation.topic());
           ednUnlessNull(out, ":node", operation.node());
@@ -53,25 +54,30 @@ public final class HistoryExport {
     }
   }
 
-  private static void edn(Appendable out, String key, String value) throws IOException {
-    out.append(", ").append(key).append(' ');
-    if (value == null) {
-      out.append("nil");
-      return;
-    }
-    out.append('"');
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      switch (c) {
-        case '"' -> out.append("\\\"");
-        case '\\' -> out.append("\\\\");
-        case '\n' -> out.append("\\n");
-        case '\r' -> out.append("\\r");
-        case '\t' -> out.append("\\t");
-        default -> out.append(c < ' ' ? String.format("\\u%04x", (int) c) : String.valueOf(c));
+  private static void edn(Appendable out, String key, Object value) throws IOException {
+    out.append(", ").append(key).append(' ').append(edn(value));
+  }
+
+  /** EDN writes strings, numbers and booleans as JSON does. */
+  private static String edn(Object value) {
+    return switch (value) {
+      case null -> "nil";
+      case List<?> list -> {
+        StringJoiner vector = new StringJoiner(" ", "[", "]");
+        for (Object element : list) {
+          vector.add(edn(element));
+        }
+        yield vector.toString();
       }
-    }
-    out.append('"');
+      case Map<?, ?> map -> {
+        StringJoiner fields = new StringJoiner(", ", "{", "}");
+        for (Map.Entry<?, ?> field : map.entrySet()) {
+          fields.add(edn(field.getKey()) + " " + edn(field.getValue()));
+        }
+        yield fields.toString();
+      }
+      default -> Values.json(value);
+    };
   }
 
   private record PorcupineEvent(long index, Operation operation, boolean isReturn) {}
@@ -117,15 +123,17 @@ public final class HistoryExport {
   private static void writeValue(PorcupineEvent event, JsonGenerator json) throws IOException {
     Operation operation = event.operation();
     if (!event.isReturn()) {
-      json.writeStringField("f", operation.kind().toString());
+      json.writeStringField("f", operation.f());
       json.writeStringField("topic", operation.topic());
-      if (!operation.kind().returnsValue() && operation.value() != null) {
-        json.writeStringField("value", operation.value());
+      if (operation.argument() != null) {
+        json.writeFieldName("value");
+        json.writeRawValue(Values.json(operation.argument()));
       }
     } else if (operation.outcome() == Outcome.UNKNOWN) {
       json.writeBooleanField("unknown", true);
-    } else if (operation.kind().returnsValue()) {
-      json.writeStringField("value", operation.value());
+    } else if (operation.kind().mayHaveResult()) {
+      json.writeFieldName("value");
+      json.writeRawValue(Values.json(operation.result()));
     }
   }
 }

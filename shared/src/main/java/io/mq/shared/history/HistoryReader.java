@@ -4,9 +4,12 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.HistoryEvent.OperationEvent;
+import java.io.CharConversionException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +17,9 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -24,8 +29,23 @@ import java.util.OptionalLong;
  */
 public final class HistoryReader implements Closeable {
 
+  private static final int MAX_NESTING = 1_000;
+  private static final int MAX_DIGITS = 1_000;
+  private static final int MAX_STRING_CHARS = 20_000_000;
+
+  /** The memory of an operation without its values. */
+  private static final int OPERATION_BYTES = 96;
+
   private static final JsonFactory FACTORY =
-      JsonFactory.builder().disable(StreamReadFeature.AUTO_CLOSE_SOURCE).build();
+      JsonFactory.builder()
+          .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(MAX_NESTING)
+                  .maxNumberLength(MAX_DIGITS)
+                  .maxStringLength(MAX_STRING_CHARS)
+                  .build())
+          .build();
 
   /** Limits the cache of strings that repeat on every line, such as topics. */
   private static final int MAX_NAMES = 100_000;
@@ -33,6 +53,7 @@ public final class HistoryReader implements Closeable {
   private final InputStream in;
   private final String name;
   private final JsonParser parser;
+  private final ValueParser values;
   private final History.Header header;
   private final Map<String, String> names = new HashMap<>();
   private boolean truncated;
@@ -45,7 +66,7 @@ public final class HistoryReader implements Closeable {
   private String type;
   private String function;
   private String topic;
-  private String value;
+  private Object value;
   private String node;
   private String error;
 
@@ -56,10 +77,26 @@ public final class HistoryReader implements Closeable {
    * @throws HistoryFormatException if the first line is not a valid header
    */
   public HistoryReader(InputStream in, String name) throws IOException {
+    // The checkers need the other half.
+    this(in, name, Runtime.getRuntime().maxMemory() / 2);
+  }
+
+  /** Reads the header of a history that may take this much memory. */
+  HistoryReader(InputStream in, String name, long maxBytes) throws IOException {
     this.in = in;
     this.name = name;
-    this.parser = FACTORY.createParser(in);
+    try {
+      this.parser = FACTORY.createParser(in);
+    } catch (CharConversionException e) {
+      throw invalid(1, e);
+    }
+    this.values = new ValueParser(parser, maxBytes);
     this.header = readHeader();
+  }
+
+  /** Returns the first line. */
+  public History.Header header() {
+    return header;
   }
 
   /**
@@ -77,7 +114,7 @@ public final class HistoryReader implements Closeable {
   /** Reads all remaining events. */
   public History readAll() throws IOException {
     HistoryBuilder builder = new HistoryBuilder(header);
-    for (Optional<HistoryEvent> event = next(); event.isPresent(); event = next()) {
+    for (Optional<HistoryEvent> event = readEvent(); event.isPresent(); event = readEvent()) {
       try {
         builder.accept(event.get());
       } catch (IllegalArgumentException e) {
@@ -98,6 +135,11 @@ public final class HistoryReader implements Closeable {
    * @throws HistoryFormatException if the line is invalid
    */
   public Optional<HistoryEvent> next() throws IOException {
+    values.release();
+    return readEvent();
+  }
+
+  private Optional<HistoryEvent> readEvent() throws IOException {
     if (truncated) {
       return Optional.empty();
     }
@@ -110,15 +152,30 @@ public final class HistoryReader implements Closeable {
         throw error("expected one JSON object per line, got " + token);
       }
       readFields();
+      values.reserve(OPERATION_BYTES / 2);
+    } catch (StreamConstraintsException | CharConversionException e) {
+      throw invalid(parser.currentLocation().getLineNr(), e);
     } catch (JsonProcessingException e) {
       if (atEndOfInput()) {
         truncated = true;
         return Optional.empty();
       }
-      throw new HistoryFormatException(
-          at(e.getLocation().getLineNr()) + "not JSON: " + e.getOriginalMessage(), e);
+      throw invalid(parser.currentLocation().getLineNr(), e);
     }
     return Optional.of(HistoryEvent.NEMESIS.equals(process) ? faultEvent() : operationEvent());
+  }
+
+  private HistoryFormatException invalid(long line, IOException cause) {
+    String problem =
+        cause instanceof JsonProcessingException json
+            ? json.getOriginalMessage()
+            : cause.getMessage();
+    return new HistoryFormatException(
+        at(line)
+            + (cause instanceof StreamConstraintsException
+                ? "too large: " + problem.replaceFirst(", from `[^`]*`", "")
+                : "not JSON: " + problem),
+        cause);
   }
 
   private boolean atEndOfInput() throws IOException {
@@ -126,22 +183,29 @@ public final class HistoryReader implements Closeable {
   }
 
   private History.Header readHeader() throws IOException {
-    int version = 0;
+    long version = 0;
+    Map<String, String> options = new LinkedHashMap<>();
     String workload = "queue";
     String clock = "ns";
     OptionalLong seed = OptionalLong.empty();
     try {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw new HistoryFormatException(
-            at(1) + "expected a header such as {\"history\":1,\"workload\":\"queue\"}");
+            at(1) + "expected a header such as {\"history\":2,\"workload\":\"queue\"}");
       }
       while (parser.nextToken() == JsonToken.FIELD_NAME) {
         String field = parser.currentName();
         parser.nextToken();
         switch (field) {
-          case "history" -> version = (int) number(field);
-          case "workload" -> workload = parser.getValueAsString("queue");
-          case "clock" -> clock = parser.getValueAsString("ns");
+          case "history" -> version = number(field);
+          case "options" -> {
+            if (values.parse() instanceof Map<?, ?> given) {
+              given.forEach(
+                  (option, value) -> options.put(option.toString(), String.valueOf(value)));
+            }
+          }
+          case "workload" -> workload = Objects.requireNonNullElse(text(field), workload);
+          case "clock" -> clock = Objects.requireNonNullElse(text(field), clock);
           case "seed" -> {
             if (parser.currentToken() != JsonToken.VALUE_NULL) {
               seed = OptionalLong.of(number(field));
@@ -150,14 +214,14 @@ public final class HistoryReader implements Closeable {
           default -> parser.skipChildren();
         }
       }
-    } catch (JsonProcessingException e) {
-      throw new HistoryFormatException(at(1) + "not JSON: " + e.getOriginalMessage(), e);
+    } catch (JsonProcessingException | CharConversionException e) {
+      throw invalid(1, e);
     }
-    if (version != History.Header.VERSION) {
+    if (version < 1 || version > History.Header.VERSION) {
       throw new HistoryFormatException(
-          at(1) + "expected a header with \"history\":1, got " + version);
+          at(1) + "expected a header with \"history\":1 or 2, got " + version);
     }
-    return new History.Header(version, workload, seed, clock);
+    return new History.Header((int) version, workload, seed, clock, options);
   }
 
   private void readFields() throws IOException {
@@ -182,9 +246,9 @@ public final class HistoryReader implements Closeable {
         case "status" -> status = (int) number(field);
         case "process" -> process = cached(text(field));
         case "type" -> type = text(field);
-        case "f" -> function = text(field);
+        case "f" -> function = cached(text(field));
         case "topic" -> topic = cached(text(field));
-        case "value" -> value = text(field);
+        case "value" -> value = header.version() == 1 ? textOfFormatOne() : values.parse();
         case "node" -> node = cached(text(field));
         case "error" -> error = cached(text(field));
         default -> parser.skipChildren();
@@ -194,7 +258,8 @@ public final class HistoryReader implements Closeable {
 
   private FaultEvent faultEvent() throws IOException {
     require(index >= 0 && function != null, "a fault needs index and f");
-    return new FaultEvent(index, time, op, function, value, node);
+    String detail = value == null || value instanceof String ? (String) value : Values.json(value);
+    return new FaultEvent(index, time, op, function, detail, node);
   }
 
   private OperationEvent operationEvent() throws IOException {
@@ -207,15 +272,18 @@ public final class HistoryReader implements Closeable {
             && topic != null,
         "an event needs index, process, op, type, f and topic");
     try {
+      HistoryEvent.Type known = HistoryEvent.Type.of(type);
       return new OperationEvent(
           index,
           time,
           process,
           op,
-          HistoryEvent.Type.of(type),
-          Operation.Kind.of(function),
+          known,
+          function,
           topic,
-          value,
+          header.version() == 1
+              ? FormatOne.value(header.workload(), known, function, topic, (String) value)
+              : value,
           node,
           status,
           error);
@@ -230,7 +298,19 @@ public final class HistoryReader implements Closeable {
       return -1;
     }
     require(token == JsonToken.VALUE_NUMBER_INT, field + " must be a whole number");
+    require(
+        parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER,
+        field + " must fit in 64 bits");
     return parser.getLongValue();
+  }
+
+  private String textOfFormatOne() throws IOException {
+    require(
+        parser.currentToken().isScalarValue(),
+        "value must be a string, unless the header says \"history\":2");
+    String text = text("value");
+    values.reserve(text == null ? 0 : text.length());
+    return text;
   }
 
   /** Also accepts numbers, because other tools write processes as numbers. */

@@ -26,11 +26,11 @@ public final class HistoryRecorder {
   /**
    * Records the beginning of an operation.
    *
-   * @param value what is put, written or added, or null
+   * @param value the argument, or null
    * @return the {@code op} for its end
    */
   public synchronized long invoke(
-      long timeNanos, String process, Operation.Kind kind, String topic, String value) {
+      long timeNanos, String process, String f, String topic, Object value) {
     OperationEvent event =
         new OperationEvent(
             nextIndex++,
@@ -38,7 +38,7 @@ public final class HistoryRecorder {
             process,
             nextOp++,
             HistoryEvent.Type.INVOKE,
-            kind,
+            f,
             topic,
             value,
             null,
@@ -49,12 +49,18 @@ public final class HistoryRecorder {
     return event.op();
   }
 
+  /** Records the beginning of an operation of a queue or register. */
+  public long invoke(
+      long timeNanos, String process, Operation.Kind kind, String topic, Object value) {
+    return invoke(timeNanos, process, kind.toString(), topic, value);
+  }
+
   /**
    * Records that an operation took effect.
    *
    * @param value what was returned, or null
    */
-  public void ok(long timeNanos, long op, String value, String node, int status) {
+  public void ok(long timeNanos, long op, Object value, String node, int status) {
     end(timeNanos, op, HistoryEvent.Type.OK, value, node, status, null);
   }
 
@@ -72,7 +78,7 @@ public final class HistoryRecorder {
       long timeNanos,
       long op,
       HistoryEvent.Type type,
-      String value,
+      Object value,
       String node,
       int status,
       String error) {
@@ -87,9 +93,9 @@ public final class HistoryRecorder {
             invoke.process(),
             op,
             type,
-            invoke.kind(),
+            invoke.f(),
             invoke.topic(),
-            invoke.kind().returnsValue() ? value : invoke.value(),
+            Operation.Kind.of(invoke.f()).mayHaveResult() ? value : invoke.value(),
             node,
             status,
             error));

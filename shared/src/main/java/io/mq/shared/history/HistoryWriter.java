@@ -27,6 +27,10 @@ public final class HistoryWriter implements Consumer<HistoryEvent>, Closeable {
       json.writeNumberField("seed", header.seed().getAsLong());
     }
     json.writeStringField("clock", header.clock());
+    if (!header.options().isEmpty()) {
+      json.writeFieldName("options");
+      json.writeRawValue(Values.json(header.options()));
+    }
     json.writeEndObject();
   }
 
@@ -49,9 +53,10 @@ public final class HistoryWriter implements Consumer<HistoryEvent>, Closeable {
 
   private void write(OperationEvent event) throws IOException {
     start(event, event.process(), event.type());
-    json.writeStringField("f", event.kind().toString());
+    json.writeStringField("f", event.f());
     json.writeStringField("topic", event.topic());
-    json.writeStringField("value", event.value());
+    json.writeFieldName("value");
+    json.writeRawValue(Values.json(event.value()));
     writeUnlessNull("node", event.node());
     if (event.status() != 0) {
       json.writeNumberField("status", event.status());

@@ -1,17 +1,17 @@
 package io.mq.shared.history;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 
 /**
  * A client's operation from its call to its return. Times are in nanoseconds since the run began.
  *
  * @param op unique in the history
  * @param process the client
+ * @param f the name of the operation, such as {@code enqueue}; each workload has its own
  * @param topic the topic, key or other object
- * @param value what was put, written or returned, or null; see {@link #values}
+ * @param argument what the client sent, as one of the {@link Values}
+ * @param result what it got back; null unless the outcome is OK
  * @param callIndex the index of its first event
  * @param returnIndex the index of its last event; {@link #NEVER} if the outcome is unknown
  * @param returnNanos {@link #NEVER} if the outcome is unknown
@@ -22,9 +22,10 @@ import java.util.stream.Collectors;
 public record Operation(
     long op,
     String process,
-    Kind kind,
+    String f,
     String topic,
-    String value,
+    Object argument,
+    Object result,
     Outcome outcome,
     long callIndex,
     long callNanos,
@@ -37,74 +38,57 @@ public record Operation(
   /** The return of operations whose outcome is unknown. */
   public static final long NEVER = Long.MAX_VALUE;
 
-  private static final int MAX_RESULT = 60;
-
-  /** What a client asked for: the {@code f} of an event. */
+  /** The operations of queues and registers, which the checkers of linearizability execute. */
   public enum Kind {
     /** Put a message at the end of a topic. */
-    ENQUEUE(1, false),
+    ENQUEUE("enqueue"),
     /** Take the first message of a topic. */
-    DEQUEUE(0, true),
-    CREATE_TOPIC(0, false),
-    /** Read a register or a set. */
-    READ(0, true),
-    WRITE(1, false),
-    /** Replace the value of a register if it is the expected one: compare-and-set. */
-    CAS(2, false),
-    /** Add an element to a set, or a number to a counter. */
-    ADD(1, false),
-    /** Read after all clients have finished and the system has had time to converge. */
-    FINAL_READ(0, true),
-    /** Generate a unique id. */
-    GENERATE(0, true),
-    /** Send the topic and get it back. */
-    ECHO(0, true),
-    /** Acquire a lock. */
-    ACQUIRE(0, false),
-    RELEASE(0, false);
+    DEQUEUE("dequeue"),
+    CREATE_TOPIC("create-topic"),
+    READ("read"),
+    WRITE("write"),
+    /** Compare-and-set. Its argument is a list of the expected and the new value. */
+    CAS("cas"),
+    /** Any other operation, which only its workload understands. */
+    OTHER("other");
 
-    private final int arguments;
-    private final boolean returnsValue;
+    private final String f;
 
-    Kind(int arguments, boolean returnsValue) {
-      this.arguments = arguments;
-      this.returnsValue = returnsValue;
+    Kind(String f) {
+      this.f = f;
     }
 
-    /** Returns true if the value of an operation is its result, not its argument. */
-    boolean returnsValue() {
-      return returnsValue;
+    /** Returns the kind of the operations with this name. */
+    public static Kind of(String f) {
+      return switch (f) {
+        case "enqueue" -> ENQUEUE;
+        case "dequeue" -> DEQUEUE;
+        case "create-topic" -> CREATE_TOPIC;
+        case "read" -> READ;
+        case "write" -> WRITE;
+        case "cas" -> CAS;
+        default -> OTHER;
+      };
+    }
+
+    /** Returns false if the operation is only acknowledged. */
+    boolean mayHaveResult() {
+      return this == DEQUEUE || this == READ || this == OTHER;
     }
 
     /** Returns true if this is a valid argument. */
-    boolean accepts(String value) {
-      return arguments == 0
-          || (value != null && (arguments == 1 || split(value).size() == arguments));
+    boolean accepts(Object argument) {
+      return switch (this) {
+        case ENQUEUE, WRITE -> argument != null;
+        case CAS -> argument instanceof List<?> change && change.size() == 2;
+        case DEQUEUE, CREATE_TOPIC, READ, OTHER -> true;
+      };
     }
 
     /** Returns the name in a history file, such as {@code create-topic}. */
     @Override
     public String toString() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    /**
-     * Parses the name in a history file.
-     *
-     * @throws IllegalArgumentException if it is unknown
-     */
-    static Kind of(String name) {
-      for (Kind kind : values()) {
-        if (kind.toString().equals(name)) {
-          return kind;
-        }
-      }
-      throw new IllegalArgumentException(
-          "f is one of "
-              + Arrays.stream(values()).map(Kind::toString).collect(Collectors.joining(", "))
-              + "; got \""
-              + name
-              + "\"");
+      return f;
     }
   }
 
@@ -118,21 +102,56 @@ public record Operation(
     UNKNOWN
   }
 
+  /** Creates an operation of a queue or register, which has a single {@link #value}. */
+  public Operation(
+      long op,
+      String process,
+      Kind kind,
+      String topic,
+      Object value,
+      Outcome outcome,
+      long callIndex,
+      long callNanos,
+      long returnIndex,
+      long returnNanos,
+      String node,
+      int status,
+      String error) {
+    this(
+        op,
+        process,
+        kind.toString(),
+        topic,
+        kind.mayHaveResult() ? null : value,
+        kind.mayHaveResult() ? value : null,
+        outcome,
+        callIndex,
+        callNanos,
+        returnIndex,
+        returnNanos,
+        node,
+        status,
+        error);
+  }
+
+  /** Returns what the operation does to a queue or register. */
+  public Kind kind() {
+    return Kind.of(f);
+  }
+
+  /** Returns what was put, written or returned: the argument if there is one, else the result. */
+  public Object value() {
+    return argument == null ? result : argument;
+  }
+
   /** Returns true for a dequeue that found the topic empty. */
   public boolean foundEmpty() {
-    return kind == Kind.DEQUEUE && outcome == Outcome.OK && value == null;
+    return kind() == Kind.DEQUEUE && outcome == Outcome.OK && result == null;
   }
 
-  /**
-   * Splits a value that consists of several, separated by spaces: the expected and the new value of
-   * a compare-and-set, or the elements of a set.
-   */
-  public List<String> values() {
-    return split(value);
-  }
-
-  private static List<String> split(String value) {
-    return value == null || value.isEmpty() ? List.of() : List.of(value.split(" "));
+  /** Returns the elements of the value, such as the expected and new value of a compare-and-set. */
+  public List<?> values() {
+    return Values.elements(value());
   }
 
   /** Returns a copy as if the response had been lost. */
@@ -140,9 +159,10 @@ public record Operation(
     return new Operation(
         op,
         process,
-        kind,
+        f,
         topic,
-        kind.returnsValue() ? null : value,
+        argument,
+        null,
         Outcome.UNKNOWN,
         callIndex,
         callNanos,
@@ -155,46 +175,47 @@ public record Operation(
 
   /** Returns a line such as {@code c3 put m7 to orders on n1: 11.90 ms to 12.30 ms, ok}. */
   public String describe() {
-    String act =
-        switch (kind) {
-          case ENQUEUE -> "put " + value + " to " + topic;
-          case DEQUEUE -> "get from " + topic;
-          case CREATE_TOPIC -> "create topic " + topic;
-          case READ -> "read " + topic;
-          case WRITE -> "write " + value + " to " + topic;
-          case CAS -> "change %s from %s to %s".formatted(topic, values().get(0), values().get(1));
-          case ADD -> "add " + value + " to " + topic;
-          case FINAL_READ -> "final read of " + topic;
-          case GENERATE -> "generate an id";
-          case ECHO -> "send \"" + topic + '"';
-          case ACQUIRE -> "acquire " + topic;
-          case RELEASE -> "release " + topic;
-        };
+    String got = result == null ? "got nothing" : "got " + Values.show(result);
+    return switch (kind()) {
+      case ENQUEUE -> describe("put " + argument + " to " + topic, "ok");
+      case DEQUEUE ->
+          describe("get from " + topic, result == null ? "topic empty" : "got " + result);
+      case CREATE_TOPIC -> describe("create topic " + topic, "ok");
+      case READ -> describe("read " + topic, got);
+      case WRITE -> describe("write " + Values.show(argument) + " to " + topic, "ok");
+      case CAS ->
+          describe(
+              "change %s from %s to %s"
+                  .formatted(topic, Values.show(values().get(0)), Values.show(values().get(1))),
+              "ok");
+      case OTHER ->
+          describe(
+              f + " " + (argument == null ? topic : Values.show(argument)),
+              result == null ? "ok" : got);
+    };
+  }
+
+  /**
+   * Returns such a line in the words of a workload.
+   *
+   * @param request what the client asked for, such as {@code acquire k1}
+   * @param success how it ended if the outcome is OK, such as {@code got 7}
+   */
+  public String describe(String request, String success) {
     String end =
         switch (outcome) {
-          case OK -> " to " + millis(returnNanos) + ", " + result();
+          case OK -> " to " + millis(returnNanos) + ", " + success;
           case FAIL -> " to " + millis(returnNanos) + ", refused";
           case UNKNOWN -> ", outcome unknown";
         };
     return process
         + " "
-        + act
+        + request
         + (node == null ? "" : " on " + node)
         + ": "
         + millis(callNanos)
         + end
         + (error == null ? "" : " (" + error + ")");
-  }
-
-  private String result() {
-    if (!kind.returnsValue()) {
-      return "ok";
-    }
-    if (value == null) {
-      return kind == Kind.DEQUEUE ? "topic empty" : "got nothing";
-    }
-    boolean isLong = kind != Kind.DEQUEUE && value.length() > MAX_RESULT;
-    return "got " + (isLong ? value.substring(0, MAX_RESULT) + "..." : value);
   }
 
   /** Formats nanoseconds as {@code 12.30 ms}. */

@@ -22,7 +22,7 @@ class HistoryFormatTest {
   void file_has_the_documented_format() throws IOException {
     assertEquals(
         """
-        {"history":1,"workload":"queue","seed":7,"clock":"ns"}
+        {"history":2,"workload":"queue","seed":7,"clock":"ns"}
         {"index":0,"time":10,"process":"c1","op":0,"type":"invoke","f":"create-topic","topic":"a","value":null}
         {"index":1,"time":20,"process":"c1","op":0,"type":"ok","f":"create-topic","topic":"a","value":null,"node":"n1","status":201}
         {"index":2,"time":30,"process":"nemesis","op":1,"type":"info","f":"isolate","value":"for 2s","node":"n1"}
@@ -124,9 +124,9 @@ class HistoryFormatTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "``|h:1: expected a header such as {\"history\":1,\"workload\":\"queue\"}",
-        "{\"history\":2}|h:1: expected a header with \"history\":1, got 2",
-        "{\"index\":0}|h:1: expected a header with \"history\":1, got 0",
+        "``|h:1: expected a header such as {\"history\":2,\"workload\":\"queue\"}",
+        "{\"history\":3}|h:1: expected a header with \"history\":1 or 2, got 3",
+        "{\"index\":0}|h:1: expected a header with \"history\":1 or 2, got 0",
       })
   void missing_header_is_an_error(String text, String message) {
     assertEquals(

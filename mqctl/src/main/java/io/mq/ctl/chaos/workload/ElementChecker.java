@@ -1,10 +1,14 @@
-package io.mq.shared.check;
+package io.mq.ctl.chaos.workload;
 
-import static io.mq.shared.check.Conditions.at;
+import static io.mq.shared.check.Findings.at;
+import static io.mq.shared.history.Values.show;
 
+import io.mq.shared.check.Findings;
+import io.mq.shared.check.Violation;
 import io.mq.shared.check.Violation.Kind;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
+import io.mq.shared.history.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,10 +32,10 @@ final class ElementChecker {
   private final boolean isQueue;
 
   /** By element, the first attempt to add it that was not refused, or else a refused one. */
-  private final Map<String, Operation> added = new HashMap<>();
+  private final Map<Object, Operation> added = new HashMap<>();
 
   /** By element, the operation that returned first of those that prove its existence. */
-  private final Map<String, Operation> proven = new HashMap<>();
+  private final Map<Object, Operation> proven = new HashMap<>();
 
   private final List<Operation> reads = new ArrayList<>();
 
@@ -41,27 +45,28 @@ final class ElementChecker {
     this.isQueue = isQueue;
   }
 
-  static void checkSet(String name, List<Operation> operations, Findings findings) {
-    new ElementChecker(name, findings, false).check(operations);
+  static void checkSet(
+      String name, List<Operation> operations, boolean mayRepeat, Findings findings) {
+    new ElementChecker(name, findings, false).check(operations, mayRepeat);
   }
 
   static void checkQueue(String name, List<Operation> operations, Findings findings) {
-    new ElementChecker(name, findings, true).check(operations);
+    new ElementChecker(name, findings, true).check(operations, false);
   }
 
-  private void check(List<Operation> operations) {
+  private void check(List<Operation> operations, boolean mayRepeat) {
     for (Operation operation : operations) {
-      switch (operation.kind()) {
-        case ADD, ENQUEUE -> {
+      switch (operation.f()) {
+        case "add", "enqueue" -> {
           added.merge(
-              operation.value(),
+              operation.argument(),
               operation,
               (first, second) -> first.outcome() == Outcome.FAIL ? second : first);
           if (operation.outcome() == Outcome.OK) {
-            prove(operation.value(), operation);
+            prove(operation.argument(), operation);
           }
         }
-        case READ, FINAL_READ, DEQUEUE -> {
+        case "read", "final-read", "dequeue" -> {
           if (operation.outcome() == Outcome.OK) {
             elements(operation).forEach(element -> prove(element, operation));
             reads.add(operation);
@@ -71,9 +76,11 @@ final class ElementChecker {
       }
     }
     reads.stream().flatMap(this::phantom).findFirst().ifPresent(findings::violation);
-    reads.stream().flatMap(this::duplicate).findFirst().ifPresent(findings::violation);
+    if (!mayRepeat) {
+      reads.stream().flatMap(this::duplicate).findFirst().ifPresent(findings::violation);
+    }
     List<Operation> finalReads =
-        reads.stream().filter(read -> read.kind() == Operation.Kind.FINAL_READ).toList();
+        reads.stream().filter(read -> read.f().equals("final-read")).toList();
     finalReads.stream()
         .flatMap(read -> lost(read).stream())
         .findFirst()
@@ -83,12 +90,12 @@ final class ElementChecker {
     }
   }
 
-  private static List<String> elements(Operation read) {
-    boolean isMessage = read.kind() == Operation.Kind.DEQUEUE && read.value() != null;
-    return isMessage ? List.of(read.value()) : read.values();
+  private static List<?> elements(Operation read) {
+    boolean isMessage = read.kind() == Operation.Kind.DEQUEUE && read.result() != null;
+    return isMessage ? List.of(read.result()) : Values.elements(read.result());
   }
 
-  private void prove(String element, Operation operation) {
+  private void prove(Object element, Operation operation) {
     proven.merge(element, operation, (a, b) -> a.returnIndex() <= b.returnIndex() ? a : b);
   }
 
@@ -114,13 +121,14 @@ final class ElementChecker {
                   Kind.PHANTOM,
                   name,
                   "%s found %s in %s %s, %s."
-                      .formatted(read.process(), element, name, at(read.returnNanos()), although),
+                      .formatted(
+                          read.process(), show(element), name, at(read.returnNanos()), although),
                   add == null ? List.of(read) : List.of(add, read));
             });
   }
 
   private Stream<Violation> duplicate(Operation read) {
-    Set<String> seen = new HashSet<>();
+    Set<Object> seen = new HashSet<>();
     return elements(read).stream()
         .filter(element -> !seen.add(element))
         .map(
@@ -129,18 +137,18 @@ final class ElementChecker {
                     Kind.DUPLICATE,
                     name,
                     "%s found %s twice in %s %s."
-                        .formatted(read.process(), element, name, at(read.returnNanos())),
+                        .formatted(read.process(), show(element), name, at(read.returnNanos())),
                     List.of(read)));
   }
 
   private Optional<Violation> lost(Operation finalRead) {
-    Set<String> found = new HashSet<>(finalRead.values());
+    Set<Object> found = new HashSet<>(elements(finalRead));
     if (isQueue) {
       reads.stream()
           .filter(read -> read.callIndex() < finalRead.returnIndex())
           .forEach(read -> found.addAll(elements(read)));
     }
-    List<String> missing =
+    List<Object> missing =
         proven.entrySet().stream()
             .filter(entry -> entry.getValue().returnIndex() < finalRead.callIndex())
             .filter(entry -> !found.contains(entry.getKey()))
@@ -152,11 +160,11 @@ final class ElementChecker {
     }
     findings.lost(missing.size());
     Operation proof = proven.get(missing.getFirst());
-    boolean isAdd = !proof.kind().equals(Operation.Kind.READ) && proof.op() != finalRead.op();
+    boolean isAdd = !proof.f().endsWith("read");
     String explanation =
         "%s was %s %s, but %s%s."
             .formatted(
-                missing.getFirst(),
+                show(missing.getFirst()),
                 isAdd ? "acknowledged" : "read by " + proof.process(),
                 at(proof.returnNanos()),
                 isQueue

@@ -1,4 +1,4 @@
-package io.mq.shared.check;
+package io.mq.ctl.chaos.workload;
 
 import io.mq.shared.history.HistoryRecorder;
 import java.util.Optional;
@@ -75,7 +75,7 @@ final class SimulatedClients {
         recorder.invoke(
             nanos,
             client.process,
-            client.request.kind(),
+            client.request.f(),
             client.request.name(),
             client.request.value());
     client.stage = Stage.CALLED;

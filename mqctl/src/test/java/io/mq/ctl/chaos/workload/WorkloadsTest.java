@@ -1,14 +1,14 @@
-package io.mq.shared.check;
+package io.mq.ctl.chaos.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.shared.check.CheckReport;
+import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.History;
-import io.mq.shared.history.Operation;
 import java.util.List;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-class HistoryCheckerTest {
+class WorkloadsTest {
 
   @Test
   void read_of_an_overwritten_value_is_stale() {
@@ -176,12 +176,8 @@ class HistoryCheckerTest {
   private static void assertVerdict(
       String verdict, String workload, String picture, String... evidence) {
     History history =
-        new History(
-            new History.Header(1, workload, OptionalLong.empty(), "ns"),
-            Histories.draw(picture),
-            List.of(),
-            false);
-    CheckReport report = new HistoryChecker(CheckSettings.DEFAULT).check(history);
+        new History(History.Header.of(workload, 1), Histories.draw(picture), List.of(), false);
+    CheckReport report = Workloads.check(history, CheckSettings.DEFAULT);
 
     assertEquals(verdict, report.verdict().line());
     assertEquals(
@@ -189,7 +185,7 @@ class HistoryCheckerTest {
         report.violations().stream()
             .limit(1)
             .flatMap(violation -> violation.subHistory().stream())
-            .map(Operation::describe)
+            .map(operation -> Workloads.describe(history, operation))
             .toList());
   }
 }

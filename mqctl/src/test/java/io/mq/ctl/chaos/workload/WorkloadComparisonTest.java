@@ -1,8 +1,12 @@
-package io.mq.shared.check;
+package io.mq.ctl.chaos.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.shared.check.CheckReport;
+import io.mq.shared.check.CheckSettings;
+import io.mq.shared.check.Model;
+import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryBuilder;
 import io.mq.shared.history.HistoryRecorder;
@@ -14,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
@@ -56,13 +59,13 @@ class WorkloadComparisonTest {
       @Override
       boolean isValid(List<Operation> history) {
         return history.stream()
-            .filter(o -> o.kind() == Kind.FINAL_READ && o.outcome() == Outcome.OK)
+            .filter(o -> o.f().equals("final-read") && o.outcome() == Outcome.OK)
             .allMatch(
                 read ->
                     canMake(
-                        Long.parseLong(read.value()),
+                        (Long) read.value(),
                         history.stream()
-                            .filter(o -> o.kind() == Kind.ADD && o.outcome() != Outcome.FAIL)
+                            .filter(o -> o.f().equals("add") && o.outcome() != Outcome.FAIL)
                             .filter(o -> o.callIndex() < read.returnIndex())
                             .toList(),
                         read));
@@ -74,7 +77,7 @@ class WorkloadComparisonTest {
         }
         Operation first = additions.getFirst();
         List<Operation> rest = additions.subList(1, additions.size());
-        return canMake(sum - Long.parseLong(first.value()), rest, read)
+        return canMake(sum - (Long) first.value(), rest, read)
             || (first.returnIndex() > read.callIndex() && canMake(sum, rest, read));
       }
     },
@@ -112,14 +115,13 @@ class WorkloadComparisonTest {
 
     abstract boolean isValid(List<Operation> history);
 
-    private static Stream<String> elementsOf(List<Operation> history) {
-      return history.stream().flatMap(o -> o.values().stream()).distinct();
+    private static Stream<Object> elementsOf(List<Operation> history) {
+      return history.stream().<Object>flatMap(o -> o.values().stream()).distinct();
     }
 
     private History history(SplittableRandom random) {
       String name = name().toLowerCase(Locale.ROOT).replace('_', '-');
-      HistoryBuilder builder =
-          new HistoryBuilder(new History.Header(1, name, OptionalLong.empty(), "ns"));
+      HistoryBuilder builder = new HistoryBuilder(History.Header.of(name, 1));
       new SimulatedClients(
               random,
               new HistoryRecorder(builder),
@@ -132,25 +134,25 @@ class WorkloadComparisonTest {
   }
 
   /** One element of a set that only grows. */
-  private record Element(String element, boolean isPresent) implements Model {
+  private record Element(Object element, boolean isPresent) implements Model {
     @Override
     public Optional<Model> after(Operation operation) {
       boolean isFound = operation.values().contains(element);
-      return switch (operation.kind()) {
-        case ADD -> Optional.of(isFound ? new Element(element, true) : this);
-        case READ -> Optional.<Model>of(this).filter(_ -> isPresent || !isFound);
+      return switch (operation.f()) {
+        case "add" -> Optional.of(isFound ? new Element(element, true) : this);
+        case "read" -> Optional.<Model>of(this).filter(_ -> isPresent || !isFound);
         default -> Optional.<Model>of(this).filter(_ -> isPresent == isFound);
       };
     }
   }
 
-  private record Message(String message, boolean isPut, boolean isDelivered) implements Model {
+  private record Message(Object message, boolean isPut, boolean isDelivered) implements Model {
     @Override
     public Optional<Model> after(Operation operation) {
       boolean isSame = message.equals(operation.value());
-      return switch (operation.kind()) {
-        case ENQUEUE -> Optional.of(isSame ? new Message(message, true, isDelivered) : this);
-        case DEQUEUE ->
+      return switch (operation.f()) {
+        case "enqueue" -> Optional.of(isSame ? new Message(message, true, isDelivered) : this);
+        case "dequeue" ->
             isSame
                 ? Optional.<Model>of(new Message(message, true, true)).filter(_ -> isPut)
                 : Optional.of(this);
@@ -159,10 +161,10 @@ class WorkloadComparisonTest {
     }
   }
 
-  private record Ids(Set<String> generated) implements Model {
+  private record Ids(Set<Object> generated) implements Model {
     @Override
     public Optional<Model> after(Operation operation) {
-      Set<String> more = new HashSet<>(generated);
+      Set<Object> more = new HashSet<>(generated);
       return more.add(operation.value()) || operation.outcome() == Outcome.UNKNOWN
           ? Optional.of(new Ids(more))
           : Optional.empty();
@@ -172,8 +174,8 @@ class WorkloadComparisonTest {
   private record Mutex(String holder) implements Model {
     @Override
     public Optional<Model> after(Operation operation) {
-      String expected = operation.kind() == Kind.ACQUIRE ? null : operation.process();
-      String next = operation.kind() == Kind.ACQUIRE ? operation.process() : null;
+      String expected = operation.f().equals("acquire") ? null : operation.process();
+      String next = operation.f().equals("acquire") ? operation.process() : null;
       return Optional.<Model>of(new Mutex(next)).filter(_ -> Objects.equals(holder, expected));
     }
   }
@@ -186,7 +188,7 @@ class WorkloadComparisonTest {
     for (int i = 0; i < HISTORIES; i++) {
       History history = workload.history(random);
       boolean isValid = workload.isValid(history.operations());
-      CheckReport report = new HistoryChecker(SETTINGS).check(history);
+      CheckReport report = Workloads.check(history, SETTINGS);
       assertEquals(isValid, report.violations().isEmpty(), () -> describe(history, report));
       for (Violation violation : report.violations()) {
         assertTrue(

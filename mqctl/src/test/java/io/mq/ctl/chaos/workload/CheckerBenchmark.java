@@ -1,5 +1,9 @@
-package io.mq.shared.check;
+package io.mq.ctl.chaos.workload;
 
+import io.mq.shared.check.CheckReport;
+import io.mq.shared.check.CheckSettings;
+import io.mq.shared.check.QueueChecker;
+import io.mq.shared.check.Verdict;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryBuilder;
 import io.mq.shared.history.HistoryReader;
@@ -9,7 +13,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
 /**
@@ -33,12 +36,11 @@ final class CheckerBenchmark {
   private static void checkRegisters(int values) {
     for (int seed = 1; seed <= 5; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
-      HistoryBuilder builder =
-          new HistoryBuilder(new History.Header(1, "lin-kv", OptionalLong.of(seed), "ns"));
+      HistoryBuilder builder = new HistoryBuilder(History.Header.of("lin-kv", 1));
       SimulatedObject registers = new SimulatedObject.Registers(random, 0, 50, values);
       new SimulatedClients(random, new HistoryRecorder(builder), registers, 20, 0.01).run(100_000);
       long start = System.nanoTime();
-      Verdict verdict = new HistoryChecker(CheckSettings.DEFAULT).check(builder.build()).verdict();
+      Verdict verdict = Workloads.check(builder.build(), CheckSettings.DEFAULT).verdict();
       System.out.printf(
           "seed %d: %d ms, %s%n", seed, (System.nanoTime() - start) / 1_000_000, verdict.line());
     }

@@ -1,7 +1,14 @@
-package io.mq.shared.check;
+package io.mq.ctl.chaos.workload;
 
+import io.mq.shared.check.CheckReport;
+import io.mq.shared.check.CheckSettings;
+import io.mq.shared.check.LinearizationSearch;
+import io.mq.shared.check.Model;
+import io.mq.shared.check.QueueChecker;
+import io.mq.shared.check.Verdict;
+import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -29,7 +36,7 @@ final class CheckerComparison {
     RandomHistories histories = new RandomHistories(new SplittableRandom(seed), largest, unique);
     QueueChecker checker = new QueueChecker(SETTINGS);
     long linearizable = 0;
-    Map<Violation.Kind, Long> violations = new EnumMap<>(Violation.Kind.class);
+    Map<Violation.Kind, Long> violations = new LinkedHashMap<>();
     for (long i = 0; i < count; i++) {
       List<Operation> history = histories.next();
       boolean right = BruteForceChecker.linearizable(history, Model.FifoQueue.EMPTY);

@@ -1,6 +1,6 @@
-package io.mq.shared.check;
+package io.mq.ctl.chaos.workload;
 
-import io.mq.shared.history.Operation.Kind;
+import io.mq.shared.history.Values;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -16,13 +15,14 @@ import java.util.random.RandomGenerator;
 /** What {@link SimulatedClients} use. Some of its results can be wrong. */
 abstract class SimulatedObject {
 
-  record Request(Kind kind, String name, String value) {}
+  record Request(String f, String name, Object value) {}
 
-  record Result(String value) {
+  record Result(Object value) {
     static final Optional<Result> DONE = Optional.of(new Result(null));
 
     static Optional<Result> of(Object value) {
-      return Optional.of(new Result(Objects.toString(value, null)));
+      return Optional.of(
+          new Result(value instanceof Integer number ? (Object) number.longValue() : value));
     }
   }
 
@@ -47,7 +47,7 @@ abstract class SimulatedObject {
 
   static final class Queue extends SimulatedObject {
 
-    private final Deque<String> messages = new ArrayDeque<>();
+    private final Deque<Object> messages = new ArrayDeque<>();
     private int puts;
 
     Queue(RandomGenerator random) {
@@ -57,13 +57,13 @@ abstract class SimulatedObject {
     @Override
     Request next(String process) {
       return random.nextInt(100) < 49
-          ? new Request(Kind.ENQUEUE, "orders", "message-" + puts++)
-          : new Request(Kind.DEQUEUE, "orders", null);
+          ? new Request("enqueue", "orders", "message-" + puts++)
+          : new Request("dequeue", "orders", null);
     }
 
     @Override
     Optional<Result> execute(Request request, String process) {
-      if (request.kind() == Kind.ENQUEUE) {
+      if (request.f().equals("enqueue")) {
         messages.addLast(request.value());
         return Result.DONE;
       }
@@ -75,7 +75,7 @@ abstract class SimulatedObject {
 
     private final int keys;
     private final int values;
-    private final Map<String, String> contents = new HashMap<>();
+    private final Map<String, Object> contents = new HashMap<>();
 
     Registers(RandomGenerator random, double errors, int keys, int values) {
       super(random, errors);
@@ -88,9 +88,9 @@ abstract class SimulatedObject {
       String key = "k" + random.nextInt(keys);
       String value = anyValue();
       return switch (random.nextInt(3)) {
-        case 0 -> new Request(Kind.READ, key, null);
-        case 1 -> new Request(Kind.WRITE, key, value);
-        default -> new Request(Kind.CAS, key, contents.getOrDefault(key, anyValue()) + " " + value);
+        case 0 -> new Request("read", key, null);
+        case 1 -> new Request("write", key, value);
+        default -> new Request("cas", key, List.of(contents.getOrDefault(key, anyValue()), value));
       };
     }
 
@@ -100,22 +100,22 @@ abstract class SimulatedObject {
 
     @Override
     Optional<Result> execute(Request request, String process) {
-      String content = errs() ? anyValue() : contents.get(request.name());
-      if (request.kind() == Kind.READ) {
+      Object content = errs() ? anyValue() : contents.get(request.name());
+      if (request.f().equals("read")) {
         return Result.of(content);
       }
-      String[] change = request.value().split(" ");
-      if (request.kind() == Kind.CAS && !change[0].equals(content)) {
+      List<?> change = Values.elements(request.value());
+      if (request.f().equals("cas") && !change.getFirst().equals(content)) {
         return Optional.empty();
       }
-      contents.put(request.name(), change[change.length - 1]);
+      contents.put(request.name(), change.getLast());
       return Result.DONE;
     }
   }
 
   static final class GrowingSet extends SimulatedObject {
 
-    private final List<String> elements = new ArrayList<>();
+    private final List<Object> elements = new ArrayList<>();
     private int added;
 
     GrowingSet(RandomGenerator random) {
@@ -125,32 +125,32 @@ abstract class SimulatedObject {
     @Override
     Request next(String process) {
       return switch (random.nextInt(4)) {
-        case 0, 1 -> new Request(Kind.ADD, "set", "e" + added++);
-        case 2 -> new Request(Kind.READ, "set", null);
-        default -> new Request(Kind.FINAL_READ, "set", null);
+        case 0, 1 -> new Request("add", "set", "e" + added++);
+        case 2 -> new Request("read", "set", null);
+        default -> new Request("final-read", "set", null);
       };
     }
 
     @Override
     Optional<Result> execute(Request request, String process) {
-      if (request.kind() == Kind.ADD) {
+      if (request.f().equals("add")) {
         elements.add(request.value());
         return Result.DONE;
       }
-      List<String> found = new ArrayList<>(elements);
+      List<Object> found = new ArrayList<>(elements);
       if (errs()) {
         found.add("e" + random.nextInt(5));
       }
       if (errs() && !found.isEmpty()) {
         found.remove(random.nextInt(found.size()));
       }
-      return Result.of(String.join(" ", found));
+      return Result.of(found);
     }
   }
 
   static final class Counter extends SimulatedObject {
 
-    private int sum;
+    private long sum;
 
     Counter(RandomGenerator random) {
       super(random, 0.2);
@@ -159,14 +159,14 @@ abstract class SimulatedObject {
     @Override
     Request next(String process) {
       return random.nextInt(3) == 0
-          ? new Request(Kind.FINAL_READ, "counter", null)
-          : new Request(Kind.ADD, "counter", Integer.toString(random.nextInt(10) - 5));
+          ? new Request("final-read", "counter", null)
+          : new Request("add", "counter", random.nextInt(10) - 5L);
     }
 
     @Override
     Optional<Result> execute(Request request, String process) {
-      if (request.kind() == Kind.ADD) {
-        sum += Integer.parseInt(request.value());
+      if (request.f().equals("add")) {
+        sum += (Long) request.value();
         return Result.DONE;
       }
       return Result.of(errs() ? sum + random.nextInt(5) : sum);
@@ -176,8 +176,8 @@ abstract class SimulatedObject {
   /** Delivers messages at random, and refuses the final read until all have been delivered. */
   static final class RedeliveringQueue extends SimulatedObject {
 
-    private final List<String> messages = new ArrayList<>();
-    private final Set<String> delivered = new HashSet<>();
+    private final List<Object> messages = new ArrayList<>();
+    private final Set<Object> delivered = new HashSet<>();
     private int puts;
 
     RedeliveringQueue(RandomGenerator random) {
@@ -187,21 +187,21 @@ abstract class SimulatedObject {
     @Override
     Request next(String process) {
       return switch (random.nextInt(5)) {
-        case 0, 1 -> new Request(Kind.ENQUEUE, "jobs", "m" + puts++);
-        case 2, 3 -> new Request(Kind.DEQUEUE, "jobs", null);
-        default -> new Request(Kind.FINAL_READ, "jobs", null);
+        case 0, 1 -> new Request("enqueue", "jobs", "m" + puts++);
+        case 2, 3 -> new Request("dequeue", "jobs", null);
+        default -> new Request("final-read", "jobs", null);
       };
     }
 
     @Override
     Optional<Result> execute(Request request, String process) {
-      return switch (request.kind()) {
-        case ENQUEUE -> {
+      return switch (request.f()) {
+        case "enqueue" -> {
           messages.add(request.value());
           yield Result.DONE;
         }
-        case DEQUEUE -> {
-          String message =
+        case "dequeue" -> {
+          Object message =
               messages.isEmpty() ? null : messages.get(random.nextInt(messages.size()));
           delivered.add(message);
           yield errs() ? Result.of("m" + random.nextInt(4)) : Result.of(message);
@@ -221,7 +221,7 @@ abstract class SimulatedObject {
 
     @Override
     Request next(String process) {
-      return new Request(Kind.GENERATE, "ids", null);
+      return new Request("generate", "ids", null);
     }
 
     @Override
@@ -242,12 +242,12 @@ abstract class SimulatedObject {
 
     @Override
     Request next(String process) {
-      return new Request(believers.remove(process) ? Kind.RELEASE : Kind.ACQUIRE, "lock", null);
+      return new Request(believers.remove(process) ? "release" : "acquire", "lock", null);
     }
 
     @Override
     Optional<Result> execute(Request request, String process) {
-      if (request.kind() == Kind.RELEASE) {
+      if (request.f().equals("release")) {
         holder = null;
         return Result.DONE;
       }

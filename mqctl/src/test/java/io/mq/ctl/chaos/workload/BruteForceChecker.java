@@ -1,5 +1,6 @@
-package io.mq.shared.check;
+package io.mq.ctl.chaos.workload;
 
+import io.mq.shared.check.Model;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import java.util.ArrayList;

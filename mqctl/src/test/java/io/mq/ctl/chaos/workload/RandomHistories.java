@@ -1,4 +1,4 @@
-package io.mq.shared.check;
+package io.mq.ctl.chaos.workload;
 
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;

@@ -1,8 +1,8 @@
-package io.mq.shared.check;
+package io.mq.ctl.chaos.workload;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.EnumSet;
+import io.mq.shared.check.Violation;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +24,7 @@ class CheckerComparisonTest {
   /** Requires all kinds of violations, and linearizable histories. */
   private static void assertCovers(CheckerComparison.Result result) {
     Set<Violation.Kind> needed =
-        EnumSet.of(
+        Set.of(
             Violation.Kind.PHANTOM,
             Violation.Kind.BEFORE_PUT,
             Violation.Kind.DUPLICATE,

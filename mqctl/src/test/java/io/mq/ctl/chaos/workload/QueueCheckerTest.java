@@ -1,8 +1,14 @@
-package io.mq.shared.check;
+package io.mq.ctl.chaos.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.mq.shared.check.Accounting;
+import io.mq.shared.check.CheckReport;
+import io.mq.shared.check.CheckSettings;
+import io.mq.shared.check.QueueChecker;
+import io.mq.shared.check.Verdict;
+import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,16 +1,20 @@
-package io.mq.shared.check;
+package io.mq.ctl.chaos.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.shared.check.CheckReport;
+import io.mq.shared.check.CheckSettings;
+import io.mq.shared.check.QueueChecker;
+import io.mq.shared.check.Verdict;
+import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryBuilder;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,8 +81,7 @@ class LargeHistoryTest {
     History history = simulate(random, "lin-kv", registers, OPERATIONS, 0.01, 20);
 
     assertEquals(
-        new Verdict.Ok(OPERATIONS),
-        new HistoryChecker(CheckSettings.DEFAULT).check(history).verdict());
+        new Verdict.Ok(OPERATIONS), Workloads.check(history, CheckSettings.DEFAULT).verdict());
   }
 
   @Test
@@ -102,7 +105,7 @@ class LargeHistoryTest {
     operations.set(operations.indexOf(read), returning(read, overwritten.value()));
     History history = new History(correct.header(), operations, List.of(), false);
 
-    Verdict verdict = new HistoryChecker(CheckSettings.DEFAULT).check(history).verdict();
+    Verdict verdict = Workloads.check(history, CheckSettings.DEFAULT).verdict();
 
     Violation violation = assertInstanceOf(Verdict.Violated.class, verdict).violation();
     assertEquals(Violation.Kind.STALE_READ, violation.kind());
@@ -127,8 +130,7 @@ class LargeHistoryTest {
       int operations,
       double unknown,
       int clients) {
-    HistoryBuilder builder =
-        new HistoryBuilder(new History.Header(1, workload, OptionalLong.empty(), "ns"));
+    HistoryBuilder builder = new HistoryBuilder(History.Header.of(workload, 1));
     new SimulatedClients(random, new HistoryRecorder(builder), object, clients, unknown)
         .run(operations);
     return builder.build();
@@ -152,7 +154,7 @@ class LargeHistoryTest {
     throw new AssertionError("no empty get after " + first.describe());
   }
 
-  private static Operation returning(Operation o, String value) {
+  private static Operation returning(Operation o, Object value) {
     return new Operation(
         o.op(),
         o.process(),

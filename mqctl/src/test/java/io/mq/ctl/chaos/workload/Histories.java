@@ -1,10 +1,10 @@
-package io.mq.shared.check;
+package io.mq.ctl.chaos.workload;
 
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
+import io.mq.shared.history.Values;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Parses histories from diagrams with one line per operation and time from left to right:
@@ -41,12 +41,12 @@ final class Histories {
             case 'x' -> Outcome.FAIL;
             default -> Outcome.UNKNOWN;
           };
-      String value = words.length < 3 || words[2].equals("-") ? null : words[2].replace(',', ' ');
+      Object value = words.length < 3 || words[2].equals("-") ? null : value(words[1], words[2]);
       operations.add(
           operation(
               row,
               words[0],
-              kind(words[1]),
+              f(words[1]),
               value,
               outcome,
               (long) call * lines.size() + row,
@@ -57,13 +57,20 @@ final class Histories {
     return operations;
   }
 
-  private static Operation.Kind kind(String word) {
+  private static Object value(String word, String text) {
+    if (word.equals("put") || word.equals("get")) {
+      return text;
+    }
+    return text.contains(",") ? Values.ofWords(text.replace(',', ' ')) : Values.ofText(text);
+  }
+
+  private static String f(String word) {
     return switch (word) {
-      case "put" -> Operation.Kind.ENQUEUE;
-      case "get" -> Operation.Kind.DEQUEUE;
-      case "create" -> Operation.Kind.CREATE_TOPIC;
-      case "final" -> Operation.Kind.FINAL_READ;
-      default -> Operation.Kind.valueOf(word.toUpperCase(Locale.ROOT));
+      case "put" -> "enqueue";
+      case "get" -> "dequeue";
+      case "create" -> "create-topic";
+      case "final" -> "final-read";
+      default -> word;
     };
   }
 
@@ -72,28 +79,30 @@ final class Histories {
       int number,
       String process,
       Operation.Kind kind,
-      String value,
+      Object value,
       Outcome outcome,
       long call,
       long end) {
-    return operation(number, process, kind, value, outcome, call, end, 1);
+    return operation(number, process, kind.toString(), value, outcome, call, end, 1);
   }
 
   private static Operation operation(
       int number,
       String process,
-      Operation.Kind kind,
-      String value,
+      String f,
+      Object value,
       Outcome outcome,
       long call,
       long end,
       int perMilli) {
+    boolean isArgument = List.of("enqueue", "write", "cas", "add").contains(f);
     return new Operation(
         number,
         process,
-        kind,
+        f,
         TOPIC,
-        value,
+        isArgument ? value : f.equals("echo") ? TOPIC : null,
+        isArgument ? null : value,
         outcome,
         call,
         call / perMilli * 1_000_000,

@@ -1,0 +1,77 @@
+package io.mq.ctl.chaos.workload;
+
+import io.mq.ctl.cluster.ClusterException;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.random.RandomGenerator;
+
+/** Performs the operations of one run. Thread-safe. */
+public interface Generator {
+
+  /**
+   * Creates what the clients need.
+   *
+   * @return true if that has shown that the system serves; else the run waits for {@link #isServed}
+   * @throws ClusterException if that fails
+   */
+  default boolean prepare(Session client) throws InterruptedException {
+    return false;
+  }
+
+  /** Performs the next operation of a client. */
+  void operate(Session client, RandomGenerator random);
+
+  /** Performs the next operation of a client that takes nothing. */
+  default void look(Session reader) {}
+
+  /** Returns true if the system has just acknowledged a change and returned data. */
+  boolean isServed(Session client);
+
+  /**
+   * Reads everything that is left, so that data which is missing after that is provably lost.
+   *
+   * @param clients connects a client to the node with that index
+   * @param idleMillis the time to converge, and after which to give up if no operation succeeds
+   */
+  default Drained drain(IntFunction<Session> clients, long idleMillis) throws InterruptedException {
+    return Drained.COMPLETE;
+  }
+
+  /**
+   * What was left.
+   *
+   * @param problem why something could not be read; empty if all was
+   */
+  record Drained(int messages, String problem) {
+
+    static final Drained COMPLETE = new Drained(0, "");
+
+    Drained plus(Drained other) {
+      return new Drained(messages + other.messages, problem.isEmpty() ? other.problem : problem);
+    }
+  }
+
+  /** Returns the keys that the clients use. */
+  List<String> keys();
+
+  /** Returns a generator whose clients repeat one operation on one key. */
+  static Generator repeating(String key, Function<Session, Reply> operation) {
+    return new Generator() {
+      @Override
+      public void operate(Session client, RandomGenerator random) {
+        var _ = operation.apply(client);
+      }
+
+      @Override
+      public boolean isServed(Session client) {
+        return operation.apply(client).isOk();
+      }
+
+      @Override
+      public List<String> keys() {
+        return List.of(key);
+      }
+    };
+  }
+}

@@ -1,0 +1,83 @@
+package io.mq.ctl.chaos.workload;
+
+import io.mq.shared.check.Findings;
+import io.mq.shared.history.History;
+import io.mq.shared.history.Operation;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** What clients do, and what must hold for their history. Has no state. */
+public interface Workload {
+
+  /**
+   * The size of a run.
+   *
+   * @param prefix of all keys, because keys of earlier runs may still exist
+   * @param keys the number of topics, registers or locks
+   */
+  record Setup(String prefix, int keys, int nodes) {
+
+    /** Returns k1, k2 and so on, with the prefix. */
+    public List<String> numberedKeys() {
+      return IntStream.rangeClosed(1, keys).mapToObj(i -> prefix + "k" + i).toList();
+    }
+  }
+
+  /** Returns the name for {@code --workload}: that of Maelstrom, if it has the same workload. */
+  String name();
+
+  /** Returns the name in a history, which differs if another workload has the same checker. */
+  default String nameInHistory() {
+    return name();
+  }
+
+  /** Returns all operations. */
+  List<Call> calls();
+
+  /** Returns false if histories can be checked but not recorded. */
+  default boolean isRunnable() {
+    return true;
+  }
+
+  /** Returns true if clients put and get messages, which mqnode and RRMQ programs support. */
+  default boolean isOfQueues() {
+    return false;
+  }
+
+  /** Returns the requests that each Maelstrom node gets after {@code init}. */
+  default List<Request> introduction(List<String> nodes) {
+    return List.of();
+  }
+
+  /** Creates the generator of one run. */
+  Generator generator(Setup setup);
+
+  /** Reports what is wrong with a history, or why that cannot be decided. */
+  void check(History history, Findings findings);
+
+  /** Returns what a check without findings proves, such as {@code all ids unique}. */
+  String promise();
+
+  /** Returns the call with this name in a history. */
+  default Optional<Call> call(String f) {
+    return calls().stream().filter(call -> call.f().equals(f)).findFirst();
+  }
+
+  /** Returns a line such as {@code c3 acquire k1 on n1: 11.90 ms to 12.30 ms, ok}. */
+  default String describe(Operation operation) {
+    return call(operation.f()).map(call -> call.describe(operation)).orElseGet(operation::describe);
+  }
+
+  /** Groups the operations by their keys, each group in the order of the calls. */
+  static Map<String, List<Operation>> byKey(History history) {
+    Map<String, List<Operation>> keys = new LinkedHashMap<>();
+    for (Operation operation : history.operations()) {
+      keys.computeIfAbsent(operation.topic(), _ -> new ArrayList<>()).add(operation);
+    }
+    return keys;
+  }
+}

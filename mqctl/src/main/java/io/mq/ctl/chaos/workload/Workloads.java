@@ -1,0 +1,98 @@
+package io.mq.ctl.chaos.workload;
+
+import io.mq.ctl.cluster.ClusterException;
+import io.mq.shared.check.CheckReport;
+import io.mq.shared.check.CheckSettings;
+import io.mq.shared.check.Findings;
+import io.mq.shared.history.History;
+import io.mq.shared.history.Operation;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** The table of all workloads. */
+public final class Workloads {
+
+  private static final List<Workload> ALL =
+      new CopyOnWriteArrayList<>(
+          List.of(
+              QueueWorkload.QUEUE,
+              QueueWorkload.SQS,
+              new AtLeastOnceQueueWorkload(),
+              new RegisterWorkload(),
+              SetWorkload.G_SET,
+              SetWorkload.BROADCAST,
+              CounterWorkload.G_COUNTER,
+              CounterWorkload.PN_COUNTER,
+              new UniqueIdWorkload(),
+              new EchoWorkload(),
+              new LockWorkload()));
+
+  private Workloads() {}
+
+  /** Adds a workload for a test, and returns what removes it. */
+  static Runnable register(Workload workload) {
+    ALL.add(workload);
+    return () -> ALL.remove(workload);
+  }
+
+  /** Returns the names of the workloads that can be run. */
+  public static List<String> names() {
+    return ALL.stream().filter(Workload::isRunnable).map(Workload::name).toList();
+  }
+
+  /**
+   * Returns a workload that can be run. Ignores case, and takes an underscore for a dash.
+   *
+   * @throws ClusterException if there is none of that name
+   */
+  public static Workload named(String name) {
+    return ALL.stream()
+        .filter(each -> each.isRunnable() && each.name().equalsIgnoreCase(name.replace('_', '-')))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                ClusterException.usage(
+                    "the workload is one of %s; got \"%s\"."
+                        .formatted(String.join(", ", names()), name)));
+  }
+
+  private static Optional<Workload> of(History history) {
+    return ALL.stream().filter(each -> each.name().equals(history.header().workload())).findFirst();
+  }
+
+  /** Returns a line about one operation of a history, in the words of its workload. */
+  public static String describe(History history, Operation operation) {
+    return of(history).map(workload -> workload.describe(operation)).orElseGet(operation::describe);
+  }
+
+  /** Checks a history. The verdict is undecided if its workload is unknown. */
+  public static CheckReport check(History history, CheckSettings settings) {
+    Findings findings = new Findings(settings);
+    Optional<Workload> workload = of(history);
+    Optional<String> problem =
+        workload.isEmpty()
+            ? Optional.of("cannot check the workload " + history.header().workload())
+            : foreignOperation(history, workload.get());
+    if (problem.isPresent()) {
+      findings.undecided(problem.get());
+      return findings.report(history.operations(), "");
+    }
+    workload.get().check(history, findings);
+    Availability.check(history, workload.get(), findings);
+    return findings.report(history.operations(), workload.get().promise());
+  }
+
+  /** Finds a misspelled operation. In format 1, all workloads shared one list of operations. */
+  private static Optional<String> foreignOperation(History history, Workload workload) {
+    List<String> known = workload.calls().stream().map(Call::f).toList();
+    return history.operations().stream()
+        .map(Operation::f)
+        .filter(f -> history.header().version() > 1 && !known.contains(f))
+        .findFirst()
+        .map(
+            f ->
+                "the workload %s has the operations %s; got \"%s\""
+                    .formatted(workload.name(), String.join(", ", known), f));
+  }
+}
