@@ -83,14 +83,14 @@ record Recovery(long millis, boolean isServing, String problem, boolean isStarve
       long stallMillis)
       throws InterruptedException {
     try (StarvationMeter meter = StarvationMeter.start()) {
-      return await(system, workload, clients, timeoutMillis, stallMillis, meter::lostMillis);
+      return await(system, generator, clients, timeoutMillis, stallMillis, meter::lostMillis);
     }
   }
 
   /** The same; {@code lost} tells for how many milliseconds mqctl has not run since the call. */
   static Recovery await(
       SystemUnderTest system,
-      Workload workload,
+      Generator generator,
       IntFunction<RecordedClient> clients,
       long timeoutMillis,
       long stallMillis,

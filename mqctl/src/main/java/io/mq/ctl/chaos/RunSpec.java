@@ -44,6 +44,11 @@ public record RunSpec(
     if (!workload.kind().equals(defaults.kind())) {
       command.append(" --workload ").append(workload.kind());
     }
+    workload
+        .options()
+        .forEach(
+            option ->
+                command.append(" --").append(option.name()).append(' ').append(option.value()));
     if (workload.clients() != defaults.clients()) {
       command.append(" -c ").append(workload.clients());
     }

@@ -3,6 +3,7 @@ package io.mq.ctl.chaos;
 import io.mq.ctl.chaos.InvariantChecker.Breach;
 import io.mq.ctl.chaos.InvariantChecker.Kind;
 import io.mq.ctl.chaos.Timeline.Leader;
+import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.chaos.workload.Generator.Drained;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Verdict;
@@ -224,6 +225,15 @@ public record RunVerdict(
     }
     if (history.report().verdict() instanceof Verdict.Undecided(String reason)) {
       return Optional.of(reason);
+    }
+    // Nodes that need no messages, such as a good generator of ids, pass Maelstrom's partitions.
+    // None can have escaped, because mqctl carries them all.
+    if (history.history().header().options().containsKey(Availability.MAELSTROM)
+        && !facts.faults().isEmpty()
+        && facts.faults().stream()
+            .allMatch(
+                fault -> fault.plan().kind().equals("partition") && fault.evidence().isPresent())) {
+      return facts.unprovenFault();
     }
     Optional<String> network = nodes == 1 ? Optional.empty() : facts.ineffectiveNetwork();
     return facts.unprovenFault().or(() -> network).or(facts::ineffectiveFaults);

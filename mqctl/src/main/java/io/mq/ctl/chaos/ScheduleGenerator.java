@@ -13,7 +13,26 @@ public final class ScheduleGenerator {
   /** How often a second fault of another kind overlaps the first. */
   private static final int OVERLAP_PERCENT = 25;
 
+  /** Maelstrom's default time between the beginning of a partition, its end, and the next one. */
+  private static final long MAELSTROM_MILLIS = 10_000;
+
   private ScheduleGenerator() {}
+
+  /**
+   * Plans partitions of ten seconds, with ten seconds between them. The first begins after five, so
+   * that it ends within a run of twenty.
+   */
+  public static Schedule partitionsOfMaelstrom(long seed, Traits system, long durationMillis) {
+    Random random = new Random(seed);
+    List<PlannedFault> faults = new ArrayList<>();
+    for (long at = MAELSTROM_MILLIS / 2;
+        at + MAELSTROM_MILLIS / 4 <= durationMillis;
+        at += 2 * MAELSTROM_MILLIS) {
+      PlannedFault shape = plan(system.fault("partition"), random, system, at, MAELSTROM_MILLIS);
+      faults.add(PlannedFault.at(at, shape.kind(), shape.nodes(), MAELSTROM_MILLIS));
+    }
+    return new Schedule(OptionalLong.of(seed), durationMillis, faults);
+  }
 
   /** Plans faults that mostly end before the next one begins. */
   public static Schedule generate(

@@ -14,12 +14,16 @@ import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.Progress;
 import io.mq.ctl.cluster.Threads;
 import io.mq.ctl.report.Report;
+import io.mq.ctl.script.Words;
 import io.mq.ctl.systems.MaelstromSystem;
 import io.mq.ctl.systems.Systems;
 import io.mq.shared.config.ClusterFile;
 import io.mq.shared.config.ClusterFileReader;
 import io.mq.shared.config.ConfigException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -64,9 +68,10 @@ final class ChaosLauncher {
     if (spec.maelstrom().isPresent()) {
       int size = spec.nodes().orElse(Clusters.DEFAULT_SIZE);
       Schedule schedule = plan(planner, MaelstromSystem.traits(size));
-      List<String> program = List.of(spec.maelstrom().get().strip().split("\\s+"));
+      List<String> program = commandOf(spec.maelstrom().get());
       try (SystemUnderTest system =
-          MaelstromSystem.start(program, size, settings.workload().workload())) {
+          MaelstromSystem.start(
+              program, size, settings.workload().workload(), schedule.seed().orElse(seed))) {
         return run(system, schedule);
       }
     }
@@ -115,6 +120,29 @@ final class ChaosLauncher {
             }
           });
     }
+  }
+
+  /**
+   * Splits a command into words as a shell does. If its first words together name a file, they are
+   * the program, so that a path with spaces needs no second pair of quotes.
+   */
+  private static List<String> commandOf(String text) {
+    String line = text.strip();
+    List<String> words = new ArrayList<>();
+    int end = line.length();
+    while (end > 0 && !Files.isRegularFile(Path.of(line.substring(0, end)))) {
+      end = Math.max(0, line.lastIndexOf(' ', end - 1));
+    }
+    if (end > 0) {
+      words.add(line.substring(0, end));
+    }
+    Words.Scan rest = Words.scan(line.substring(end));
+    rest.words().forEach(word -> words.add(word.text()));
+    if (words.isEmpty() || rest.openQuote().isPresent()) {
+      throw ClusterException.usage(
+          "--maelstrom needs a command, with all its quotes closed; got \"" + text + "\".");
+    }
+    return words;
   }
 
   private static Schedule plan(Planner planner, Traits system) throws ConfigException {

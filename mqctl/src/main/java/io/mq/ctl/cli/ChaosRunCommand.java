@@ -8,9 +8,11 @@ import io.mq.ctl.chaos.ScheduleFile;
 import io.mq.ctl.chaos.ScheduleGenerator;
 import io.mq.ctl.chaos.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.WorkloadPlan;
+import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cluster.ClusterException;
+import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.ProgramState;
 import io.mq.ctl.systems.Systems;
 import io.mq.shared.config.ClusterFileReader;
@@ -111,7 +113,7 @@ final class ChaosRunCommand extends BaseCommand {
   @Option(
       names = {"-c", "--clients"},
       paramLabel = "N",
-      description = "Number of clients (default: 8)")
+      description = "Number of clients (default: 8, and at least one for each node)")
   int clients = 8;
 
   @Option(
@@ -148,6 +150,12 @@ final class ChaosRunCommand extends BaseCommand {
   int minimum = 100;
 
   @Option(
+      names = "--availability",
+      paramLabel = "SHARE",
+      description = "Requests that must succeed: total, or a number from 0 to 1")
+  String availability;
+
+  @Option(
       names = "--runs",
       paramLabel = "DIR",
       description = "Parent of the folders of the runs (default: runs)")
@@ -182,8 +190,15 @@ final class ChaosRunCommand extends BaseCommand {
     }
     checkOptions();
     long[] seeds = seeds("--seed", seed);
+    List<WorkloadPlan.Option> options =
+        availability == null
+            ? List.of()
+            : List.of(new WorkloadPlan.Option(Availability.OPTION, availability));
+    if (!isGiven("--clients")) {
+      clients = Math.max(clients, size()); // Each client stays with one node.
+    }
     WorkloadPlan plan =
-        new WorkloadPlan(workload, clients, rate, topics, sessions, timeoutMillis, List.of());
+        new WorkloadPlan(workload, clients, rate, topics, sessions, timeoutMillis, options);
     RunSpec spec =
         new RunSpec(
             Optional.ofNullable(nodes),
@@ -222,6 +237,17 @@ final class ChaosRunCommand extends BaseCommand {
     }
   }
 
+  /** Returns the number of nodes under test. */
+  private int size() throws ConfigException {
+    if (file != null) {
+      return new ClusterFileReader(_ -> {}).read(file).nodes().size();
+    }
+    if (nodes != null || maelstrom != null) {
+      return Objects.requireNonNullElse(nodes, Clusters.DEFAULT_SIZE);
+    }
+    return cluster().state().nodes().size();
+  }
+
   private void checkOptions() {
     workload = Workloads.named(workload).name();
     for (String option : List.of("--faults", "--interval", "--for")) {
@@ -232,6 +258,10 @@ final class ChaosRunCommand extends BaseCommand {
     requireRange("-c", clients, 1, WorkloadPlan.MAX_CLIENTS);
     requireRange("--rate", rate, 0, Integer.MAX_VALUE);
     requireRange("--topics", topics, 1, Integer.MAX_VALUE);
+    if (availability != null && Availability.parse(availability).isEmpty()) {
+      throw ClusterException.usage(
+          "--availability must be total or a number from 0 to 1; got \"" + availability + "\".");
+    }
     if (interval.millis() < MIN_INTERVAL_MILLIS) {
       throw ClusterException.usage("--interval must be 100ms or more; got " + interval + ".");
     }
@@ -274,6 +304,14 @@ final class ChaosRunCommand extends BaseCommand {
     if (schedule == null && duration == null) {
       duration = TimeSpan.parse("20s");
     }
+    // Maelstrom demands every echo. It has only partitions, which do not keep a node from
+    // answering.
+    if (availability == null
+        && workload.equals("echo")
+        && schedule == null
+        && List.of("none", "partition").containsAll(faults)) {
+      availability = "total";
+    }
   }
 
   private boolean isGiven(String option) {
@@ -302,6 +340,12 @@ final class ChaosRunCommand extends BaseCommand {
       Schedule read = ScheduleFile.read(schedule);
       read = isGiven("--seed") ? read.withSeed(seedOfRun) : read;
       return millis.map(read::withDuration).orElse(read);
+    }
+    if (maelstrom != null
+        && faults.equals(List.of("partition"))
+        && !isGiven("--interval")
+        && !isGiven("--for")) {
+      return ScheduleGenerator.partitionsOfMaelstrom(seedOfRun, system, millis.orElseThrow());
     }
     List<String> kinds = faults.equals(List.of("none")) ? List.of() : faults;
     return ScheduleGenerator.generate(

@@ -1,7 +1,8 @@
 package io.mq.ctl.systems;
 
 import io.mq.ctl.chaos.SystemUnderTest.Client;
-import io.mq.ctl.chaos.SystemUnderTest.Reply;
+import io.mq.ctl.chaos.workload.Reply;
+import io.mq.ctl.chaos.workload.Request;
 import io.mq.shared.history.Operation;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -34,9 +35,9 @@ final class LeaderClient implements Client {
 
   /** Sends a request again only after a definite refusal, so that it takes effect at most once. */
   @Override
-  public Reply invoke(Operation.Kind kind, String key, String value, int timeoutMillis) {
+  public Reply invoke(Request request, int timeoutMillis) {
     long startNanos = System.nanoTime();
-    Reply reply = clients.apply(node).invoke(kind, key, value, timeoutMillis);
+    Reply reply = clients.apply(node).invoke(request, timeoutMillis);
     if (reply.outcome() != Operation.Outcome.FAIL || !reply.error().startsWith(UNAVAILABLE)) {
       return reply;
     }
@@ -45,7 +46,7 @@ final class LeaderClient implements Client {
     long leftMillis = timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     return node.equals(refusing) || leftMillis <= 0
         ? reply
-        : clients.apply(node).invoke(kind, key, value, (int) leftMillis);
+        : clients.apply(node).invoke(request, (int) leftMillis);
   }
 
   @Override

@@ -30,6 +30,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -39,6 +40,7 @@ import java.util.stream.Collectors;
 final class MaelstromNetwork implements AutoCloseable {
 
   private static final long LEASE_MILLIS = TimeUnit.HOURS.toMillis(1);
+  private static final Pattern CLIENT = Pattern.compile("c[0-9]+");
 
   /** Delivers messages to nodes. */
   interface Receiver {
@@ -51,7 +53,7 @@ final class MaelstromNetwork implements AutoCloseable {
   private final BiConsumer<NodeId, Role> onRole;
   private final MessageRecorder recorder;
   private final Map<String, Request> requests = new ConcurrentHashMap<>();
-  private final MaelstromServices services = new MaelstromServices(1);
+  private final MaelstromServices services;
   private final RaftRoles roles = new RaftRoles();
   private final SortedSet<MessageType> sentTypes = new ConcurrentSkipListSet<>();
   private final Collection<NodeId> nodes;
@@ -62,13 +64,19 @@ final class MaelstromNetwork implements AutoCloseable {
   /**
    * Creates a network.
    *
+   * @param seed of the random choices of the services
    * @param record the file for all messages
    * @param onRole called when the role of a node changes
    */
   MaelstromNetwork(
-      Collection<NodeId> nodes, Path record, Receiver receiver, BiConsumer<NodeId, Role> onRole)
+      Collection<NodeId> nodes,
+      long seed,
+      Path record,
+      Receiver receiver,
+      BiConsumer<NodeId, Role> onRole)
       throws IOException {
     this.nodes = nodes;
+    this.services = new MaelstromServices(seed);
     this.receiver = receiver;
     this.onRole = onRole;
     this.recorder = new MessageRecorder(record);
@@ -119,6 +127,7 @@ final class MaelstromNetwork implements AutoCloseable {
    */
   void send(NodeId from, String line) throws IOException {
     JsonObject message = Json.parse(line);
+    var _ = message.text("src"); // The receiver needs it for its answer.
     String to = message.text("dest");
     JsonObject body = message.object("body");
     Optional<NodeId> node = NodeId.parseFromZero(to).filter(nodes::contains);
@@ -129,9 +138,13 @@ final class MaelstromNetwork implements AutoCloseable {
     recorder.record(line, false, 0);
     if (MaelstromServices.NAMES.contains(to)) {
       Map<String, Object> answer = new LinkedHashMap<>(services.handle(to, from.toString(), body));
-      answer.put("in_reply_to", body.number("msg_id", 0));
+      answer.put("in_reply_to", body.fields().get("msg_id"));
       deliver(to, from, answer);
       return;
+    }
+    if (!CLIENT.matcher(to).matches()) {
+      throw message.wrong(
+          "dest", "a node, a client or one of " + String.join(", ", MaelstromServices.NAMES));
     }
     Request request = requests.get(to + " " + body.number("in_reply_to", -1));
     if (request != null) {
@@ -213,9 +226,9 @@ final class MaelstromNetwork implements AutoCloseable {
     nodes.forEach(node -> faults.of(node).clearAll());
   }
 
-  /** Writes what is buffered to the file. */
-  void flush() throws IOException {
-    recorder.flush();
+  /** Copies the file of all messages. */
+  void copyRecord(Path target) throws IOException {
+    recorder.copyTo(target);
   }
 
   @Override

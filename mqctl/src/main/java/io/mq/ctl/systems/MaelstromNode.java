@@ -5,10 +5,9 @@ import io.mq.ctl.cluster.NodeRecord;
 import io.mq.ctl.cluster.ProcessIdentity;
 import io.mq.ctl.cluster.ProcessIdentity.Signal;
 import io.mq.shared.id.NodeId;
-import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -36,13 +35,15 @@ final class MaelstromNode {
   private final Consumer<String> output;
   private final Consumer<String> crashed;
   private volatile Process process;
+  private volatile OutputLines printed = new OutputLines();
   private volatile BlockingQueue<String> unread;
 
   /**
    * Prepares a node.
    *
    * @param output gets each line that it writes
-   * @param crashed gets the reason when the process ends without being stopped
+   * @param crashed gets the reason when the process ends without being stopped, or floods its
+   *     output
    */
   MaelstromNode(
       NodeId id,
@@ -72,6 +73,7 @@ final class MaelstromNode {
         new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
     BlockingQueue<String> lines = new ArrayBlockingQueue<>(MAX_UNREAD);
     unread = lines;
+    printed = new OutputLines();
     process = started;
     Thread writer = Thread.ofVirtual().name(id + " input").start(() -> write(started, lines));
     Thread.ofVirtual().name(id + " output").start(() -> read(started));
@@ -106,11 +108,20 @@ final class MaelstromNode {
   }
 
   private void read(Process process) {
-    try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
-      lines.lines().forEach(output);
-    } catch (IOException | UncheckedIOException e) {
+    try (InputStream in = process.getInputStream()) {
+      if (!printed.read(in, output)) {
+        crashed.accept(
+            "%s printed more than %d MiB without a newline"
+                .formatted(id, OutputLines.MAX_LINE_BYTES >> 20));
+      }
+    } catch (IOException e) {
       // The process has ended.
     }
+  }
+
+  /** Returns true if the node seems to have printed a whole message, but no newline after it. */
+  boolean lacksNewline() {
+    return printed.unfinished().strip().endsWith("}");
   }
 
   /** Delivers a message. It is lost if the node is down or does not read. */

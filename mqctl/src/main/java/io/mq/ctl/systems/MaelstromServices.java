@@ -1,14 +1,15 @@
 package io.mq.ctl.systems;
 
+import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 
 /**
  * The services that Maelstrom offers to nodes: {@code lin-kv} is linearizable. {@code seq-kv} is
@@ -21,115 +22,117 @@ final class MaelstromServices {
   static final List<String> NAMES = List.of("lin-kv", "seq-kv", "lww-kv", "lin-tso");
 
   private static final int MAX_VERSIONS = 32;
-  private static final int REPLICAS = 5;
 
-  /** A written value with the time of the write, which decides between replicas. */
+  /** A written value, which may be null, with the time that decides between replicas. */
   private record Entry(Object value, long time) {}
 
-  /** The changed store, if it changed, and the answer. */
-  private record Result(Optional<Map<Object, Entry>> next, Map<String, Object> answer) {}
+  /** What a request writes to its key, if anything, and the answer. */
+  private record Result(Optional<Entry> written, Map<String, Object> answer) {}
 
   private final Random random;
-  private Map<Object, Entry> linear = Map.of();
+  private final Map<Object, Entry> linear = new HashMap<>();
 
-  /** The last states of the sequential store, oldest first, and the number of the oldest. */
-  private final List<Map<Object, Entry>> versions = new ArrayList<>(List.of(Map.of()));
+  /** For each key of the sequential store, its values by the version that wrote them. */
+  private final Map<Object, NavigableMap<Long, Entry>> sequential = new HashMap<>();
 
-  private long firstVersion;
+  private long lastVersion;
   private final Map<String, Long> seenVersions = new HashMap<>();
-  private final List<Map<Object, Entry>> replicas = new ArrayList<>();
-  private long time;
+  private final List<Map<Object, Entry>> replicas = List.of(new HashMap<>(), new HashMap<>());
+  private long writes;
+  private long timestamps;
 
   MaelstromServices(long seed) {
     random = new Random(seed);
-    for (int i = 0; i < REPLICAS; i++) {
-      replicas.add(Map.of());
-    }
   }
 
   /** Executes a request and returns the body of the answer. */
-  synchronized Map<String, Object> handle(String service, String client, JsonObject request)
-      throws IOException {
+  synchronized Map<String, Object> handle(String service, String client, JsonObject request) {
     return switch (service) {
-      case "lin-kv" -> {
-        Result result = execute(request, linear);
-        linear = result.next().orElse(linear);
-        yield result.answer();
-      }
+      case "lin-kv" -> apply(request, linear);
       case "seq-kv" -> sequential(client, request);
       case "lww-kv" -> lastWriteWins(request);
-      case "lin-tso" -> Map.of("type", "ts_ok", "ts", ++time);
+      case "lin-tso" -> Map.of("type", "ts_ok", "ts", timestamps++);
       default -> throw new IllegalArgumentException(service);
     };
   }
 
-  /** Changes need the latest state; anything else may see any state since the client's last. */
-  private Map<String, Object> sequential(String client, JsonObject request) throws IOException {
-    long last = firstVersion + versions.size() - 1;
-    long oldest = Math.max(firstVersion, seenVersions.getOrDefault(client, 0L));
-    long seen = oldest + random.nextLong(last - oldest + 1);
-    Result result = execute(request, versions.get((int) (seen - firstVersion)));
-    if (result.next().isPresent()) {
-      seen = last;
-      result = execute(request, versions.getLast());
-      if (result.next().isPresent()) {
-        versions.add(result.next().get());
-        seen = last + 1;
-        if (versions.size() > MAX_VERSIONS) {
-          versions.removeFirst();
-          firstVersion++;
-        }
+  private Map<String, Object> apply(JsonObject request, Map<Object, Entry> store) {
+    Object key = request.fields().get("key");
+    Result result = execute(request, store.get(key));
+    result.written().ifPresent(entry -> store.put(key, entry));
+    return result.answer();
+  }
+
+  /**
+   * Tries a request on any version since the client's last. Only if it would change that version
+   * does it move to the latest, so writing a value again does not bring a client up to date.
+   */
+  private Map<String, Object> sequential(String client, JsonObject request) {
+    NavigableMap<Long, Entry> versions =
+        sequential.computeIfAbsent(request.fields().get("key"), _ -> new TreeMap<>());
+    long oldest = Math.max(lastVersion - MAX_VERSIONS + 1, seenVersions.getOrDefault(client, 0L));
+    long seen = random.nextLong(oldest, lastVersion + 1);
+    Entry old = at(versions, seen);
+    Result result = execute(request, old);
+    if (result
+        .written()
+        .filter(entry -> old == null || !Objects.equals(old.value(), entry.value()))
+        .isPresent()) {
+      result = execute(request, at(versions, lastVersion));
+      seen = ++lastVersion;
+      result.written().ifPresent(entry -> versions.put(lastVersion, entry));
+      if (versions.size() > MAX_VERSIONS) {
+        versions.pollFirstEntry();
       }
     }
     seenVersions.put(client, seen);
     return result.answer();
   }
 
-  private Map<String, Object> lastWriteWins(JsonObject request) throws IOException {
-    int target = random.nextInt(REPLICAS);
-    Map<Object, Entry> merged = new HashMap<>(replicas.get(target));
-    replicas
-        .get(random.nextInt(REPLICAS))
-        .forEach((key, entry) -> merged.merge(key, entry, (a, b) -> a.time() >= b.time() ? a : b));
-    replicas.set(target, merged);
-    int used = random.nextInt(REPLICAS);
-    Result result = execute(request, replicas.get(used));
-    result.next().ifPresent(next -> replicas.set(used, next));
-    return result.answer();
+  private static Entry at(NavigableMap<Long, Entry> versions, long version) {
+    Map.Entry<Long, Entry> found = versions.floorEntry(version);
+    return found == null ? null : found.getValue();
   }
 
-  private Result execute(JsonObject request, Map<Object, Entry> store) throws IOException {
+  private Map<String, Object> lastWriteWins(JsonObject request) {
     Object key = request.fields().get("key");
-    Entry found = store.get(key);
-    return switch (request.text("type")) {
+    Entry gossip = anyReplica().get(key);
+    if (gossip != null) {
+      anyReplica().merge(key, gossip, (a, b) -> a.time() >= b.time() ? a : b);
+    }
+    return apply(request, anyReplica());
+  }
+
+  private Map<Object, Entry> anyReplica() {
+    return replicas.get(random.nextInt(replicas.size()));
+  }
+
+  /** Executes a request on the entry of its key, which is null if there is none. */
+  private Result execute(JsonObject request, Entry found) {
+    String type = request.text("type", "");
+    return switch (type) {
       case "read" ->
           found == null
               ? error(20, "key does not exist")
-              : new Result(Optional.empty(), answer("read_ok", found.value()));
-      case "write" -> written(store, key, request.fields().get("value"), "write_ok");
+              : new Result(
+                  Optional.empty(), Json.object("type", "read_ok", "value", found.value()));
+      case "write" -> written(request.fields().get("value"), "write_ok");
       case "cas" -> {
         if (found == null && !request.truth("create_if_not_exists", false)) {
           yield error(20, "key does not exist");
         }
-        yield found == null || Objects.equals(found.value(), request.fields().get("from"))
-            ? written(store, key, request.fields().get("to"), "cas_ok")
-            : error(22, "current value is " + found.value());
+        Object from = request.fields().get("from");
+        yield found == null || Objects.equals(found.value(), from)
+            ? written(request.fields().get("to"), "cas_ok")
+            : error(
+                22, "current value " + Json.write(found.value()) + " is not " + Json.write(from));
       }
-      default -> error(10, "not supported: " + request.text("type"));
+      default -> error(10, "not supported: " + type);
     };
   }
 
-  private Result written(Map<Object, Entry> store, Object key, Object value, String type) {
-    Map<Object, Entry> next = new HashMap<>(store);
-    next.put(key, new Entry(value, ++time));
-    return new Result(Optional.of(next), Map.of("type", type));
-  }
-
-  private static Map<String, Object> answer(String type, Object value) {
-    Map<String, Object> answer = new HashMap<>();
-    answer.put("type", type);
-    answer.put("value", value);
-    return answer;
+  private Result written(Object value, String type) {
+    return new Result(Optional.of(new Entry(value, ++writes)), Map.of("type", type));
   }
 
   private static Result error(int code, String text) {

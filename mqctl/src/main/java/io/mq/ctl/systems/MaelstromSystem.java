@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.FaultKind;
 import io.mq.ctl.chaos.FaultKinds;
 import io.mq.ctl.chaos.SystemUnderTest;
 import io.mq.ctl.chaos.WorkloadPlan;
+import io.mq.ctl.chaos.workload.Call;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.chaos.workload.Workload;
@@ -16,6 +17,7 @@ import io.mq.ctl.cluster.ProcessIdentity.Signal;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.systems.RaftRoles.Role;
 import io.mq.shared.history.Operation.Outcome;
+import io.mq.shared.history.Values;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
@@ -30,10 +32,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -51,8 +53,15 @@ public final class MaelstromSystem implements SystemUnderTest {
   /** Compilers and virtual machines take their time on a busy machine. */
   private static final long START_MILLIS = 60_000;
 
+  /** A message that has had no newline for this long will get none. */
+  private static final long NEWLINE_MILLIS = 3_000;
+
+  private static final int MAX_QUOTED_CHARS = 200;
+
   /** Who sends the first messages, as in Maelstrom. */
   private static final String STARTER = "c0";
+
+  private static final Call INIT = Call.named("init").taking("node_id", "node_ids");
 
   private final Workload workload;
 
@@ -61,9 +70,14 @@ public final class MaelstromSystem implements SystemUnderTest {
   private final MaelstromNetwork network;
   private final PauseGuard pauseGuard = new PauseGuard();
   private final AtomicInteger otherClients = new AtomicInteger(WorkloadPlan.MAX_CLIENTS);
+
+  /** The first thing that each node did wrong. Kept, because it may precede {@link #follow}. */
+  private final Map<NodeId, String> failures = new ConcurrentSkipListMap<>();
+
   private volatile Consumer<NodeEvent> events = _ -> {};
 
-  private MaelstromSystem(List<String> command, int size, Workload workload) throws IOException {
+  private MaelstromSystem(List<String> command, int size, Workload workload, long seed)
+      throws IOException {
     this.workload = workload;
 
     this.folder = Files.createTempDirectory("mqctl-maelstrom-");
@@ -81,6 +95,7 @@ public final class MaelstromSystem implements SystemUnderTest {
     this.network =
         new MaelstromNetwork(
             nodes.keySet(),
+            seed,
             folder.resolve("messages.jsonl"),
             (node, message) -> nodes.get(node).send(message),
             this::changeRole);
@@ -97,13 +112,13 @@ public final class MaelstromSystem implements SystemUnderTest {
   }
 
   /**
-   * Starts nodes.
+   * Starts nodes. One that breaks the protocol does not fail this call, but the run.
    *
    * @throws ClusterException if a node does not answer
    */
-  public static MaelstromSystem start(List<String> command, int size, Workload workload)
+  public static MaelstromSystem start(List<String> command, int size, Workload workload, long seed)
       throws IOException {
-    MaelstromSystem system = new MaelstromSystem(command, size, workload);
+    MaelstromSystem system = new MaelstromSystem(command, size, workload, seed);
     try {
       system.start(system.nodes());
       return system;
@@ -162,33 +177,85 @@ public final class MaelstromSystem implements SystemUnderTest {
       }
     }
     List<String> names = nodes().stream().map(NodeId::toString).toList();
-    ask(started, id -> Map.of("type", "init", "node_id", id.toString(), "node_ids", names));
-    for (Request request : workload.introduction(names)) {
-      ask(started, _ -> Messages.toNode(request));
-    }
+    ask(started, id -> new Request(INIT, "", List.of(id.toString(), names)));
+    workload.introduction(names).forEach(request -> ask(started, _ -> request));
   }
 
-  /** Sends a request to each of these nodes and waits for all answers. */
-  private void ask(List<NodeId> asked, Function<NodeId, Map<String, Object>> body) {
+  /** Sends a request to each of these nodes and waits until all have acknowledged it. */
+  private void ask(List<NodeId> asked, Function<NodeId, Request> requests) {
     Map<NodeId, CompletableFuture<JsonObject>> answers = new TreeMap<>();
-    asked.forEach(id -> answers.put(id, network.request(STARTER, id, body.apply(id))));
+    asked.stream()
+        .filter(_ -> failures.isEmpty())
+        .forEach(
+            id ->
+                answers.put(id, network.request(STARTER, id, Messages.toNode(requests.apply(id)))));
     answers.forEach(
-        (id, answer) -> {
+        (id, future) -> {
+          Call call = requests.apply(id).call();
           try {
-            var _ = await(answer, START_MILLIS);
+            JsonObject answer = awaitFirst(id, future);
+            boolean isOk = answer.text("type", "").equals(call.type() + "_ok");
+            if (!isOk) {
+              reject(id, call, answer, "its type must be " + call.type() + "_ok");
+            } else if (!call.equals(INIT)) { // Of that, Maelstrom checks only the type.
+              Messages.malformed(call, answer)
+                  .ifPresent(problem -> reject(id, call, answer, problem));
+            }
           } catch (IOException e) {
-            String last = lastOutput(id);
-            throw ClusterException.unreachable(
-                "%s did not answer %s: %s%s."
-                    .formatted(
-                        id,
-                        body.apply(id).get("type"),
-                        e.getMessage(),
-                        last.isEmpty() || e.getMessage().contains(last)
-                            ? ""
-                            : "; it printed: " + last));
+            if (!failures.containsKey(id) || !nodes.get(id).isRunning()) {
+              throw silent(id, call, e.getMessage());
+            }
           }
         });
+  }
+
+  private JsonObject awaitFirst(NodeId node, CompletableFuture<JsonObject> answer)
+      throws IOException {
+    boolean lackedNewline = false;
+    for (long waited = 0; waited < START_MILLIS; waited += NEWLINE_MILLIS) {
+      if (failures.containsKey(node) && !answer.isDone()) {
+        throw new IOException(failures.get(node));
+      }
+      try {
+        return await(answer.copy(), NEWLINE_MILLIS);
+      } catch (IOException e) {
+        if (!(e.getCause() instanceof TimeoutException)) {
+          throw e;
+        }
+        if (lackedNewline && nodes.get(node).lacksNewline()) {
+          throw new IOException(
+              "it printed a message without a newline; end each message with one", e);
+        }
+        lackedNewline = nodes.get(node).lacksNewline();
+      }
+    }
+    throw new IOException(
+        "no answer within "
+            + START_MILLIS
+            + " ms; a node must set in_reply_to, end each message with a newline, and flush its"
+            + " output");
+  }
+
+  private ClusterException silent(NodeId node, Call call, String reason) {
+    String last = lastOutput(node);
+    return ClusterException.unreachable(
+        "%s did not answer %s: %s%s."
+            .formatted(
+                node,
+                call.type(),
+                reason,
+                last.isEmpty() || reason.contains(last) ? "" : "; it printed: " + last));
+  }
+
+  private void reject(NodeId node, Call call, JsonObject answer, String problem) {
+    fail(
+        node,
+        "%s answered %s with %s, but %s"
+            .formatted(node, call.type(), shorten(Values.json(answer.fields())), problem));
+  }
+
+  private static String shorten(String text) {
+    return text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "..." : text;
   }
 
   private static JsonObject await(CompletableFuture<JsonObject> answer, long timeoutMillis)
@@ -211,13 +278,20 @@ public final class MaelstromSystem implements SystemUnderTest {
     try {
       network.send(from, line);
     } catch (IOException e) {
-      fail(from, from + " printed a line that is not a message: " + line);
+      String problem =
+          line.stripLeading().startsWith("{") ? e.getMessage() : "print anything else to stderr";
+      fail(
+          from,
+          "%s printed a line that is not a message: %s (%s)"
+              .formatted(from, line.isBlank() ? "an empty one" : shorten(line), problem));
     }
   }
 
   private void fail(NodeId node, String reason) {
+    if (failures.putIfAbsent(node, reason) == null) {
+      events.accept(event(node, "failure", reason, Role.UNKNOWN));
+    }
     network.failRequests(node, reason);
-    events.accept(event(node, "failure", reason, Role.UNKNOWN));
   }
 
   private void changeRole(NodeId node, Role role) {
@@ -259,6 +333,12 @@ public final class MaelstromSystem implements SystemUnderTest {
         try {
           JsonObject answer =
               await(network.request(id, node, Messages.toNode(request)), timeoutMillis);
+          Optional<String> problem = Messages.malformed(request.call(), answer);
+          if (problem.isPresent()) {
+            reject(node, request.call(), answer, problem.get());
+            return new Reply(
+                Outcome.UNKNOWN, null, node.toString(), 0, "malformed answer: " + problem.get());
+          }
           return Messages.fromNode(request.call(), node.toString(), answer);
         } catch (IOException e) {
           return new Reply(Outcome.UNKNOWN, null, node.toString(), 0, e.getMessage());
@@ -298,7 +378,9 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   @Override
   public Runnable follow(Consumer<NodeEvent> follower, Consumer<Checkpoint> checkpoints) {
-    events = Objects.requireNonNull(follower);
+    events = follower;
+    failures.forEach(
+        (node, reason) -> follower.accept(event(node, "failure", reason, Role.UNKNOWN)));
     return () -> events = _ -> {};
   }
 
@@ -309,12 +391,10 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   @Override
   public void keepLogs(Path target) throws IOException {
-    network.flush();
     Files.createDirectories(target);
-    try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, target.resolve(file.getFileName()));
-      }
+    network.copyRecord(target.resolve("messages.jsonl"));
+    for (NodeId node : nodes()) {
+      Files.copy(folder.resolve(node + ".log"), target.resolve(node + ".log"));
     }
   }
 

@@ -16,6 +16,7 @@ final class MessageRecorder implements AutoCloseable {
 
   private static final long MAX_CHARS = 256L << 20;
 
+  private final Path file;
   private final BufferedWriter out;
   private final Instant started = Instant.now();
   private final long startNanos = System.nanoTime();
@@ -23,6 +24,7 @@ final class MessageRecorder implements AutoCloseable {
   private boolean closed;
 
   MessageRecorder(Path file) throws IOException {
+    this.file = file;
     out = Files.newBufferedWriter(file);
     out.write(Json.write(Map.of("started", started.toString())) + "\n");
   }
@@ -56,8 +58,10 @@ final class MessageRecorder implements AutoCloseable {
     }
   }
 
-  synchronized void flush() throws IOException {
+  /** Copies whole lines, although nodes may still be sending. */
+  synchronized void copyTo(Path target) throws IOException {
     out.flush();
+    Files.copy(file, target);
   }
 
   @Override

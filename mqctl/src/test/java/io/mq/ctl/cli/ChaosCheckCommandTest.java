@@ -122,7 +122,8 @@ class ChaosCheckCommandTest {
 
     assertEquals(ExitCode.USAGE, mqctl("chaos", "check", file.toString()));
     assertEquals(
-        "mqctl: " + file + ":1: expected a header with \"history\":1 or 2, got 0.\n", err.toString());
+        "mqctl: " + file + ":1: expected a header with \"history\":1 or 2, got 0.\n",
+        err.toString());
   }
 
   @Test

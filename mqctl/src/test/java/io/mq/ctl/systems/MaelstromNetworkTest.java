@@ -44,6 +44,7 @@ class MaelstromNetworkTest {
     network =
         new MaelstromNetwork(
             List.of(N0, N1),
+            1,
             folder.resolve("messages.jsonl"),
             (node, message) -> delivered.add(node + " " + type(message)),
             (node, role) -> roles.add(node + " " + role.name() + " " + role.term()));
@@ -84,8 +85,8 @@ class MaelstromNetworkTest {
     send(N0, "n1", "'type':'append_entries'");
 
     assertEquals(List.of("n1 request_vote", "n0 append_entries", "n1 append_entries"), delivered);
-    network.flush();
-    List<String> record = Files.readAllLines(folder.resolve("messages.jsonl"));
+    network.copyRecord(folder.resolve("copy.jsonl"));
+    List<String> record = Files.readAllLines(folder.resolve("copy.jsonl"));
     assertEquals(1, record.stream().filter(line -> line.contains("\"lost\":true")).count());
   }
 

@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.workload;
 
-
 import io.mq.shared.check.Findings;
 import io.mq.shared.history.History;
 import java.util.List;

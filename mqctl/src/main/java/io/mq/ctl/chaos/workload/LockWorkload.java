@@ -63,9 +63,10 @@ final class LockWorkload implements Workload {
         hold(client, keys.get(random.nextInt(keys.size())), random.nextInt(MAX_HOLD_MILLIS));
       }
 
+      // Takes a spare lock: after a lost answer, each of the others may rightly stay held.
       @Override
       public boolean isServed(Session client) {
-        return hold(client, keys.getFirst(), 0);
+        return hold(client, setup.prefix() + "k0", 0);
       }
     };
   }

@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos.workload;
 
-
 import io.mq.ctl.chaos.workload.Call.Shape;
 import io.mq.ctl.chaos.workload.Call.Trait;
 import io.mq.shared.check.Findings;

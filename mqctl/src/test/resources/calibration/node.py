@@ -1,0 +1,220 @@
+"""A Maelstrom node: node.py WORKLOAD TRAIT... It is correct unless a trait says otherwise."""
+
+import itertools
+import json
+import sys
+import threading
+import time
+
+import styles
+
+WORKLOAD, TRAITS = sys.argv[1], set(sys.argv[2:])
+LAZY = "lazy" in TRAITS
+mutex = threading.RLock()
+numbers = itertools.count(1)
+callbacks = {}
+me, nodes = None, []
+
+
+def send(dest, body):
+    with mutex:
+        sys.stdout.write(json.dumps({"src": me, "dest": dest, "body": body}) + ("" if "no-newline" in TRAITS else "\n"))
+        sys.stdout.flush()
+
+
+def ask(dest, body, callback):
+    number = next(numbers)
+    callbacks[number] = callback
+    send(dest, {**body, "msg_id": number})
+
+
+def error(code):
+    return {"type": "error", "code": code, "text": "no"}
+
+
+class Echo:
+    def handle(self, body, reply):
+        if "no-echo" in TRAITS:
+            return reply({})
+        reply({"echo": body["echo"].upper() if "shouts" in TRAITS else body["echo"]})
+
+
+class Ids:
+    def __init__(self):
+        self.count = itertools.count()
+
+    def handle(self, body, reply):
+        count, index = next(self.count), nodes.index(me)
+        if "same-ids" in TRAITS:  # Equal objects, whose keys each node writes in its own order.
+            reply({"id": {"a": count, "b": 0} if index == 0 else {"b": 0, "a": count} if index == 1 else [count]})
+        elif "mixed-types" in TRAITS:
+            reply({"id": [count, str(count), [count]][index]})
+        else:
+            reply({"id": f"{me}-{count}"})
+
+
+class Gossiping:
+    """Sends its whole state to all others: regularly, and if it is eager also after each change."""
+
+    def gossip(self):
+        if "selfish" not in TRAITS and not ("last-is-selfish" in TRAITS and me == nodes[-1]):
+            for node in nodes:
+                if node != me:
+                    send(node, {"type": "gossip", "state": self.state()})
+
+    def run(self):
+        while True:
+            time.sleep(2 if LAZY else 0.002 if "restless" in TRAITS else 0.5)
+            with mutex:
+                self.gossip()
+
+    def changed(self):
+        if "eager" in TRAITS:
+            self.gossip()
+
+
+class GrowingSet(Gossiping):
+    def __init__(self):
+        self.since = {}
+
+    def state(self):
+        now = time.monotonic()
+        return [each for each, since in self.since.items() if "gives-up" not in TRAITS or now - since < 4]
+
+    def merge(self, elements):
+        for element in elements:
+            self.since.setdefault(element, time.monotonic())
+
+    def handle(self, body, reply):
+        if body["type"] != "read":
+            self.merge([body["message" if WORKLOAD == "broadcast" else "element"]])
+            self.changed()
+            return reply({})
+        elements = [str(each) if "texts" in TRAITS else each for each in self.since]
+        value = " ".join(map(str, elements)) if "joins" in TRAITS else elements or None
+        reply({"messages" if WORKLOAD == "broadcast" else "value": value})
+
+
+class Counter(Gossiping):
+    def __init__(self):
+        self.totals = {}
+
+    def state(self):
+        return self.totals
+
+    def merge(self, totals):
+        for name, total in totals.items():
+            self.totals[name] = max(total, self.totals.get(name, 0))
+
+    def handle(self, body, reply):
+        if body["type"] == "add":
+            name = ("-" if body["delta"] < 0 and "only-up" not in TRAITS else "+") + me
+            self.totals[name] = self.totals.get(name, 0) + abs(body["delta"])
+            self.changed()
+            return reply({})
+        value = sum(-total if name[0] == "-" else total for name, total in self.totals.items())
+        reply({"value": float(value) if "floats" in TRAITS else value})
+
+
+class StoredCounter:
+    """Keeps the sum in seq-kv, where a read is fresh only after a write that changes something."""
+
+    def handle(self, body, reply):
+        def read(then):
+            ask("seq-kv", {"type": "read", "key": "sum"}, lambda found: then(found.get("value", 0)))
+
+        def add(old):
+            cas = {"type": "cas", "key": "sum", "from": old, "to": old + body["delta"], "create_if_not_exists": True}
+            ask("seq-kv", cas, lambda done: reply({}) if done["type"] == "cas_ok" else read(add))
+
+        if body["type"] == "add":
+            return read(add)
+        marker = 0 if "same-marker" in TRAITS else next(numbers)
+        ask("seq-kv", {"type": "write", "key": me, "value": marker}, lambda _: read(lambda sum: reply({"value": sum})))
+
+
+class Registers:
+    def __init__(self):
+        self.values = {}
+
+    def handle(self, body, reply):
+        key = body["key"]
+        if body["type"] != "write" and key not in self.values:
+            return reply(error(20))
+        if body["type"] == "read":
+            return reply({"value": self.values[key]})
+        if body["type"] == "cas" and "no-cas" in TRAITS:
+            return reply(error(10))
+        if body["type"] == "cas" and self.values[key] != body["from"]:
+            return reply(error(22))
+        self.values[key] = body["value" if body["type"] == "write" else "to"]
+        reply({})
+
+
+class Locks:
+    def __init__(self):
+        self.held = set()
+
+    def handle(self, body, reply):
+        if body["type"] == "release":
+            self.held.discard(body["key"])
+        elif body["key"] in self.held and "generous" not in TRAITS:
+            return reply(error(11))
+        elif body["type"] == "acquire":
+            self.held.add(body["key"])
+        reply({})
+
+
+def create():
+    if "seq-kv" in TRAITS:
+        return StoredCounter()
+    kinds = {"echo": Echo, "unique-ids": Ids, "broadcast": GrowingSet, "g-set": GrowingSet, "lin-kv": Registers}
+    return {**kinds, "g-counter": Counter, "pn-counter": Counter, "lock": Locks}[WORKLOAD]()
+
+
+def receive(src, body):
+    global me, nodes
+    kind = body["type"]
+
+    def reply(fields):
+        answer = {"type": kind + "_ok", **fields, "in_reply_to": body["msg_id"]}
+        if "wrong-" + kind in TRAITS:
+            answer["type"] = kind
+        if "extra-field" in TRAITS:
+            answer["note"] = "hello"
+        if LAZY and src[0] == "c":
+            threading.Timer(0.05, send, (src, answer)).start()
+        else:
+            send(src, answer)
+
+    # Registers and locks are right because only n0 keeps them.
+    is_central = "central" in TRAITS or WORKLOAD in ("lin-kv", "lock") and "selfish" not in TRAITS
+    if "in_reply_to" in body:
+        callbacks.pop(body["in_reply_to"])(body)
+    elif kind == "init":
+        me, nodes = body["node_id"], body["node_ids"]
+        if "prints" in TRAITS:
+            print("starting", flush=True)
+        reply({})
+        if isinstance(program, Gossiping):
+            threading.Thread(target=program.run, daemon=True).start()
+    elif kind == "topology":
+        reply({})
+    elif kind == "gossip":
+        program.merge(body["state"])
+    elif "crashes" in TRAITS and next(numbers) == 10:
+        raise RuntimeError("the tenth request")
+    elif "half-fails" in TRAITS and next(numbers) % 2 == 0:
+        reply(error(13))
+    elif is_central and me != "n0":
+        ask("n0", body, reply)
+    else:
+        program.handle(body, reply)
+
+
+styles.adopt(TRAITS)
+program = create()
+for line in sys.stdin:
+    message = json.loads(line)
+    with mutex:
+        receive(message["src"], message["body"])
