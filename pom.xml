@@ -32,6 +32,7 @@
     <jackson.version>2.22.4</jackson.version>
     <javalin.version>7.2.3</javalin.version>
     <jline.version>4.5.0</jline.version>
+    <jol.version>0.17</jol.version>
     <junit.version>5.14.4</junit.version>
     <kotlin.version>2.2.20</kotlin.version>
     <okhttp.version>5.5.1</okhttp.version>
@@ -187,6 +188,11 @@
         <version>${awssdk.version}</version>
       </dependency>
 
+      <dependency>
+        <groupId>org.openjdk.jol</groupId>
+        <artifactId>jol-core</artifactId>
+        <version>${jol.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>

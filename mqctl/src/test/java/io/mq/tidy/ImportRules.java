@@ -43,6 +43,7 @@ final class ImportRules {
           "java\\.nio\\.(ByteBuffer|ByteOrder|BufferUnderflowException)",
           "java\\.nio\\.(charset|charset\\.StandardCharsets)\\..*",
           "java\\.nio\\.charset\\.[A-Z].*",
+          "java\\.security\\.(MessageDigest|NoSuchAlgorithmException)",
           "java\\.math\\..*");
 
   static final List<Rule> ALL =
@@ -66,7 +67,7 @@ final class ImportRules {
           pure("io.mq.node.raft", "io\\.mq\\.(shared\\.id|node\\.raft)\\..*"),
           pure(
               "io.mq.node.queue",
-              "io\\.mq\\.(shared\\.(id|wire)\\..*|shared\\.backup\\.Backup(Content|Message)"
+              "io\\.mq\\.(shared\\.(id|wire)\\..*|shared\\.backup\\.Backup(Content|Message|Id)"
                   + "|node\\.queue\\..*)"),
           new Rule(
               "io.mq.node.storage",

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster;
 
+import io.mq.shared.backup.BackupWriter;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
 import io.mq.shared.client.HttpResponse;
@@ -217,7 +218,8 @@ public final class AdminClient implements AutoCloseable {
   /** Passes a backup of all queues to {@code reader} while the leader sends it. */
   public <T> T backup(NodeRecord leader, Http.BodyReader<T> reader) throws IOException {
     HttpRequest call =
-        HttpRequest.of("GET", "/admin/backup").with("Authorization", "Bearer " + token);
+        HttpRequest.of("GET", "/admin/backup?version=" + BackupWriter.NEWEST_VERSION)
+            .with("Authorization", "Bearer " + token);
     return http.receive(leader.adminUrl(), call, BACKUP_IDLE_MILLIS, reader, AdminClient::refusal);
   }
 

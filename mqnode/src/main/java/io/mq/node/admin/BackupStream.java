@@ -1,6 +1,7 @@
 package io.mq.node.admin;
 
 import io.javalin.http.Context;
+import io.mq.node.http.ApiException;
 import io.mq.node.runtime.Backup;
 import io.mq.shared.backup.BackupWriter;
 import java.io.IOException;
@@ -20,11 +21,28 @@ final class BackupStream extends OutputStream {
     this.out = out;
   }
 
-  static void send(Context ctx, Backup state) {
+  /**
+   * Returns the newest version of the format that the client can read. An mqctl that names none
+   * verifies the backup with a reader that rejects version 3.
+   */
+  private static int version(Context ctx) throws ApiException {
+    String asked = ctx.queryParam("version");
+    if (asked == null) {
+      return BackupWriter.OLDEST_VERSION;
+    }
+    if (!asked.matches("[0-9]{1,9}") || Integer.parseInt(asked) < BackupWriter.OLDEST_VERSION) {
+      throw ApiException.badRequest(
+          "version must be a number of at least " + BackupWriter.OLDEST_VERSION + "; got " + asked);
+    }
+    return Math.min(Integer.parseInt(asked), BackupWriter.NEWEST_VERSION);
+  }
+
+  static void send(Context ctx, Backup state) throws ApiException {
+    int version = version(ctx);
     ctx.contentType("application/octet-stream");
     try {
       BackupWriter backup =
-          new BackupWriter(new BackupStream(ctx.res().getOutputStream()), Instant.now());
+          new BackupWriter(new BackupStream(ctx.res().getOutputStream()), Instant.now(), version);
       state.writeTo(backup);
       backup.finish();
     } catch (IOException e) {

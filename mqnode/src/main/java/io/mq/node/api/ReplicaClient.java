@@ -117,7 +117,7 @@ public final class ReplicaClient {
     };
   }
 
-  /** Each snapshot contains all attributes, and the limit on the queues does not count them. */
+  /** Each snapshot and each list of topics contains all attributes. */
   private static void checkAttributes(Command command) throws ApiException {
     Map<String, String> attributes =
         switch (command) {

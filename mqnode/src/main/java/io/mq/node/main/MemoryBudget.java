@@ -1,5 +1,6 @@
 package io.mq.node.main;
 
+import io.mq.node.runtime.ReplicaSettings;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.config.NodeSnapshots;
@@ -8,13 +9,16 @@ import io.mq.shared.config.NodeSnapshots;
  * Divides a node's heap so that clients cannot exhaust it. A node that runs out of memory stops,
  * and could not load the same queues again.
  *
- * <p>The queues get 30 % of the free heap, the last tenth of it only for leases. They may need it
- * twice, because a snapshot that is being written or sent exists next to the live queues. The log
- * gets five times its growth between two snapshots, and whatever the queues and their snapshots
- * leave free, for the entries that arrive while a snapshot is written or sent to a slow follower.
- * With the requests in flight, this adds up to nine tenths of the free heap.
+ * <p>The limit of the queues is a fifth of the free heap. With what consumers may use beyond it,
+ * and with the table of retriable puts, they take at most 29 %. A follower needs that twice,
+ * because it loads a snapshot next to its queues; a leader uses the same room for the snapshot that
+ * it writes and for waiting requests. The log gets five times its growth between two snapshots, and
+ * whatever the others leave free, for the entries that arrive while a snapshot is written or sent
+ * to a slow follower. With the requests in flight, this adds up to less than nine tenths of the
+ * free heap if everything is at its worst at once, and to seven tenths with full queues and a full
+ * log. The rest is for the garbage collector.
  *
- * @param queueBytes approximate limit of the queues without the part for leases
+ * @param queueBytes size at which the queues are full
  * @param logBytes limit of the log, in addition to what the queues and snapshots leave unused
  * @param uncommittedBytes limit of uncommitted entries, beyond which a leader responds BUSY
  * @param transferBytes limit of request and response bodies in transfer
@@ -32,14 +36,11 @@ record MemoryBudget(
   /** Used by the program itself, with its libraries, threads and connections. */
   private static final long PROGRAM_BYTES = 24 << 20;
 
-  /** Mostly that of the connection. */
-  private static final long WAITING_REQUEST_BYTES = 10 << 10;
-
   /** A forwarded receive needs a second connection, a thread and their buffers. */
   private static final int WAITING_PER_FORWARDED = 30;
 
   private static final int WAITING_PARTS = 5;
-  private static final double QUEUE_SHARE = 0.27;
+  private static final double QUEUE_SHARE = 0.2;
   private static final int SNAPSHOT_PARTS = 24;
   private static final int LOG_SNAPSHOTS = 5;
   private static final int REQUEST_PARTS = 12;
@@ -65,7 +66,9 @@ record MemoryBudget(
         LOG_SNAPSHOTS * (free / SNAPSHOT_PARTS),
         requests,
         (int) Math.max(requests, 2L * limits.maxBodyBytes()),
-        (int) Math.min(Integer.MAX_VALUE, free / WAITING_PARTS / WAITING_REQUEST_BYTES),
+        (int)
+            Math.min(
+                Integer.MAX_VALUE, free / WAITING_PARTS / ReplicaSettings.WAITING_REQUEST_BYTES),
         new NodeSnapshots(everyBytes, configured.everyEntries()));
   }
 }

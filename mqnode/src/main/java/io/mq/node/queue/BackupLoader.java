@@ -3,7 +3,9 @@ package io.mq.node.queue;
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.TopicQueue.Clock;
 import io.mq.shared.backup.BackupContent;
+import io.mq.shared.backup.BackupId;
 import io.mq.shared.backup.BackupMessage;
+import io.mq.shared.wire.Formats;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,8 +14,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Builds a state from a backup: topics and messages with their ids, but neither sessions nor recent
- * deduplication ids. Each message gets a log entry of its own.
+ * Builds a state from a backup: topics, messages with their ids, and recent deduplication ids, but
+ * no sessions. Each message gets a log entry of its own.
  *
  * @param <E> thrown if a log entry cannot be stored
  */
@@ -40,11 +42,19 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
   private TopicQueue topic;
 
   /** The last message of each group that was appended, and not added in between. */
-  private final Map<Long, QueuedMessage> appended = new LinkedHashMap<>();
+  private final Map<Fingerprint, QueuedMessage> appended = new LinkedHashMap<>();
 
   /** Creates a loader. */
   public BackupLoader(Log<E> log) {
     this.log = log;
+  }
+
+  /** Older backups give the state that older versions make of them, which may be members too. */
+  @Override
+  public void version(int version) {
+    if (version >= BackupId.SINCE_VERSION) {
+      state.restoreFormat(Formats.STRONG_HASHES);
+    }
   }
 
   @Override
@@ -65,7 +75,12 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
   public void leased(Receipt receipt, long untilMillis, byte[] body) throws E {
     QueuedMessage message =
         new QueuedMessage(
-            receipt.messageId(), store(body), receipt.attempt(), 0, 0, Optional.empty());
+            receipt.messageId(),
+            store(body),
+            receipt.attempt(),
+            0,
+            Fingerprint.NONE,
+            Optional.empty());
     topic.messages().lease(new Timed(message, untilMillis));
   }
 
@@ -105,7 +120,9 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
             store(message, saved.putMillis()),
             saved.attempts(),
             settings.timeToLiveMillis() == 0 ? 0 : SavedMessage.sinceMillis(saved),
-            settings.ordered() || deadLetter.isPresent() ? QueuedMessage.groupOf(message) : 0,
+            settings.ordered() || deadLetter.isPresent()
+                ? QueuedMessage.groupOf(message, state.format())
+                : Fingerprint.NONE,
             deadLetter);
     Optional<Long> dueMillis = SavedMessage.dueMillis(saved);
     if (dueMillis.isPresent()) {
@@ -116,6 +133,11 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
     } else {
       topic.messages().add(queued);
     }
+  }
+
+  @Override
+  public void recentId(BackupId id) {
+    topic.recent().add(new RecentIds.Recent(id.messageId(), id.high(), id.low(), id.untilMillis()));
   }
 
   private boolean canAppend(QueuedMessage message) {
@@ -145,7 +167,7 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
 
   private void endTopic() {
     if (topic != null) {
-      state.restore(name, topic);
+      state.restore(topic);
       appended.clear();
     }
   }

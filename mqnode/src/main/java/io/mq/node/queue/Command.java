@@ -12,6 +12,14 @@ public sealed interface Command {
     return Feature.BASE;
   }
 
+  /** Returns the command without the {@link InSession} or {@link RetriablePut} around it. */
+  default Command bare() {
+    if (this instanceof InSession in) {
+      return in.command();
+    }
+    return this instanceof RetriablePut retriable ? retriable.put() : this;
+  }
+
   /** A command for one topic; may be wrapped in an {@link InSession}. */
   sealed interface TopicCommand extends Command {
     /** Returns the name of the topic. */
@@ -51,6 +59,28 @@ public sealed interface Command {
     }
   }
 
+  /**
+   * A put whose deduplication ids only identify the attempts at one request. No topic remembers
+   * them. Instead, the request as a whole is remembered for five minutes, in a table that all
+   * topics share. If that table is full, the oldest request is forgotten early: no put is refused.
+   *
+   * @param maxBytes heap limit for the table. The leader sets it, so that all replicas forget alike
+   */
+  record RetriablePut(long maxBytes, Put put) implements Command {
+
+    private static final Feature FEATURE = new Feature("retriable puts", Formats.STRONG_HASHES);
+
+    /** Creates a command without a heap limit. */
+    public RetriablePut(Put put) {
+      this(Long.MAX_VALUE, put);
+    }
+
+    @Override
+    public Feature feature() {
+      return FEATURE;
+    }
+  }
+
   /** Removes up to {@code max} messages from the head. */
   record Get(String topic, int max) implements TopicCommand {}
 
@@ -59,32 +89,38 @@ public sealed interface Command {
    * that is not acknowledged in time returns to its old place (lessons 30 and 34).
    *
    * @param leaseMillis {@value #OF_TOPIC} for the duration in the topic's settings
-   * @param requestKey the same in all attempts at one request, or {@value #NO_KEY}. For five
-   *     minutes, a retry renews and returns the leases of the first attempt, except those that have
-   *     ended or were extended
+   * @param requestKey the same in all attempts at one request, or {@link Fingerprint#NONE}. For
+   *     five minutes, a retry renews and returns the leases of the first attempt, except those that
+   *     have ended or were extended
    */
-  record Lease(String topic, int max, long leaseMillis, long requestKey) implements TopicCommand {
+  record Lease(String topic, int max, long leaseMillis, Fingerprint requestKey)
+      implements TopicCommand {
 
     /** Selects the duration in the topic's settings. */
     public static final long OF_TOPIC = 0;
-
-    static final long NO_KEY = 0;
 
     private static final Feature RETRIES = new Feature("retried leases", Formats.RETRIED_LEASES);
 
     /** Creates a command that takes other messages each time. */
     public Lease(String topic, int max, long leaseMillis) {
-      this(topic, max, leaseMillis, NO_KEY);
+      this(topic, max, leaseMillis, Fingerprint.NONE);
     }
 
     /** Returns a copy whose retries are recognized by an id. */
     public Lease withRequestId(String id) {
-      return new Lease(topic, max, leaseMillis, Hashes.of(id));
+      return new Lease(topic, max, leaseMillis, Fingerprint.of(id, Formats.NEWEST));
+    }
+
+    /** Returns the command with no more of its key than a format of the cluster can store. */
+    public Lease inFormat(int format) {
+      return format >= Formats.STRONG_HASHES
+          ? this
+          : new Lease(topic, max, leaseMillis, Fingerprint.ofWeak(requestKey.weak()));
     }
 
     @Override
     public Feature feature() {
-      return requestKey == NO_KEY ? Feature.BASE : RETRIES;
+      return requestKey.equals(Fingerprint.NONE) ? Feature.BASE : RETRIES;
     }
   }
 
@@ -216,6 +252,7 @@ public sealed interface Command {
       case ChangeSettings(String topic, _, _) -> "change " + topic;
       case DeleteTopic(String topic) -> "delete " + topic;
       case Put(String topic, List<Message> messages) -> "put " + topic + " " + messages;
+      case RetriablePut(_, Put put) -> put.describe() + " (retriable)";
       case Get(String topic, int max) -> "get " + topic + " up to " + max;
       case Lease(String topic, int max, long leaseMillis, _) ->
           "lease " + topic + " up to " + max + " for " + leaseMillis + " ms";
@@ -238,7 +275,7 @@ public sealed interface Command {
   /** Returns true if the command adds topics or messages. */
   default boolean addsContent() {
     return switch (this) {
-      case Put _, CreateTopic _ -> true;
+      case Put _, RetriablePut _, CreateTopic _ -> true;
       case InSession wrapped -> wrapped.command().addsContent();
       case ChangeSettings _,
           DeleteTopic _,
@@ -259,10 +296,6 @@ public sealed interface Command {
 
   /** Returns the topic that the command acts on, if any. */
   default Optional<String> affectedTopic() {
-    return switch (this) {
-      case TopicCommand command -> Optional.of(command.topic());
-      case InSession wrapped -> Optional.of(wrapped.command().topic());
-      case OpenSession _, CloseSession _, RemoveExpired _, ChangeFormat _ -> Optional.empty();
-    };
+    return bare() instanceof TopicCommand command ? Optional.of(command.topic()) : Optional.empty();
   }
 }

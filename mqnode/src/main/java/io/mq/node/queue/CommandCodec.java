@@ -15,6 +15,7 @@ import io.mq.node.queue.Command.Purge;
 import io.mq.node.queue.Command.Put;
 import io.mq.node.queue.Command.Redrive;
 import io.mq.node.queue.Command.RemoveExpired;
+import io.mq.node.queue.Command.RetriablePut;
 import io.mq.node.queue.Command.Return;
 import io.mq.node.queue.Command.TopicCommand;
 import java.nio.BufferUnderflowException;
@@ -53,7 +54,9 @@ public final class CommandCodec {
   private static final byte REMOVE_EXPIRED = 16;
   private static final byte WAITING_IN_SESSION = 17;
   private static final byte CHANGE_FORMAT = 18;
-  private static final byte LEASE_WITH_KEY = 19;
+  private static final byte LEASE_WITH_WEAK_KEY = 19;
+  private static final byte LEASE_WITH_KEY = 20;
+  private static final byte RETRIABLE_PUT = 21;
 
   // Which options a message has.
   private static final int GROUP = 1;
@@ -63,6 +66,8 @@ public final class CommandCodec {
 
   /** Size of the fields before a command in a session. */
   private static final int IN_SESSION_BYTES = 1 + 4 * Long.BYTES;
+
+  private static final int RETRIABLE_PUT_BYTES = 1 + Long.BYTES;
 
   private CommandCodec() {}
 
@@ -82,6 +87,10 @@ public final class CommandCodec {
         out.putLong(in.session()).putLong(in.sequence());
         out.putLong(in.confirmed()).putLong(in.maxAnswerBytes());
         yield write(in.command(), out).flip();
+      }
+      case RetriablePut(long maxBytes, Put put) -> {
+        ByteBuffer out = ByteBuffer.allocate(RETRIABLE_PUT_BYTES + size(put));
+        yield write(put, out.put(RETRIABLE_PUT).putLong(maxBytes)).flip();
       }
       case TopicCommand inner -> write(inner, ByteBuffer.allocate(size(inner))).flip();
     };
@@ -112,6 +121,13 @@ public final class CommandCodec {
                     in.getLong(),
                     in.get(0) == WAITING_IN_SESSION,
                     read(in));
+            case RETRIABLE_PUT -> {
+              long maxBytes = in.position(1).getLong();
+              if (!(read(in) instanceof Put put)) {
+                throw new IllegalArgumentException("a retriable put contains another command");
+              }
+              yield new RetriablePut(maxBytes, put);
+            }
             default -> read(in);
           };
       if (in.hasRemaining()) {
@@ -136,7 +152,12 @@ public final class CommandCodec {
   public static Message messageAt(ByteBuffer put, int position) {
     ByteBuffer in = put.slice();
     try {
-      in.position(in.get(0) == IN_SESSION ? IN_SESSION_BYTES : 0);
+      in.position(
+          switch (in.get(0)) {
+            case IN_SESSION -> IN_SESSION_BYTES;
+            case RETRIABLE_PUT -> RETRIABLE_PUT_BYTES;
+            default -> 0;
+          });
       byte tag = in.get();
       boolean isPut = tag == PUT || tag == PUT_WITH_OPTIONS;
       in.position(in.position() + Short.BYTES + (in.getShort(in.position()) & 0xFFFF));
@@ -169,7 +190,8 @@ public final class CommandCodec {
             yield bytes;
           }
           case Get _ -> 4;
-          case Lease lease -> tag(lease) == LEASE ? 12 : 20;
+          case Lease lease ->
+              12 + (tag(lease) == LEASE ? 0 : 8) + (tag(lease) == LEASE_WITH_KEY ? 16 : 0);
           case Acknowledge(_, List<Receipt> receipts) -> 4 + 12 * receipts.size();
           case Return(_, List<Receipt> receipts) -> 4 + 12 * receipts.size();
           case Extend(_, List<Receipt> receipts, _) -> 12 + 12 * receipts.size();
@@ -202,8 +224,11 @@ public final class CommandCodec {
       case Get(_, int max) -> out.putInt(max);
       case Lease lease -> {
         out.putInt(lease.max()).putLong(lease.leaseMillis());
+        if (tag(lease) != LEASE) {
+          out.putLong(lease.requestKey().weak());
+        }
         if (tag(lease) == LEASE_WITH_KEY) {
-          out.putLong(lease.requestKey());
+          out.putLong(lease.requestKey().high()).putLong(lease.requestKey().low());
         }
       }
       case Acknowledge(_, List<Receipt> receipts) -> writeReceipts(receipts, out);
@@ -230,7 +255,8 @@ public final class CommandCodec {
       case Purge _ -> PURGE;
       case Redrive _ -> REDRIVE;
       case Get _ -> GET;
-      case Lease lease -> lease.requestKey() == Lease.NO_KEY ? LEASE : LEASE_WITH_KEY;
+      case Lease lease when lease.requestKey().equals(Fingerprint.NONE) -> LEASE;
+      case Lease lease -> lease.requestKey().isWeak() ? LEASE_WITH_WEAK_KEY : LEASE_WITH_KEY;
       case Acknowledge _ -> ACKNOWLEDGE;
       case Return _ -> RETURN;
     };
@@ -255,7 +281,14 @@ public final class CommandCodec {
       }
       case GET -> new Get(topic, in.getInt());
       case LEASE -> new Lease(topic, in.getInt(), in.getLong());
-      case LEASE_WITH_KEY -> new Lease(topic, in.getInt(), in.getLong(), in.getLong());
+      case LEASE_WITH_WEAK_KEY ->
+          new Lease(topic, in.getInt(), in.getLong(), Fingerprint.ofWeak(in.getLong()));
+      case LEASE_WITH_KEY ->
+          new Lease(
+              topic,
+              in.getInt(),
+              in.getLong(),
+              new Fingerprint(in.getLong(), in.getLong(), in.getLong()));
       case ACKNOWLEDGE -> new Acknowledge(topic, readReceipts(in));
       case RETURN -> new Return(topic, readReceipts(in));
       case EXTEND -> new Extend(topic, readReceipts(in), in.getLong());

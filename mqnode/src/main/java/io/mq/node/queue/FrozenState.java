@@ -1,6 +1,7 @@
 package io.mq.node.queue;
 
 import io.mq.shared.backup.BackupContent;
+import io.mq.shared.backup.BackupId;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -25,18 +26,21 @@ public final class FrozenState {
   private final long stateHash;
   private final List<TopicQueue.Snapshot> topics;
   private final List<Sessions.Snapshot> sessions;
+  private final RecentIds.Snapshot retriablePuts;
 
   FrozenState(
       int format,
       long timeMillis,
       long stateHash,
       List<TopicQueue.Snapshot> topics,
-      List<Sessions.Snapshot> sessions) {
+      List<Sessions.Snapshot> sessions,
+      RecentIds.Snapshot retriablePuts) {
     this.format = format;
     this.timeMillis = timeMillis;
     this.stateHash = stateHash;
     this.topics = topics;
     this.sessions = sessions;
+    this.retriablePuts = retriablePuts;
   }
 
   /** Returns the {@link QueueState#stateHash} of that moment. */
@@ -86,8 +90,8 @@ public final class FrozenState {
   }
 
   /**
-   * Writes topics and messages in the form of a backup. Leased messages are written as they will be
-   * when their leases have expired.
+   * Writes topics, messages and recent ids in the form of a backup. Leased messages are written as
+   * they will be when their leases have expired.
    */
   public <E extends Exception> void writeTo(BackupContent<E> backup, BodyRef.Reader<E> bodies)
       throws E {
@@ -119,6 +123,10 @@ public final class FrozenState {
                       topic,
                       backup,
                       bodies));
+      for (int i = 0; i < topic.recent().size(); i++) {
+        RecentIds.Recent id = topic.recent().get(i);
+        backup.recentId(new BackupId(id.messageId(), id.untilMillis(), id.high(), id.low()));
+      }
     }
   }
 
@@ -149,5 +157,9 @@ public final class FrozenState {
 
   List<Sessions.Snapshot> sessions() {
     return sessions;
+  }
+
+  RecentIds.Snapshot retriablePuts() {
+    return retriablePuts;
   }
 }

@@ -1,12 +1,9 @@
 package io.mq.node.queue;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -16,20 +13,21 @@ import java.util.function.Predicate;
  */
 final class GroupedQueues implements ReadyMessages {
 
-  /** Approximate heap size of a group with its first and last message. */
-  private static final int GROUP_BYTES = 520;
-
   private static final class Group {
-    private final long key;
+    private final Fingerprint key;
     private final MessageQueue messages = new MessageQueue();
     private int holds;
 
-    Group(long key) {
+    Group(Fingerprint key) {
       this.key = key;
     }
   }
 
-  private final Map<Long, Group> groups = new LinkedHashMap<>();
+  /**
+   * Invariant: no two keys {@linkplain Fingerprint#matches match}. Not a hash table, which would
+   * keep its largest size when the groups are gone.
+   */
+  private final TreeMap<Fingerprint, Group> groups = new TreeMap<>();
 
   /** The groups with messages that are not held back, by the id of their first message. */
   private final TreeMap<Long, Group> ready = new TreeMap<>();
@@ -37,7 +35,7 @@ final class GroupedQueues implements ReadyMessages {
   /** The groups with messages that are held back. */
   private final TreeMap<Long, Group> held = new TreeMap<>();
 
-  private OptionalLong continued = OptionalLong.empty();
+  private Optional<Fingerprint> continued = Optional.empty();
   private long size;
   private long memoryBytes;
 
@@ -52,13 +50,15 @@ final class GroupedQueues implements ReadyMessages {
   }
 
   @Override
-  public boolean isNewGroup(long group) {
-    return !groups.containsKey(group);
+  public boolean isNewGroup(Fingerprint group) {
+    return !groups.containsKey(known(group));
   }
 
   @Override
   public long memoryBytes() {
-    return memoryBytes + groups.size() * (long) GROUP_BYTES;
+    // The topic counts the group of the messages that name none.
+    long named = (long) groups.size() - (groups.containsKey(Fingerprint.NONE) ? 1 : 0);
+    return memoryBytes + named * HeapSizes.GROUP;
   }
 
   @Override
@@ -72,12 +72,12 @@ final class GroupedQueues implements ReadyMessages {
   }
 
   private Group next() {
-    Group same = continued.isEmpty() ? null : groups.get(continued.getAsLong());
+    Group same = continued.isEmpty() ? null : groups.get(continued.get());
     return same == null ? ready.firstEntry().getValue() : same;
   }
 
   @Override
-  public void continueWith(OptionalLong group) {
+  public void continueWith(Optional<Fingerprint> group) {
     continued = group;
   }
 
@@ -102,6 +102,17 @@ final class GroupedQueues implements ReadyMessages {
     return taken;
   }
 
+  /** Keeps a group in order whose messages were put both before and after an upgrade. */
+  @Override
+  public QueuedMessage joined(QueuedMessage message) {
+    return message.in(known(message.group()));
+  }
+
+  private Fingerprint known(Fingerprint group) {
+    Fingerprint first = groups.ceilingKey(Fingerprint.ofWeak(group.weak()));
+    return first != null && first.matches(group) ? first : group;
+  }
+
   @Override
   public void append(QueuedMessage message) {
     Group group = begin(message.group());
@@ -117,14 +128,14 @@ final class GroupedQueues implements ReadyMessages {
   }
 
   @Override
-  public void hold(long key) {
+  public void hold(Fingerprint key) {
     Group group = begin(key);
     group.holds++;
     end(group);
   }
 
   @Override
-  public void release(long key) {
+  public void release(Fingerprint key) {
     Group group = begin(key);
     group.holds--;
     end(group);
@@ -173,7 +184,7 @@ final class GroupedQueues implements ReadyMessages {
   }
 
   /** Takes a group out of the totals and the sorted maps, before it is changed. */
-  private Group begin(long key) {
+  private Group begin(Fingerprint key) {
     Group group = groups.computeIfAbsent(key, Group::new);
     if (group.messages.size() > 0) {
       placeOf(group).remove(group.messages.first().id());

@@ -16,9 +16,6 @@ final class IdMap<V> {
 
   private static final int CHUNK_IDS = 32;
 
-  /** Heap size of a chunk without its values. */
-  private static final int CHUNK_BYTES = 232;
-
   /** Receives values with their ids, in order. */
   @FunctionalInterface
   interface Visitor<V, E extends Exception> {
@@ -40,7 +37,12 @@ final class IdMap<V> {
 
   /** Returns the heap size without the values. Much larger if few ids of each chunk have one. */
   long memoryBytes() {
-    return chunks.size() * (long) CHUNK_BYTES;
+    return chunks.size() * (long) HeapSizes.ID_CHUNK;
+  }
+
+  /** Returns the most chunks that a number of consecutive ids can be in. */
+  static int maxChunks(int ids) {
+    return ids / CHUNK_IDS + 2;
   }
 
   boolean isEmpty() {

@@ -25,6 +25,9 @@ final class MessageChunks {
   /** Approximate heap size of a chunk without its bytes. */
   private static final int CHUNK_OVERHEAD_BYTES = 48;
 
+  /** The most that the first message of a put adds to {@link #memoryBytes}, with a new chunk. */
+  static final int MAX_FIRST_BYTES = CHUNK_OVERHEAD_BYTES + 4 * MAX_MESSAGE_BYTES;
+
   // What follows the distance, whose lowest bits these are.
   private static final int JUMPS = 1;
   private static final int IS_LATER = 2;
@@ -41,6 +44,11 @@ final class MessageChunks {
         rest >>>= 7;
       }
       bytes[used++] = (byte) rest;
+    }
+
+    /** Counts the array as if it had just doubled, so that no message adds much at once. */
+    int memoryBytes() {
+      return CHUNK_OVERHEAD_BYTES + Math.min(MAX_CHUNK_BYTES, 2 * (used + MAX_MESSAGE_BYTES));
     }
   }
 
@@ -61,6 +69,16 @@ final class MessageChunks {
   /** Returns the approximate heap size of the chunks. */
   long memoryBytes() {
     return memoryBytes;
+  }
+
+  /** Returns the most that a later message of a put of {@code count} adds to the heap size. */
+  static int maxFollowingBytes(int size, int count) {
+    // The last byte is its share of the next chunk's overhead.
+    return 2 * (1 + encodedBytes(size) + 2 * encodedBytes(count)) + 1;
+  }
+
+  private static int encodedBytes(int number) {
+    return (Integer.SIZE - Integer.numberOfLeadingZeros(number | 1) + 6) / 7;
   }
 
   /**
@@ -92,6 +110,7 @@ final class MessageChunks {
     int next = distance == 0 ? before.position() + 1 : 0;
     boolean jumps = message.id() != last.id() + 1 || body.position() != next;
     Chunk chunk = chunkWithRoom();
+    memoryBytes -= chunk.memoryBytes();
     chunk.write(distance << FLAG_BITS | (jumps ? JUMPS : 0) | (later > 0 ? IS_LATER : 0));
     chunk.write(body.size());
     if (jumps) {
@@ -101,6 +120,7 @@ final class MessageChunks {
     if (later > 0) {
       chunk.write(later);
     }
+    memoryBytes += chunk.memoryBytes();
   }
 
   private Chunk chunkWithRoom() {
@@ -108,9 +128,8 @@ final class MessageChunks {
     if (chunk == null || chunk.used + MAX_MESSAGE_BYTES > MAX_CHUNK_BYTES) {
       chunk = new Chunk();
       chunks.addLast(chunk);
-      memoryBytes += CHUNK_OVERHEAD_BYTES + chunk.bytes.length;
+      memoryBytes += chunk.memoryBytes();
     } else if (chunk.used + MAX_MESSAGE_BYTES > chunk.bytes.length) {
-      memoryBytes += chunk.bytes.length;
       chunk.bytes = Arrays.copyOf(chunk.bytes, 2 * chunk.bytes.length);
     }
     return chunk;
@@ -131,7 +150,7 @@ final class MessageChunks {
       first = cursor.message();
       offset = cursor.offset;
       if (offset == chunks.peekFirst().used) {
-        memoryBytes -= CHUNK_OVERHEAD_BYTES + chunks.removeFirst().bytes.length;
+        memoryBytes -= chunks.removeFirst().memoryBytes();
         offset = 0;
       }
     }
@@ -151,7 +170,7 @@ final class MessageChunks {
 
   /** Decodes messages one after the other, without an object for each. */
   static final class Cursor {
-    private final long group;
+    private final Fingerprint group;
     private long id;
     private long index;
     private int position;

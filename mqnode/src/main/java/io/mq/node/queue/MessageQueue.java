@@ -2,7 +2,6 @@ package io.mq.node.queue;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
@@ -11,9 +10,6 @@ import java.util.function.Predicate;
  * from another topic.
  */
 final class MessageQueue implements ReadyMessages {
-
-  /** Approximate heap size of a message that was added, beside those in chunks. */
-  static final int ADDED_BYTES = 160;
 
   /** Receives messages. */
   @FunctionalInterface
@@ -38,13 +34,13 @@ final class MessageQueue implements ReadyMessages {
   }
 
   @Override
-  public boolean isNewGroup(long group) {
+  public boolean isNewGroup(Fingerprint group) {
     return size() == 0;
   }
 
   @Override
   public long memoryBytes() {
-    return fresh.memoryBytes() + added.memoryBytes() + added.size() * (long) ADDED_BYTES;
+    return fresh.memoryBytes() + added.memoryBytes() + added.size() * (long) HeapSizes.ADDED;
   }
 
   @Override
@@ -75,6 +71,11 @@ final class MessageQueue implements ReadyMessages {
   }
 
   @Override
+  public QueuedMessage joined(QueuedMessage message) {
+    return message;
+  }
+
+  @Override
   public void append(QueuedMessage message) {
     fresh.append(message);
   }
@@ -85,13 +86,13 @@ final class MessageQueue implements ReadyMessages {
   }
 
   @Override
-  public void continueWith(OptionalLong group) {}
+  public void continueWith(Optional<Fingerprint> group) {}
 
   @Override
-  public void hold(long group) {}
+  public void hold(Fingerprint group) {}
 
   @Override
-  public void release(long group) {}
+  public void release(Fingerprint group) {}
 
   @Override
   public Optional<QueuedMessage> find(Receipt receipt) {

@@ -15,6 +15,7 @@ import io.mq.node.queue.Command.Purge;
 import io.mq.node.queue.Command.Put;
 import io.mq.node.queue.Command.Redrive;
 import io.mq.node.queue.Command.RemoveExpired;
+import io.mq.node.queue.Command.RetriablePut;
 import io.mq.node.queue.Command.Return;
 import io.mq.node.queue.Command.TopicCommand;
 import io.mq.node.queue.Query.FindDelivered;
@@ -22,18 +23,16 @@ import io.mq.node.queue.Query.ListTopics;
 import io.mq.node.queue.Query.Peek;
 import io.mq.node.queue.Query.ShowTopic;
 import io.mq.node.queue.Result.Refusal;
-import io.mq.node.queue.TopicQueue.Clock;
 import io.mq.shared.wire.Formats;
 import java.nio.ByteBuffer;
-import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
  * The replicated state machine: all topics and sessions. It holds no bodies of messages, only
@@ -73,19 +72,12 @@ public class QueueState {
     }
   }
 
-  private static final SortedMap<Integer, Long> NO_DUPLICATES = Collections.emptySortedMap();
-
-  private final Map<String, TopicQueue> topics = new LinkedHashMap<>();
-  private final Subscribers subscribers = new Subscribers();
+  private final Topics topics = new Topics();
   private final Sessions sessions = new Sessions();
+  private final RecentIds retriablePuts = new RecentIds();
+  private final Growth growth = new Growth(topics);
   private int format = Formats.FIRST;
   private long timeMillis;
-  private long topicsHash;
-  private long messageCount;
-  private long putCount;
-  private long messageBytes;
-  private long topicsMemoryBytes;
-  private List<String> filledTopics = List.of();
 
   /**
    * Applies a command.
@@ -96,12 +88,11 @@ public class QueueState {
   public Result apply(Command command, long index, long entryTimeMillis) {
     timeMillis = Math.max(timeMillis, entryTimeMillis);
     sessions.expire(timeMillis);
-    filledTopics = List.of();
+    retriablePuts.expire(timeMillis);
+    topics.begin(timeMillis);
     return switch (command) {
       case RemoveExpired _ -> {
-        for (TopicQueue topic : topics.values()) {
-          update(topic, () -> {});
-        }
+        topics.pass();
         yield new Result.TopicChanged();
       }
       case ChangeFormat(int newer) -> {
@@ -120,7 +111,8 @@ public class QueueState {
         yield new Result.SessionClosed();
       }
       case InSession wrapped -> applyOnce(wrapped, index);
-      case TopicCommand topicCommand -> applyToTopic(topicCommand, index);
+      case RetriablePut retriable -> putOnce(retriable, index);
+      case TopicCommand topicCommand -> topics.apply(topicCommand, index, format);
     };
   }
 
@@ -130,16 +122,18 @@ public class QueueState {
    *
    * <p>In a session, a refusal by a topic does count as a change because it must be remembered:
    * otherwise an earlier attempt that is delayed in the network could take effect after the client
-   * was told that the request failed. So does a repeated request, which extends the session.
+   * was told that the request failed. So does a repeated request, which extends the session. And a
+   * refusal that is not remembered still confirms earlier answers.
    */
   public Optional<Result> preview(Command command, long entryTimeMillis) {
     long atMillis = Math.max(timeMillis, entryTimeMillis);
     return switch (command) {
       case RemoveExpired _ ->
-          topics.values().stream().anyMatch(topic -> topic.hasExpired(atMillis))
+          retriablePuts.hasExpired(atMillis)
+                  || topics.all().stream().anyMatch(topic -> topic.hasExpired(atMillis))
               ? Optional.empty()
               : Optional.of(new Result.TopicChanged());
-      case ChangeFormat _ -> Optional.empty();
+      case ChangeFormat _, RetriablePut _ -> Optional.empty();
       case OpenSession _ ->
           sessions.isFull(atMillis) ? refused(Refusal.SESSIONS_FULL) : Optional.empty();
       case CloseSession(long session) ->
@@ -155,7 +149,7 @@ public class QueueState {
             ? refused(Refusal.SEQUENCE_TOO_OLD)
             : Optional.empty();
       }
-      case TopicCommand topicCommand -> previewTopic(topicCommand, atMillis);
+      case TopicCommand topicCommand -> topics.preview(topicCommand, atMillis, format);
     };
   }
 
@@ -185,6 +179,7 @@ public class QueueState {
           ChangeSettings _,
           DeleteTopic _,
           Put _,
+          RetriablePut _,
           Acknowledge _,
           Return _,
           Extend _,
@@ -195,18 +190,29 @@ public class QueueState {
   }
 
   /**
+   * Returns an upper bound for what a command adds to {@link #memoryBytes}, apart from the origins
+   * of dead letters in a remembered answer.
+   *
+   * @param pending returns the settings that earlier commands, which are not applied yet, give to a
+   *     topic or to topics with it as their source
+   */
+  public long maxGrowthBytes(Command command, Function<String, Collection<TopicSettings>> pending) {
+    return growth.of(command, pending);
+  }
+
+  /** Returns the heap size of the ids of the topic that has most, of those that a put adds to. */
+  public long heldIdBytes(Put put) {
+    return growth.heldIdBytes(put);
+  }
+
+  /**
    * Returns the topics where a put makes messages ready, unless it is refused, with the number of
    * {@link #servable} commands that it adds.
+   *
+   * @param isWanted selects the topics to look at
    */
-  public Map<String, Long> topicsFilledBy(Put put) {
-    Map<String, Long> filled = new LinkedHashMap<>();
-    TopicQueue topic = topics.get(put.topic());
-    if (topic != null) {
-      Stream.concat(Stream.of(topic), subscribers.of(topic).stream())
-          .forEach(each -> filled.put(each.name(), each.servableAfter(put.messages())));
-      filled.values().removeIf(count -> count == 0);
-    }
-    return filled;
+  public Map<String, Long> topicsFilledBy(Put put, Predicate<String> isWanted) {
+    return topics.filledBy(put, isWanted, format);
   }
 
   /** Returns how many commands like this one, for one message each, would receive one now. */
@@ -219,8 +225,8 @@ public class QueueState {
    * Returns the topics that got messages by the last command, beside the one that it names: those
    * with a copy of a put, dead-letter topics, and targets of a redrive.
    */
-  public List<String> filledTopics() {
-    return filledTopics;
+  public Set<String> filledTopics() {
+    return topics.filled();
   }
 
   /** Returns true if a session remembers the answer to a command. */
@@ -233,7 +239,7 @@ public class QueueState {
     long atMillis = Math.max(timeMillis, readTimeMillis);
     return switch (query) {
       case ListTopics _ ->
-          new Result.Topics(topics.values().stream().map(t -> t.info(atMillis)).toList());
+          new Result.Topics(topics.all().stream().map(t -> t.info(atMillis)).toList());
       case ShowTopic(String name) -> withTopic(name, topic -> topic.info(atMillis));
       case Peek(String name, int max) -> withTopic(name, topic -> topic.peek(max, atMillis));
       case FindDelivered(String name, long id) ->
@@ -246,13 +252,13 @@ public class QueueState {
    * same entries must have the same hash.
    */
   public long stateHash() {
-    return sessions.hash() + topicsHash + ownHash();
+    return sessions.hash() + retriablePuts.hash() + topics.hash() + ownHash();
   }
 
   /** Computes {@link #stateHash} from all messages, for checks. */
   public long recomputeStateHash() {
-    long sum = sessions.recomputeHash() + ownHash();
-    for (TopicQueue topic : topics.values()) {
+    long sum = sessions.recomputeHash() + retriablePuts.recomputeHash() + ownHash();
+    for (TopicQueue topic : topics.all()) {
       sum += topic.recomputeHash();
     }
     return sum;
@@ -272,22 +278,36 @@ public class QueueState {
 
   /** Returns the number of messages in all topics, leased ones included. */
   public long messageCount() {
-    return messageCount;
+    return topics.messageCount();
   }
 
   /** Returns the number of messages ever put into the existing topics. */
   public long putCount() {
-    return putCount;
+    return topics.putCount();
   }
 
-  /** Returns the approximate heap size, which may differ between nodes. */
+  /**
+   * Returns an upper bound for the heap size, which may differ between nodes. It leaves out the
+   * table of {@link RetriablePut retriable puts}, which has a limit of its own.
+   */
   public long memoryBytes() {
-    return topicsMemoryBytes + sessions.memoryBytes();
+    return topics.memoryBytes() + sessions.memoryBytes();
+  }
+
+  /** Returns the parts of the heap size that have limits or reserves of their own. */
+  public MemoryUse memoryUse() {
+    return new MemoryUse(
+        topics.idBytes(),
+        topics.everLeased() * HeapSizes.lease(""),
+        sessions.emptyBytes(),
+        sessions.memoryBytes() - sessions.emptyBytes(),
+        sessions.answerBytes(),
+        retriablePuts.memoryBytes());
   }
 
   /** Returns the approximate disk space that a snapshot and its log entries need. */
   public long diskBytes() {
-    return messageBytes + memoryBytes();
+    return topics.messageBytes() + memoryBytes() + retriablePuts.memoryBytes();
   }
 
   /**
@@ -299,8 +319,9 @@ public class QueueState {
         format,
         timeMillis,
         stateHash(),
-        topics.values().stream().map(TopicQueue::snapshot).toList(),
-        sessions.snapshot());
+        topics.all().stream().map(TopicQueue::snapshot).toList(),
+        sessions.snapshot(),
+        retriablePuts.snapshot());
   }
 
   /**
@@ -312,7 +333,7 @@ public class QueueState {
    */
   public static <E extends Exception> QueueState restore(Source<E> source, int newestFormat)
       throws E, DamagedException {
-    return new StateCodec.Reader<>(source).read(newestFormat);
+    return new StateReader<>(source).read(newestFormat);
   }
 
   /** Sets the format of a state being restored. */
@@ -326,17 +347,18 @@ public class QueueState {
   }
 
   /** Adds a topic after all others to a state being restored. */
-  void restore(String name, TopicQueue topic) {
-    if (topics.putIfAbsent(name, topic) != null) {
-      throw new IllegalArgumentException("topic " + name + " occurs twice");
-    }
-    subscribers.add(topic);
-    count(topic, 1);
+  void restore(TopicQueue topic) {
+    topics.add(topic);
   }
 
   /** Adds a session to a state being restored. */
   void restore(Sessions.Snapshot session) {
     sessions.restore(session);
+  }
+
+  /** Returns the recent retriable puts, to restore them. */
+  RecentIds retriablePuts() {
+    return retriablePuts;
   }
 
   private long maxDeliveredBytes(String name, int max) {
@@ -370,159 +392,46 @@ public class QueueState {
     if (!in.addsContent() && !sessions.hasRoom(heldBytes, in.maxAnswerBytes())) {
       return new Result.Refused(Refusal.SESSIONS_FULL);
     }
-    Result result = applyToTopic(in.command(), index);
-    if (!in.waits() || !result.equals(new Result.Refused(Refusal.QUEUE_EMPTY))) {
+    Result result = topics.apply(in.command(), index, format);
+    if (isFinal(in, result)) {
       sessions.remember(session, in.sequence(), result);
     }
     return result;
   }
 
-  private Result applyToTopic(TopicCommand command, long index) {
-    TopicQueue topic = topics.get(command.topic());
-    if (command instanceof CreateTopic(String name, TopicSettings settings)) {
-      if (topic != null) {
-        return new Result.Refused(Refusal.TOPIC_EXISTS);
-      }
-      TopicQueue created = new TopicQueue(name, index, settings, 1, new Clock(timeMillis, 0));
-      topics.put(name, created);
-      subscribers.add(created);
-      count(created, 1);
-      return new Result.TopicChanged();
+  /** Returns false if the same request will come again, and may then take effect. */
+  private boolean isFinal(InSession in, Result result) {
+    if (!(result instanceof Result.Refused(Refusal reason))) {
+      return true;
     }
+    return !(in.waits() && reason == Refusal.QUEUE_EMPTY)
+        && !(reason.isTransient() && format >= Formats.STRONG_HASHES);
+  }
+
+  private Result putOnce(RetriablePut retriable, long index) {
+    List<Message> messages = retriable.put().messages();
+    TopicQueue topic = topics.get(retriable.put().topic());
     if (topic == null) {
       return new Result.Refused(Refusal.TOPIC_UNKNOWN);
     }
-    count(topic, -1);
-    topic.pass(timeMillis);
-    if (command instanceof DeleteTopic(String name)) {
-      topics.remove(name);
-      subscribers.remove(topic);
-      return new Result.TopicChanged();
+    StringBuilder ids = new StringBuilder().append(topic.createdIndex());
+    for (Message message : messages) {
+      String id = message.deduplicationId().orElse("");
+      ids.append(' ').append(id.length()).append(' ').append(id);
     }
-    Result result = change(topic, command, index);
-    count(topic, 1);
+    Fingerprint request = Fingerprint.of(ids.toString(), format);
+    OptionalLong earlier = retriablePuts.find(request);
+    if (earlier.isPresent()) {
+      return new Result.Appended(earlier.getAsLong(), messages.size());
+    }
+    Result result = topics.putWithoutIds(topic, messages, index, format);
+    // With duplicates, an attempt from before the upgrade was an ordinary put: the topic has its
+    // ids.
+    if (result instanceof Result.Appended appended && appended.duplicates().isEmpty()) {
+      retriablePuts.add(request, appended.firstMessageId(), timeMillis);
+      retriablePuts.limitTo((retriable.maxBytes() - RecentIds.BASE_BYTES) / RecentIds.ID_BYTES);
+    }
     return result;
-  }
-
-  private Result change(TopicQueue topic, TopicCommand command, long index) {
-    return switch (command) {
-      case CreateTopic _, DeleteTopic _ -> throw new IllegalStateException("handled by the caller");
-      case Put(_, List<Message> messages) -> put(topic, messages, index);
-      case Get(_, int max) -> topic.get(max, transferFrom(topic));
-      case Lease lease -> topic.lease(lease, timeMillis, format, transferFrom(topic));
-      case Acknowledge(_, List<Receipt> receipts) -> topic.acknowledge(receipts);
-      case Return(_, List<Receipt> receipts) -> topic.giveBack(receipts, format);
-      case Extend(_, List<Receipt> receipts, long leaseMillis) ->
-          topic.extend(receipts, timeMillis, leaseMillis, format);
-      case ChangeSettings(_, TopicSettings expected, TopicSettings settings) -> {
-        subscribers.remove(topic);
-        Result changed = topic.change(expected, settings, timeMillis);
-        subscribers.add(topic);
-        yield changed;
-      }
-      case Purge _ -> topic.purge(format);
-      case Redrive(_, Optional<String> target, int max) ->
-          topic.redrive(target, max, transferFrom(topic));
-    };
-  }
-
-  /** Puts messages into a topic and all its subscribers, or into none of them. */
-  private Result put(TopicQueue topic, List<Message> messages, long index) {
-    SortedMap<Integer, Long> duplicates = topic.duplicates(messages, NO_DUPLICATES);
-    List<TopicQueue> copies = subscribers.of(topic);
-    copies.forEach(copy -> update(copy, () -> {}));
-    if (topic.isFullFor(messages, duplicates)
-        || copies.stream()
-            .anyMatch(copy -> copy.isFullFor(messages, copy.duplicates(messages, duplicates)))) {
-      return new Result.Refused(Refusal.TOPIC_FULL);
-    }
-    for (TopicQueue copy : copies) {
-      update(
-          copy, () -> copy.put(messages, copy.duplicates(messages, duplicates), index, timeMillis));
-      filled(copy.name());
-    }
-    return topic.put(messages, duplicates, index, timeMillis);
-  }
-
-  private TopicQueue.Transfer transferFrom(TopicQueue source) {
-    return (message, deadLetter, name) -> {
-      TopicQueue target = topics.get(name);
-      if (target == null || target == source) {
-        return false;
-      }
-      update(target, () -> target.receive(message, deadLetter));
-      filled(name);
-      return true;
-    };
-  }
-
-  private void filled(String topic) {
-    if (!filledTopics.contains(topic)) {
-      filledTopics = Stream.concat(filledTopics.stream(), Stream.of(topic)).toList();
-    }
-  }
-
-  /** Lets time pass for a topic that the command does not name, and changes it. */
-  private void update(TopicQueue topic, Runnable change) {
-    count(topic, -1);
-    topic.pass(timeMillis);
-    change.run();
-    count(topic, 1);
-  }
-
-  /** Adds a topic to the totals, or removes it if {@code sign} is -1. */
-  private void count(TopicQueue topic, int sign) {
-    topicsHash += sign * topic.hash();
-    messageCount += sign * topic.size();
-    putCount += sign * topic.putCount();
-    messageBytes += sign * topic.bytes();
-    topicsMemoryBytes += sign * topic.memoryBytes();
-  }
-
-  private Optional<Result> previewTopic(TopicCommand command, long atMillis) {
-    TopicQueue topic = topics.get(command.topic());
-    if (command instanceof CreateTopic) {
-      return topic == null ? Optional.empty() : refused(Refusal.TOPIC_EXISTS);
-    }
-    if (topic == null) {
-      return refused(Refusal.TOPIC_UNKNOWN);
-    }
-    return switch (command) {
-      case CreateTopic _ -> throw new IllegalStateException("handled above");
-      case DeleteTopic _, ChangeSettings _, Purge _, Redrive _ -> Optional.empty();
-      case Put(_, List<Message> messages) ->
-          staysFullFor(topic, messages, atMillis) ? refused(Refusal.TOPIC_FULL) : Optional.empty();
-      case Lease lease when !topic.messages().leasedBy(lease, atMillis).isEmpty() ->
-          Optional.empty();
-      case Get _, Lease _ -> emptyAt(topic, atMillis);
-      case Acknowledge(_, List<Receipt> receipts) ->
-          stale(topic.nothingToAcknowledge(receipts, atMillis), receipts);
-      case Return(_, List<Receipt> receipts) ->
-          stale(topic.allStale(receipts, atMillis, format), receipts);
-      case Extend(_, List<Receipt> receipts, _) ->
-          stale(topic.allStale(receipts, atMillis, format), receipts);
-    };
-  }
-
-  private boolean staysFullFor(TopicQueue topic, List<Message> messages, long atMillis) {
-    SortedMap<Integer, Long> duplicates = topic.duplicates(messages, NO_DUPLICATES);
-    return topic.staysFullFor(messages, duplicates, atMillis)
-        || subscribers.of(topic).stream()
-            .anyMatch(
-                copy ->
-                    copy.staysFullFor(messages, copy.duplicates(messages, duplicates), atMillis));
-  }
-
-  private static Optional<Result> emptyAt(TopicQueue topic, long atMillis) {
-    return topic.nextReadyMillis().orElse(Long.MAX_VALUE) <= atMillis
-        ? Optional.empty()
-        : refused(Refusal.QUEUE_EMPTY);
-  }
-
-  private static Optional<Result> stale(boolean areStale, List<Receipt> receipts) {
-    return areStale
-        ? Optional.of(new Result.ReceiptsChecked(List.of(), receipts))
-        : Optional.empty();
   }
 
   private Result withTopic(String name, Function<TopicQueue, Result> action) {

@@ -8,25 +8,30 @@ import java.util.Optional;
  * @param id position in the topic, from 1 on
  * @param attempts number of leases so far
  * @param sinceMillis log time from which on its time to live counts, see {@link TopicQueue}
- * @param group hash of the group's name; 0 without one, or if the message was put to a topic that
- *     is not ordered. Dead letters keep it for their way back
+ * @param group of the group's name; {@link Fingerprint#NONE} without one, or if the message was put
+ *     to a topic that is not ordered. Dead letters keep it for their way back
  */
 record QueuedMessage(
     long id,
     BodyRef body,
     int attempts,
     long sinceMillis,
-    long group,
+    Fingerprint group,
     Optional<DeadLetter> deadLetter) {
 
   /** Creates a message that was never delivered. */
-  QueuedMessage(long id, BodyRef body, long sinceMillis, long group) {
+  QueuedMessage(long id, BodyRef body, long sinceMillis, Fingerprint group) {
     this(id, body, 0, sinceMillis, group, Optional.empty());
   }
 
   /** Returns the {@link #group} that a message names. */
-  static long groupOf(Message message) {
-    return message.group().map(Hashes::of).orElse(0L);
+  static Fingerprint groupOf(Message message, int format) {
+    return message.group().map(name -> Fingerprint.of(name, format)).orElse(Fingerprint.NONE);
+  }
+
+  /** Returns the message with another fingerprint of its group. */
+  QueuedMessage in(Fingerprint sameGroup) {
+    return new QueuedMessage(id, body, attempts, sinceMillis, sameGroup, deadLetter);
   }
 
   /** Returns the message with one more attempt. */
@@ -36,7 +41,8 @@ record QueuedMessage(
 
   /** Returns a hash of everything that can affect a later command. */
   long hash(long seed, long untilMillis) {
-    long hash = Hashes.of(seed, id, Hashes.of(body), attempts, untilMillis, sinceMillis, group);
+    long hash =
+        Hashes.of(seed, id, Hashes.of(body), attempts, untilMillis, sinceMillis, group.stateHash());
     return deadLetter.isEmpty() ? hash : Hashes.of(hash, Hashes.of(deadLetter.get()));
   }
 }

@@ -2,7 +2,6 @@ package io.mq.node.queue;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /** The messages of a topic that are neither on lease nor delayed. */
@@ -15,7 +14,7 @@ sealed interface ReadyMessages permits MessageQueue, GroupedQueues {
   long readyGroups();
 
   /** Returns true if no message of a group is here or on lease. */
-  boolean isNewGroup(long group);
+  boolean isNewGroup(Fingerprint group);
 
   /** Returns the approximate heap size. */
   long memoryBytes();
@@ -30,13 +29,19 @@ sealed interface ReadyMessages permits MessageQueue, GroupedQueues {
    * Makes the messages of one group the next ones, if messages are ordered by group, or the oldest
    * ones again. The group must not be held back.
    */
-  void continueWith(OptionalLong group);
+  void continueWith(Optional<Fingerprint> group);
 
   /** Returns the id of the oldest message, or {@link IdMap#NONE}. Its group may be held back. */
   long oldestId();
 
   /** Removes and returns the oldest message. There must be one. */
   QueuedMessage takeOldest();
+
+  /**
+   * Returns a message with the fingerprint under which its group is known here. Only such a message
+   * may be appended or added.
+   */
+  QueuedMessage joined(QueuedMessage message);
 
   /** Appends a message that was just put. */
   void append(QueuedMessage message);
@@ -45,10 +50,10 @@ sealed interface ReadyMessages permits MessageQueue, GroupedQueues {
   void add(QueuedMessage message);
 
   /** Holds a group back while a message of it is on lease, if messages are ordered by group. */
-  void hold(long group);
+  void hold(Fingerprint group);
 
   /** Ends a {@link #hold}. */
-  void release(long group);
+  void release(Fingerprint group);
 
   /**
    * Returns the message of an expired lease, if it was not delivered again. Never finds one if

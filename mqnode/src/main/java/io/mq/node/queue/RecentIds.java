@@ -1,93 +1,197 @@
 package io.mq.node.queue;
 
-import io.mq.node.queue.TopicSettings.Deduplication;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Arrays;
+import java.util.OptionalLong;
 
 /**
- * Finds messages that repeat one of the last five minutes of log time. What it remembers counts as
- * memory of the queues, whose limit also bounds it.
+ * Finds the message that was put with a fingerprint in the last five minutes of log time.
+ *
+ * <p>There may be a million, so they are not objects. They are appended to chunks of numbers, which
+ * a {@link Snapshot} shares, and expire in the same order. A hash table with linear probing has
+ * their positions. Expired positions stay in the table until it is rebuilt, which happens when the
+ * last position is used or two thirds are unused.
  */
 final class RecentIds {
 
-  private static final long WINDOW_MILLIS = 300_000;
+  static final long WINDOW_MILLIS = 300_000;
 
-  /** Approximate heap size of a remembered message. */
-  private static final int MESSAGE_BYTES = 160;
+  /** Heap size of an id: 34 bytes in its chunk, and up to 19 in the tables. */
+  static final int ID_BYTES = 56;
+
+  /** Heap size of the unused parts of the first and last chunk, and of the smallest tables. */
+  static final int BASE_BYTES = 800;
+
+  private static final int CHUNK_IDS = 8;
+
+  // The numbers of an id in its chunk.
+  private static final int MESSAGE_ID = 0;
+  private static final int HIGH = 1;
+  private static final int LOW = 2;
+  private static final int UNTIL = 3;
+  private static final int FIELDS = 4;
+
+  private static final long[][] NO_CHUNKS = {};
+  private static final int[] NO_SLOTS = {};
 
   /**
    * A remembered message.
    *
-   * @param key hash of its deduplication id or body. That two differ and have the same one is less
-   *     likely than an undetected memory error
+   * @param high that of its {@link Fingerprint}
+   * @param low that of its fingerprint, or the 64-bit hash of a weak one
    */
-  record Recent(long key, long untilMillis) {}
+  record Recent(long messageId, long high, long low, long untilMillis) {
 
-  private final IdMap<Recent> byMessage = new IdMap<>();
-  private final Map<Long, Long> messages = new LinkedHashMap<>();
+    private long hash() {
+      return Hashes.of(messageId, high == 0 ? low : Hashes.of(high, low), untilMillis);
+    }
+  }
+
+  /** An immutable snapshot, safe to read from other threads. */
+  static final class Snapshot {
+    private final long[][] chunks;
+    private final int head;
+    private final int size;
+
+    private Snapshot(long[][] chunks, int head, int size) {
+      this.chunks = chunks;
+      this.head = head;
+      this.size = size;
+    }
+
+    int size() {
+      return size;
+    }
+
+    /** Returns an id by its age: 0 for the oldest. */
+    Recent get(int index) {
+      return at(chunks, head + index);
+    }
+  }
+
+  private long[][] chunks = NO_CHUNKS;
+
+  /** Positions plus 1; 0 is a free slot. A third of the slots stays free. */
+  private int[] slots = NO_SLOTS;
+
+  /** Position of the oldest id. */
+  private int head;
+
+  private int size;
   private long hash;
 
-  /** Returns the key of a message, or empty if it cannot be a duplicate. */
-  static Optional<Long> key(Message message, Deduplication rule) {
-    return switch (rule) {
-      case OFF -> Optional.empty();
-      case BY_ID -> message.deduplicationId().map(Hashes::of);
-      case BY_CONTENT ->
-          message
-              .deduplicationId()
-              .map(Hashes::of)
-              .or(() -> Optional.of(Hashes.of(1, Hashes.of(message.body().bytes()))));
-    };
+  /** Returns the id of the message with a fingerprint. */
+  OptionalLong find(Fingerprint key) {
+    if (size == 0) {
+      return OptionalLong.empty();
+    }
+    OptionalLong found = key.isWeak() ? OptionalLong.empty() : find(key.high(), key.low());
+    // Weak fingerprints are from before an upgrade, so the oldest id is weak if any is.
+    return found.isEmpty() && field(head, HIGH) == 0 ? find(0, key.weak()) : found;
   }
 
-  /**
-   * Returns the positions of duplicates in a put, and the ids of the messages that they repeat.
-   *
-   * @param nextId id of the first message that is no duplicate
-   */
-  SortedMap<Integer, Long> duplicates(List<Message> put, long nextId, Deduplication rule) {
-    TreeMap<Integer, Long> duplicates = new TreeMap<>();
-    Map<Long, Long> inPut = new LinkedHashMap<>();
-    for (int i = 0; i < put.size(); i++) {
-      long id = nextId + i - duplicates.size();
-      Optional<Long> key = key(put.get(i), rule);
-      if (key.isPresent()) {
-        Long earlier = messages.getOrDefault(key.get(), inPut.putIfAbsent(key.get(), id));
-        if (earlier != null) {
-          duplicates.put(i, earlier);
-        }
+  private OptionalLong find(long high, long low) {
+    for (int slot = firstSlot(low); slots[slot] != 0; slot = (slot + 1) % slots.length) {
+      int position = slots[slot] - 1;
+      if (position >= head && field(position, LOW) == low && field(position, HIGH) == high) {
+        return OptionalLong.of(field(position, MESSAGE_ID));
       }
     }
-    return duplicates;
+    return OptionalLong.empty();
   }
 
-  void add(long key, long messageId, long timeMillis) {
-    restore(messageId, new Recent(key, timeMillis + WINDOW_MILLIS));
+  /** Remembers a message whose fingerprint {@link #find} does not find. */
+  void add(Fingerprint key, long messageId, long timeMillis) {
+    long low = key.isWeak() ? key.weak() : key.low();
+    add(new Recent(messageId, key.high(), low, timeMillis + WINDOW_MILLIS));
   }
 
-  /** Adds a message from a snapshot. */
-  void restore(long messageId, Recent recent) {
-    byMessage.add(messageId, recent);
-    messages.put(recent.key(), messageId);
-    hash += hash(messageId, recent);
+  /** Adds a message that expires no earlier than all others. */
+  void add(Recent recent) {
+    if (head + size == chunks.length * CHUNK_IDS) {
+      rebuild();
+    }
+    int position = head + size;
+    if (position % CHUNK_IDS == 0) {
+      chunks[position / CHUNK_IDS] = new long[CHUNK_IDS * FIELDS];
+    }
+    long[] chunk = chunks[position / CHUNK_IDS];
+    int start = position % CHUNK_IDS * FIELDS;
+    chunk[start + MESSAGE_ID] = recent.messageId();
+    chunk[start + HIGH] = recent.high();
+    chunk[start + LOW] = recent.low();
+    chunk[start + UNTIL] = recent.untilMillis();
+    index(position);
+    size++;
+    hash += recent.hash();
   }
 
   /** Returns true if {@link #expire} would forget a message. */
   boolean hasExpired(long timeMillis) {
-    return byMessage.size() > 0 && byMessage.get(byMessage.firstId()).untilMillis() <= timeMillis;
+    return size > 0 && field(head, UNTIL) <= timeMillis;
   }
 
   void expire(long timeMillis) {
     while (hasExpired(timeMillis)) {
-      long id = byMessage.firstId();
-      Recent recent = byMessage.remove(id);
-      messages.remove(recent.key());
-      hash -= hash(id, recent);
+      forgetOldest();
     }
+  }
+
+  /** Forgets the oldest messages before their time, so that at most {@code maxIds} are left. */
+  void limitTo(long maxIds) {
+    while (size > Math.max(0, maxIds)) {
+      forgetOldest();
+    }
+  }
+
+  private void forgetOldest() {
+    hash -= at(chunks, head).hash();
+    head++;
+    size--;
+    if (head % CHUNK_IDS == 0) {
+      chunks[head / CHUNK_IDS - 1] = null;
+    }
+    if (size == 0) {
+      chunks = NO_CHUNKS;
+      slots = NO_SLOTS;
+      head = 0;
+    } else if (size / CHUNK_IDS + 1 < chunks.length / 3) {
+      rebuild();
+    }
+  }
+
+  /** Moves the chunks to the front of tables that have room for half as many ids again. */
+  private void rebuild() {
+    int first = head / CHUNK_IDS;
+    head %= CHUNK_IDS;
+    int capacity = (head + size + size / 2) / CHUNK_IDS + 1;
+    chunks = Arrays.copyOfRange(chunks, first, first + capacity);
+    slots = new int[capacity * CHUNK_IDS / 2 * 3];
+    for (int position = head; position < head + size; position++) {
+      index(position);
+    }
+  }
+
+  private void index(int position) {
+    int slot = firstSlot(field(position, LOW));
+    while (slots[slot] != 0) {
+      slot = (slot + 1) % slots.length;
+    }
+    slots[slot] = position + 1;
+  }
+
+  private int firstSlot(long low) {
+    return (int) ((low >>> 1) % slots.length);
+  }
+
+  private long field(int position, int field) {
+    return chunks[position / CHUNK_IDS][position % CHUNK_IDS * FIELDS + field];
+  }
+
+  private static Recent at(long[][] chunks, int position) {
+    long[] chunk = chunks[position / CHUNK_IDS];
+    int start = position % CHUNK_IDS * FIELDS;
+    return new Recent(
+        chunk[start + MESSAGE_ID], chunk[start + HIGH], chunk[start + LOW], chunk[start + UNTIL]);
   }
 
   long hash() {
@@ -96,20 +200,23 @@ final class RecentIds {
 
   /** Computes {@link #hash} from the messages, for checks. */
   long recomputeHash() {
-    long[] sum = {0};
-    byMessage.forEach(Long.MAX_VALUE, (id, recent) -> sum[0] += hash(id, recent));
-    return sum[0];
+    long sum = 0;
+    for (int position = head; position < head + size; position++) {
+      sum += at(chunks, position).hash();
+    }
+    return sum;
   }
 
   long memoryBytes() {
-    return byMessage.memoryBytes() + byMessage.size() * (long) MESSAGE_BYTES;
+    return memoryBytes(size);
   }
 
-  IdMap.Snapshot<Recent> snapshot() {
-    return byMessage.snapshot();
+  /** Returns an upper bound for the heap size of a number of ids. */
+  static long memoryBytes(long ids) {
+    return ids == 0 ? 0 : BASE_BYTES + ids * ID_BYTES;
   }
 
-  private static long hash(long messageId, Recent recent) {
-    return Hashes.of(messageId, recent.key(), recent.untilMillis());
+  Snapshot snapshot() {
+    return new Snapshot(Arrays.copyOf(chunks, chunks.length), head, size);
   }
 }

@@ -166,6 +166,11 @@ public sealed interface Result {
     QUEUE_EMPTY,
     SESSION_UNKNOWN,
     SEQUENCE_TOO_OLD,
-    SESSIONS_FULL
+    SESSIONS_FULL;
+
+    /** Returns true if clients are told to send the same request again. */
+    public boolean isTransient() {
+      return this == TOPIC_FULL || this == SETTINGS_CHANGED || this == SESSIONS_FULL;
+    }
   }
 }

@@ -24,7 +24,7 @@ final class Sessions {
   static final long MAX_IDLE_MILLIS = 24L * 3600 * 1000;
 
   /** Approximate heap size of a session without its answers. */
-  private static final int SESSION_BYTES = 300;
+  static final int SESSION_BYTES = 300;
 
   /** Approximate heap size of an answer without its messages and receipts. */
   private static final int ANSWER_BYTES = 100;
@@ -33,6 +33,9 @@ final class Sessions {
   private static final int MESSAGE_BYTES = 100;
 
   private static final int RECEIPT_BYTES = 32;
+
+  /** Heap size of the table of duplicates in the answer to a put, and of each entry. */
+  private static final int DUPLICATE_BYTES = 100;
 
   /** A remembered answer. */
   record Remembered(long sequence, Result answer) {}
@@ -91,6 +94,7 @@ final class Sessions {
   private final TreeMap<Long, Session> byId = new TreeMap<>();
   private final TreeSet<Expiry> expiries = new TreeSet<>();
   private long answerBytes;
+  private long extraBytes;
   private long hash;
 
   long hash() {
@@ -110,7 +114,17 @@ final class Sessions {
 
   /** Returns the approximate heap size of all sessions. */
   long memoryBytes() {
-    return answerBytes + byId.size() * (long) SESSION_BYTES;
+    return answerBytes + extraBytes + emptyBytes();
+  }
+
+  /** Returns the approximate heap size of all sessions without their answers. */
+  long emptyBytes() {
+    return byId.size() * (long) SESSION_BYTES;
+  }
+
+  /** Returns the size of all answers as {@link #hasRoom} counts it. */
+  long answerBytes() {
+    return answerBytes;
   }
 
   /** Returns true if no more sessions are allowed at a log time. */
@@ -215,6 +229,45 @@ final class Sessions {
     long bytes = sign * bytes(remembered.answer());
     session.answerBytes += bytes;
     answerBytes += bytes;
+    extraBytes += sign * extraBytes(remembered.answer());
+  }
+
+  /**
+   * Returns an upper bound for the heap size of the answer to a command, without the origins of
+   * dead letters.
+   */
+  static long maxBytes(Command.TopicCommand command) {
+    return ANSWER_BYTES
+        + switch (command) {
+          case Command.Put put -> (put.messages().size() + 1L) * DUPLICATE_BYTES;
+          case Command.Get get -> get.max() * (long) MESSAGE_BYTES;
+          case Command.Lease lease -> lease.max() * (long) MESSAGE_BYTES;
+          case Command.Acknowledge(_, List<Receipt> all) -> all.size() * (long) RECEIPT_BYTES;
+          case Command.Return(_, List<Receipt> all) -> all.size() * (long) RECEIPT_BYTES;
+          case Command.Extend(_, List<Receipt> all, _) -> all.size() * (long) RECEIPT_BYTES;
+          case Command.CreateTopic _,
+              Command.ChangeSettings _,
+              Command.DeleteTopic _,
+              Command.Purge _,
+              Command.Redrive _ ->
+              0;
+        };
+  }
+
+  /**
+   * Returns what {@link #bytes} leaves out. That method decides which requests are refused, so it
+   * must count as all released versions do.
+   */
+  private static long extraBytes(Result answer) {
+    long bytes = 0;
+    if (answer instanceof Result.Appended put && !put.duplicates().isEmpty()) {
+      bytes += (put.duplicates().size() + 1L) * DUPLICATE_BYTES;
+    } else if (answer instanceof Result.References(List<Result.Reference> messages)) {
+      for (Result.Reference message : messages) {
+        bytes += message.deadLetter().map(from -> HeapSizes.deadLetter(from.topic())).orElse(0L);
+      }
+    }
+    return bytes;
   }
 
   /** Returns the approximate heap size of an answer, the same on every replica. */

@@ -1,24 +1,29 @@
 package io.mq.node.queue;
 
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** The topics that get a copy of each put into another one, their source. */
 final class Subscribers {
 
-  private final Map<String, List<TopicQueue>> bySource = new LinkedHashMap<>();
+  private final Map<String, Map<String, TopicQueue>> bySource = new LinkedHashMap<>();
 
-  List<TopicQueue> of(TopicQueue source) {
-    return bySource.getOrDefault(source.name(), List.of());
+  /** Returns the subscribers of a topic, which need not exist, in the order of their names. */
+  Collection<TopicQueue> of(String source) {
+    Map<String, TopicQueue> found = bySource.get(source);
+    return found == null ? List.of() : found.values();
   }
 
   /** Adds a topic if it has a source. */
   void add(TopicQueue topic) {
     topic
         .source()
-        .ifPresent(source -> bySource.computeIfAbsent(source, _ -> new ArrayList<>()).add(topic));
+        .ifPresent(
+            source ->
+                bySource.computeIfAbsent(source, _ -> new TreeMap<>()).put(topic.name(), topic));
   }
 
   /** Removes a topic. Call this before its source changes. */
@@ -27,8 +32,8 @@ final class Subscribers {
         .source()
         .ifPresent(
             source -> {
-              List<TopicQueue> others = bySource.get(source);
-              others.remove(topic);
+              Map<String, TopicQueue> others = bySource.get(source);
+              others.remove(topic.name());
               if (others.isEmpty()) {
                 bySource.remove(source);
               }

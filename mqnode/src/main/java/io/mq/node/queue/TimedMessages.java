@@ -9,17 +9,11 @@ import java.util.function.Predicate;
 /** Messages that are ready again at a log time: those on lease, or those that are delayed. */
 final class TimedMessages {
 
-  /** Approximate heap size of a message. */
-  private static final int MESSAGE_BYTES = 300;
-
-  /** Additional heap size of a message with a request. */
-  private static final int REQUEST_BYTES = 100;
-
   /** How long the retries of a request are recognized. */
   private static final long RETRY_MILLIS = 300_000;
 
   /** The request for a lease: its {@link Command.Lease#requestKey key}, and when it first came. */
-  record Request(long key, long timeMillis) {}
+  record Request(Fingerprint key, long timeMillis) {}
 
   /** A message, and when it is ready. */
   record Timed(QueuedMessage message, long untilMillis, Optional<Request> request) {
@@ -31,7 +25,9 @@ final class TimedMessages {
     /** Returns a hash of everything that can affect a later command. */
     long hash(long seed) {
       long hash = message.hash(seed, untilMillis);
-      return request.map(each -> Hashes.of(hash, each.key(), each.timeMillis())).orElse(hash);
+      return request
+          .map(each -> Hashes.of(hash, each.key().stateHash(), each.timeMillis()))
+          .orElse(hash);
     }
   }
 
@@ -52,7 +48,7 @@ final class TimedMessages {
   }
 
   long memoryBytes() {
-    return byId.memoryBytes() + size() * MESSAGE_BYTES + byRequest.size() * (long) REQUEST_BYTES;
+    return byId.memoryBytes() + size() * HeapSizes.TIMED;
   }
 
   /** Returns a message, or null. */
@@ -64,25 +60,28 @@ final class TimedMessages {
     long id = timed.message().id();
     byId.add(id, timed);
     byTime.add(new IndexEntry(timed.untilMillis(), id));
-    timed.request().ifPresent(request -> byRequest.add(new IndexEntry(request.key(), id)));
+    timed.request().ifPresent(request -> byRequest.add(new IndexEntry(request.key().weak(), id)));
   }
 
   Timed remove(long id) {
     Timed removed = byId.remove(id);
     byTime.remove(new IndexEntry(removed.untilMillis(), id));
-    removed.request().ifPresent(request -> byRequest.remove(new IndexEntry(request.key(), id)));
+    removed
+        .request()
+        .ifPresent(request -> byRequest.remove(new IndexEntry(request.key().weak(), id)));
     return removed;
   }
 
   /** Returns the leases that a retry of a request gets at a log time, in the order of their ids. */
-  List<Timed> ofRequest(long key, long timeMillis) {
+  List<Timed> ofRequest(Fingerprint key, long timeMillis) {
     List<Timed> leases = new ArrayList<>();
-    for (IndexEntry entry = byRequest.higher(new IndexEntry(key, 0));
-        entry != null && entry.key() == key;
+    for (IndexEntry entry = byRequest.higher(new IndexEntry(key.weak(), 0));
+        entry != null && entry.key() == key.weak();
         entry = byRequest.higher(entry)) {
       Timed lease = byId.get(entry.messageId());
-      long forgottenMillis = lease.request().orElseThrow().timeMillis() + RETRY_MILLIS;
-      if (timeMillis < Math.min(lease.untilMillis(), forgottenMillis)) {
+      Request first = lease.request().orElseThrow();
+      long forgottenMillis = first.timeMillis() + RETRY_MILLIS;
+      if (first.key().matches(key) && timeMillis < Math.min(lease.untilMillis(), forgottenMillis)) {
         leases.add(lease);
       }
     }

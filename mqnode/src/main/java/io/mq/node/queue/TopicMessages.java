@@ -3,7 +3,6 @@ package io.mq.node.queue;
 import io.mq.node.queue.TimedMessages.Timed;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
@@ -27,6 +26,10 @@ final class TopicMessages {
   private long bytes;
   private int largestBytes;
   private long hash;
+  private long delivered;
+  private long deliveredInGroups;
+  private long deadLetters;
+  private long deadLetterBytes;
 
   TopicMessages(long seed, boolean ordered) {
     this.seed = seed;
@@ -43,7 +46,7 @@ final class TopicMessages {
   }
 
   /** See {@link ReadyMessages#isNewGroup}. */
-  boolean isNewGroup(long group) {
+  boolean isNewGroup(Fingerprint group) {
     return ready.isNewGroup(group);
   }
 
@@ -59,7 +62,23 @@ final class TopicMessages {
 
   /** Returns the approximate heap size. */
   long memoryBytes() {
-    return ready.memoryBytes() + leased.memoryBytes() + delayed.memoryBytes();
+    // At the end of its delay, each message may begin a group.
+    long futureGroups = ready instanceof GroupedQueues ? delayed.size() * HeapSizes.GROUP : 0;
+    return ready.memoryBytes()
+        + leased.memoryBytes()
+        + delayed.memoryBytes()
+        + futureGroups
+        + deadLetterBytes;
+  }
+
+  /** See {@link HeapSizes#futureDeadLetters}. */
+  long futureDeadLetterBytes(String topic) {
+    return HeapSizes.futureDeadLetters(topic, delivered, deliveredInGroups);
+  }
+
+  /** Returns the number of messages that were leased, here or before they became dead letters. */
+  long everLeased() {
+    return delivered + deadLetters;
   }
 
   long hash() {
@@ -104,20 +123,22 @@ final class TopicMessages {
   }
 
   /** See {@link ReadyMessages#continueWith}. */
-  void continueWith(OptionalLong group) {
+  void continueWith(Optional<Fingerprint> group) {
     ready.continueWith(group);
   }
 
   /** Appends a message that was never delivered. It must follow all others that were appended. */
   void append(QueuedMessage message) {
-    count(message, 1);
-    ready.append(message);
+    QueuedMessage joined = ready.joined(message);
+    count(joined, 1);
+    ready.append(joined);
   }
 
   /** Adds a message that is ready, in the order of the ids. */
   void add(QueuedMessage message) {
-    count(message, 1);
-    ready.add(message);
+    QueuedMessage joined = ready.joined(message);
+    count(joined, 1);
+    ready.add(joined);
   }
 
   /** Adds a message that is ready later. */
@@ -251,5 +272,13 @@ final class TopicMessages {
     }
     bytes += sign * (long) size;
     hash += sign * messageHash;
+    if (message.attempts() > 0) {
+      delivered += sign;
+      deliveredInGroups += message.group().equals(Fingerprint.NONE) ? 0 : sign;
+    }
+    if (message.deadLetter().isPresent()) {
+      deadLetters += sign;
+      deadLetterBytes += sign * HeapSizes.deadLetter(message.deadLetter().get().topic());
+    }
   }
 }

@@ -1,7 +1,6 @@
 package io.mq.node.queue;
 
 import io.mq.node.queue.Command.Lease;
-import io.mq.node.queue.Result.Reference;
 import io.mq.node.queue.Result.Refusal;
 import io.mq.node.queue.TimedMessages.Request;
 import io.mq.node.queue.TimedMessages.Timed;
@@ -10,14 +9,16 @@ import io.mq.node.queue.TopicSettings.Deduplication;
 import io.mq.node.queue.TopicSettings.Limits;
 import io.mq.shared.wire.Formats;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
  * One topic: {@link TopicMessages its messages}, and what its settings do to them.
@@ -27,14 +28,8 @@ import java.util.stream.Stream;
  */
 final class TopicQueue {
 
-  /** Limit on the bytes of one answer, unless it is a single larger message. */
-  static final int MAX_DELIVERED_BYTES = 1 << 20;
-
   /** Longer leases and delays are cut to 24 hours, so that every lease ends (lesson 30). */
   static final long MAX_WAIT_MILLIS = 24L * 3600 * 1000;
-
-  /** Approximate heap size of a topic without its messages. */
-  private static final int TOPIC_BYTES = 840;
 
   /** Moves messages to other topics. */
   @FunctionalInterface
@@ -59,41 +54,14 @@ final class TopicQueue {
       long nextId,
       Clock clock,
       TopicMessages.Snapshot messages,
-      IdMap.Snapshot<RecentIds.Recent> recent) {}
-
-  /** Collects the messages of one answer within limits; the first one always fits. */
-  private static final class Delivery {
-    private final int max;
-    private final List<Reference> messages = new ArrayList<>();
-    private long bytes;
-
-    Delivery(int max) {
-      this.max = max;
-    }
-
-    boolean hasRoomFor(QueuedMessage message) {
-      return messages.size() < max
-          && (messages.isEmpty() || bytes + message.body().size() <= MAX_DELIVERED_BYTES);
-    }
-
-    void add(QueuedMessage message, int attempt) {
-      Receipt receipt = new Receipt(message.id(), attempt);
-      messages.add(new Reference(receipt, message.body(), message.deadLetter()));
-      bytes += message.body().size();
-    }
-
-    Result result() {
-      return messages.isEmpty()
-          ? new Result.Refused(Refusal.QUEUE_EMPTY)
-          : new Result.References(messages);
-    }
-  }
+      RecentIds.Snapshot recent) {}
 
   private final String name;
   private final long createdIndex;
   private final long seed;
   private TopicSettings settings;
   private long settingsHash;
+  private long emptyBytes;
   private long nextId;
   private Clock clock;
   private TopicMessages messages;
@@ -110,6 +78,7 @@ final class TopicQueue {
     this.seed = Hashes.of(Hashes.of(name), createdIndex);
     this.settings = settings;
     this.settingsHash = Hashes.of(settings.toTexts());
+    this.emptyBytes = HeapSizes.topic(name, settings);
     this.nextId = nextId;
     this.clock = clock;
     this.messages = new TopicMessages(seed, settings.ordered());
@@ -117,6 +86,14 @@ final class TopicQueue {
 
   String name() {
     return name;
+  }
+
+  long createdIndex() {
+    return createdIndex;
+  }
+
+  TopicSettings settings() {
+    return settings;
   }
 
   /** Returns a hash of everything that can affect a later command. */
@@ -140,13 +117,19 @@ final class TopicQueue {
 
   /** Returns the approximate heap size. */
   long memoryBytes() {
-    return TOPIC_BYTES + name.length() + messages.memoryBytes() + recent.memoryBytes();
+    long advance = settings.deadLetters().isPresent() ? futureDeadLetterBytes() : 0;
+    return emptyBytes + messages.memoryBytes() + recent.memoryBytes() + advance;
+  }
+
+  /** Returns what a rule for dead letters adds to {@link #memoryBytes}. */
+  long futureDeadLetterBytes() {
+    return messages.futureDeadLetterBytes(name);
   }
 
   /** Returns an upper bound for the bytes of {@code max} messages; it may differ between nodes. */
   long maxDeliveredBytes(int max) {
     int largest = messages.largestBytes();
-    return Math.min((long) max * largest, Math.max(MAX_DELIVERED_BYTES, largest));
+    return Math.min((long) max * largest, Math.max(Delivery.MAX_BYTES, largest));
   }
 
   /** Returns the number of messages, leased ones included. */
@@ -192,6 +175,7 @@ final class TopicQueue {
     }
     settings = changed;
     settingsHash = Hashes.of(changed.toTexts());
+    emptyBytes = HeapSizes.topic(name, changed);
     return new Result.TopicChanged();
   }
 
@@ -199,33 +183,34 @@ final class TopicQueue {
    * Appends the messages of a put.
    *
    * @param duplicates positions of messages to leave out
+   * @param remembersIds false if later puts need not be compared with this one
    * @param index index of its log entry
    */
-  Result put(List<Message> put, SortedMap<Integer, Long> duplicates, long index, long timeMillis) {
+  Result.Appended put(
+      PreparedPut put,
+      SortedMap<Integer, Long> duplicates,
+      boolean remembersIds,
+      long index,
+      long timeMillis) {
     long first = nextId;
-    for (int i = 0; i < put.size(); i++) {
+    Deduplication rule = remembersIds ? settings.deduplication() : Deduplication.OFF;
+    for (int i = 0; i < put.count(); i++) {
       if (!duplicates.containsKey(i)) {
-        put(put.get(i), new BodyRef(index, i, put.get(i).size()), timeMillis);
+        put.key(i, rule).ifPresent(key -> recent.add(key, nextId, timeMillis));
+        if (!settings.publishesOnly()) {
+          store(put, new BodyRef(index, i, put.size(i)), timeMillis);
+        }
+        nextId++;
       }
     }
     dropOldest();
-    return new Result.Appended(first, put.size(), duplicates);
+    return new Result.Appended(first, put.count(), duplicates);
   }
 
-  private void put(Message message, BodyRef body, long timeMillis) {
-    RecentIds.key(message, settings.deduplication())
-        .ifPresent(key -> recent.add(key, nextId, timeMillis));
-    QueuedMessage queued =
-        new QueuedMessage(
-            nextId,
-            body,
-            clock.nowMillis(),
-            settings.ordered() ? QueuedMessage.groupOf(message) : 0);
-    long delayMillis = message.delayMillis().orElse(settings.delayMillis());
-    nextId++;
-    if (settings.publishesOnly()) {
-      return;
-    }
+  private void store(PreparedPut put, BodyRef body, long timeMillis) {
+    Fingerprint group = settings.ordered() ? put.group(body.position()) : Fingerprint.NONE;
+    QueuedMessage queued = new QueuedMessage(nextId, body, clock.nowMillis(), group);
+    long delayMillis = put.delayMillis(body.position(), settings);
     if (delayMillis > 0) {
       messages.delay(new Timed(queued, timeMillis + Math.min(delayMillis, MAX_WAIT_MILLIS)));
     } else {
@@ -238,13 +223,26 @@ final class TopicQueue {
    *
    * @param inSource the duplicates in the topic that this one copies
    */
-  SortedMap<Integer, Long> duplicates(List<Message> put, SortedMap<Integer, Long> inSource) {
+  SortedMap<Integer, Long> duplicates(PreparedPut put, SortedMap<Integer, Long> inSource) {
     if (settings.deduplication() == Deduplication.OFF) {
       return inSource;
     }
-    SortedMap<Integer, Long> all = recent.duplicates(put, nextId, settings.deduplication());
-    all.putAll(inSource);
-    return all;
+    TreeMap<Integer, Long> duplicates = new TreeMap<>();
+    Map<Fingerprint, Long> inPut = new LinkedHashMap<>();
+    for (int i = 0; i < put.count(); i++) {
+      Optional<Fingerprint> key = put.key(i, settings.deduplication());
+      if (key.isPresent()) {
+        Long sameInPut = inPut.putIfAbsent(key.get(), nextId + i - duplicates.size());
+        OptionalLong earlier = recent.find(key.get());
+        if (earlier.isPresent()) {
+          duplicates.put(i, earlier.getAsLong());
+        } else if (sameInPut != null) {
+          duplicates.put(i, sameInPut);
+        }
+      }
+    }
+    duplicates.putAll(inSource);
+    return duplicates;
   }
 
   /** See {@link QueueState#servable}. A lease holds back the other messages of its group. */
@@ -253,16 +251,13 @@ final class TopicQueue {
   }
 
   /** See {@link QueueState#topicsFilledBy}. */
-  long servableAfter(List<Message> put) {
-    Stream<Message> ready = put.stream().filter(this::deliversAtOnce);
+  long servableAfter(PreparedPut put) {
+    IntStream ready =
+        IntStream.range(0, settings.publishesOnly() ? 0 : put.count())
+            .filter(position -> put.delayMillis(position, settings) == 0);
     return settings.ordered()
-        ? ready.map(QueuedMessage::groupOf).distinct().filter(messages::isNewGroup).count()
+        ? ready.mapToObj(put::group).distinct().filter(messages::isNewGroup).count()
         : ready.count();
-  }
-
-  /** Returns true if a message can be taken as soon as it is put. */
-  private boolean deliversAtOnce(Message message) {
-    return !settings.publishesOnly() && message.delayMillis().orElse(settings.delayMillis()) == 0;
   }
 
   /** Returns the other topic whose puts this one copies. */
@@ -271,24 +266,27 @@ final class TopicQueue {
   }
 
   /** Returns true if a put at a log time would find no room, and {@link #pass} makes none. */
-  boolean staysFullFor(List<Message> put, SortedMap<Integer, Long> duplicates, long timeMillis) {
+  boolean staysFullFor(PreparedPut put, SortedMap<Integer, Long> duplicates, long timeMillis) {
     return messages.nextMillis() > timeMillis
         && !hasExpired(timeMillis)
         && isFullFor(put, duplicates);
   }
 
+  /** Returns true if the topic refuses puts when it is full. */
+  boolean mayRefuse() {
+    return !settings.limits().equals(Limits.NONE) && !settings.limits().dropsOldest();
+  }
+
   /** Returns true if the limits do not allow a put. */
-  boolean isFullFor(List<Message> put, SortedMap<Integer, Long> duplicates) {
-    if (settings.limits().equals(Limits.NONE)
-        || settings.limits().dropsOldest()
-        || duplicates.size() == put.size()) {
+  boolean isFullFor(PreparedPut put, SortedMap<Integer, Long> duplicates) {
+    if (!mayRefuse() || duplicates.size() == put.count()) {
       return false;
     }
     long bytes = bytes();
-    for (int i = 0; i < put.size(); i++) {
-      bytes += duplicates.containsKey(i) ? 0 : put.get(i).size();
+    for (int i = 0; i < put.count(); i++) {
+      bytes += duplicates.containsKey(i) ? 0 : put.size(i);
     }
-    return isOverLimit(size() + put.size() - duplicates.size(), bytes);
+    return isOverLimit(size() + put.count() - duplicates.size(), bytes);
   }
 
   private boolean isOverLimit(long count, long bytes) {
@@ -331,12 +329,12 @@ final class TopicQueue {
       taken.add(next);
       delivery.add(next, next.attempts());
       if (format >= Formats.LIKE_SQS) {
-        messages.continueWith(OptionalLong.of(next.group()));
+        messages.continueWith(Optional.of(next.group()));
       }
     }
-    messages.continueWith(OptionalLong.empty());
+    messages.continueWith(Optional.empty());
     Optional<Request> request =
-        lease.requestKey() == Lease.NO_KEY
+        lease.requestKey().equals(Fingerprint.NONE)
             ? Optional.empty()
             : Optional.of(new Request(lease.requestKey(), timeMillis));
     // Last, because a lease holds back its group, of which this client may get several messages.

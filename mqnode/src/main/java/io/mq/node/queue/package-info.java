@@ -5,8 +5,8 @@
  * times give the same state, answers and {@link io.mq.node.queue.QueueState#stateHash} on every
  * replica. The only clock is the log time of the entry being applied (lesson 32).
  *
- * <p>Import rule: the JDK's collections and buffers, {@code shared.id}, {@code shared.wire} and the
- * interface of {@code shared.backup}; no threads, clocks, I/O, logging or JSON, and nothing of
- * {@code node.raft}.
+ * <p>Import rule: the JDK's collections, buffers and SHA-256, {@code shared.id}, {@code
+ * shared.wire} and the interface of {@code shared.backup}; no threads, clocks, I/O, logging or
+ * JSON, and nothing of {@code node.raft}.
  */
 package io.mq.node.queue;

@@ -99,7 +99,7 @@ public final class Replica {
     int electionTicks = settings.raft().electionTicksMax();
     this.routing =
         new RequestRouting(core, settings.maxHeldRequests(), waiting, electionTicks, this::isBusy);
-    this.admission = new AdmissionControl(environment, settings);
+    this.admission = new AdmissionControl(environment, settings, core, this::appliedIndex);
     this.roles = new RoleChanges(core, environment, proposals, compaction, electionTicks);
     this.members = new MemberChanges(core, environment::observe);
     this.upgrade = new FormatUpgrade(self, settings.build(), core);
@@ -196,9 +196,9 @@ public final class Replica {
 
   /** A follower also needs room to load a snapshot beside its queues. */
   private boolean isLogFull() {
-    long snapshotBytes =
+    long snapshot =
         core.role() == RoleName.LEADER ? compaction.writingBytes() : settings.maxQueueBytes();
-    return admission.isLogFull(core.logMemoryBytes(), queues.memoryBytes(), snapshotBytes);
+    return admission.isLogFull(core.logMemoryBytes(), queues, snapshot, waiting.size());
   }
 
   private void compactLog() {
@@ -455,15 +455,16 @@ public final class Replica {
   private void propose(Command command, AnswerMemory memory, Consumer<Answer> client) {
     // The first commands of a new cluster may come before its leader's next tick.
     upgrade.due(queues.format(), tick).ifPresent(change -> addToBatch(change, _ -> {}));
-    Optional<Answer> rejection =
-        upgrade
-            .rejection(command, queues.format())
-            .or(() -> admission.check(command, queues, isLogFull(), memory).map(Answer::failed));
+    Optional<Answer> rejection = upgrade.rejection(command, queues.format());
     if (rejection.isPresent()) {
       client.accept(rejection.get());
-      return;
+    } else {
+      admission.admit(command, queues, isLogFull(), memory, client, this::addAdmitted);
     }
-    addToBatch(admission.bounded(command), waiting.proposed(command, queues, client));
+  }
+
+  private void addAdmitted(Command command, Consumer<Answer> client) {
+    addToBatch(command, waiting.proposed(command, queues, client));
   }
 
   private void read(Runnable whenReady, Consumer<Answer> client) {

@@ -9,8 +9,8 @@ import io.mq.node.raft.RaftSettings;
  * @param maxPendingRequests requests waiting for an answer; further ones fail with BUSY
  * @param maxHeldRequests requests held while no leader is known; further ones fail with NO_LEADER
  * @param maxWaitingRequests requests waiting for a message; further ones fail with BUSY
- * @param maxQueueBytes size of the queues; at this limit, new messages fail with QUEUES_FULL, and a
- *     tenth beyond it, new leases
+ * @param maxQueueBytes size of the queues; at this limit, new messages fail with QUEUES_FULL. See
+ *     {@link QueueLimits} for what may go beyond it
  * @param maxAnswerBytes size of the answers stored for sessions; sessions that exceed their share
  *     fail with SESSIONS_FULL
  * @param maxLogBytes size of the log. It may also use memory that the queues and their snapshots
@@ -46,6 +46,9 @@ public record ReplicaSettings(
     public static final SnapshotSettings NEVER =
         new SnapshotSettings(Long.MAX_VALUE, Long.MAX_VALUE);
   }
+
+  /** Heap size of a request that waits for messages, mostly that of its connection. */
+  public static final long WAITING_REQUEST_BYTES = 10 << 10;
 
   /** No limit, and small enough to be added to others. */
   private static final long UNLIMITED = Long.MAX_VALUE / 8;

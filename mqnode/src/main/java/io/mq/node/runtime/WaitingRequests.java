@@ -77,7 +77,7 @@ final class WaitingRequests {
     }
 
     private TopicCommand topicCommand() {
-      return command instanceof InSession in ? in.command() : (TopicCommand) command;
+      return (TopicCommand) command.bare();
     }
 
     private int max() {
@@ -220,23 +220,20 @@ final class WaitingRequests {
    * @return the client to answer
    */
   Consumer<Answer> proposed(Command command, QueueState queues, Consumer<Answer> client) {
-    Command bare = command instanceof InSession in ? in.command() : command;
-    if (lines.isEmpty() || !(bare instanceof Command.Put put)) {
+    if (lines.isEmpty() || !(command.bare() instanceof Command.Put put)) {
       return client;
     }
     int size = put.messages().stream().mapToInt(Message::size).max().orElse(0);
     Map<Line, Long> filled = new LinkedHashMap<>();
     queues
-        .topicsFilledBy(put)
+        .topicsFilledBy(put, lines::containsKey)
         .forEach(
             (topic, count) -> {
               Line line = lines.get(topic);
-              if (line != null) {
-                line.expected += count;
-                line.expectedSize = Math.max(line.expectedSize, size);
-                filled.put(line, count);
-                changed.add(topic);
-              }
+              line.expected += count;
+              line.expectedSize = Math.max(line.expectedSize, size);
+              filled.put(line, count);
+              changed.add(topic);
             });
     return filled.isEmpty()
         ? client
@@ -251,10 +248,10 @@ final class WaitingRequests {
    *
    * @param filledTopics see {@link QueueState#filledTopics}
    */
-  void applied(Command command, List<String> filledTopics) {
+  void applied(Command command, Set<String> filledTopics) {
     if (!lines.isEmpty()) {
       command.affectedTopic().filter(lines::containsKey).ifPresent(changed::add);
-      changed.addAll(filledTopics);
+      filledTopics.stream().filter(lines::containsKey).forEach(changed::add);
       key(command).map(inSessions::get).ifPresent(unchecked::add);
     }
   }

@@ -27,6 +27,7 @@ final class Queues {
   private final ReplicaClient replica;
   private final Map<String, Known> known = new ConcurrentHashMap<>();
   private final AtomicLong changes = new AtomicLong();
+  private final AtomicLong forgottenNanos = new AtomicLong(System.nanoTime());
 
   Queues(ReplicaClient replica) {
     this.replica = replica;
@@ -47,6 +48,7 @@ final class Queues {
     if (earlier != null && System.nanoTime() - earlier.nanos() < MAX_AGE_NANOS) {
       return earlier.queue();
     }
+    forgetOld();
     long before = changes.get();
     Known current = new Known(find(request), System.nanoTime());
     known.put(name, current);
@@ -54,6 +56,15 @@ final class Queues {
       known.remove(name, current);
     }
     return current.queue();
+  }
+
+  /** Drops what is too old to use, so that topics deleted through another API do not stay here. */
+  private void forgetOld() {
+    long now = System.nanoTime();
+    long last = forgottenNanos.get();
+    if (now - last >= MAX_AGE_NANOS && forgottenNanos.compareAndSet(last, now)) {
+      known.values().removeIf(each -> now - each.nanos() >= MAX_AGE_NANOS);
+    }
   }
 
   /** Creates, changes or deletes a queue. */

@@ -7,6 +7,7 @@ import io.mq.node.queue.Command;
 import io.mq.node.queue.Message;
 import io.mq.node.queue.Result;
 import io.mq.node.queue.TopicSettings.Deduplication;
+import io.mq.shared.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,8 +82,7 @@ final class SendOperations {
 
   private List<Map<String, Object>> put(Queue queue, List<Outgoing> outgoing) throws ApiException {
     List<Message> messages = outgoing.stream().map(Outgoing::message).toList();
-    Result.Appended appended =
-        replica.execute(new Command.Put(queue.name(), messages), Result.Appended.class);
+    Result.Appended appended = putOnce(queue, new Command.Put(queue.name(), messages));
     List<Map<String, Object>> results = new ArrayList<>();
     for (int i = 0; i < outgoing.size(); i++) {
       Map<String, Object> result = new LinkedHashMap<>(outgoing.get(i).digests());
@@ -93,6 +93,23 @@ final class SendOperations {
       results.add(result);
     }
     return results;
+  }
+
+  /**
+   * The ids in a FIFO queue are promised to the user for five minutes. Those in a standard queue
+   * only mark the SDK's retries, so they must not take memory from the queues.
+   */
+  private Result.Appended putOnce(Queue queue, Command.Put put) throws ApiException {
+    if (!queue.isFifo()) {
+      try {
+        return replica.execute(new Command.RetriablePut(put), Result.Appended.class);
+      } catch (ApiException e) {
+        if (e.code() != ErrorCode.NOT_UPGRADED) {
+          throw e;
+        }
+      }
+    }
+    return replica.execute(put, Result.Appended.class);
   }
 
   /**

@@ -263,6 +263,7 @@ public final class FakeReplica implements ReplicaPort {
       case Command.OpenSession ignored -> new Result.SessionOpened(42);
       case Command.CloseSession ignored -> new Result.SessionClosed();
       case Command.InSession wrapped -> apply(wrapped.command());
+      case Command.RetriablePut retriable -> apply(retriable.put());
     };
   }
 

@@ -18,7 +18,7 @@ class MemoryBudgetTest {
 
     MemoryBudget budget = MemoryBudget.of(heap, NodeLimits.DEFAULT, NodeSnapshots.DEFAULT);
 
-    double queues = 1.1 * budget.queueBytes(); // with the part for leases
+    double queues = 1.45 * budget.queueBytes(); // with all that QueueLimits allows beyond it
     double sum = 2 * queues + budget.logBytes() + budget.transferBytes();
     assertTrue(sum <= 0.9 * (heap - (24 << 20)), sum + " of " + heap);
   }

@@ -95,6 +95,7 @@ final class NodeMutants {
       case Command.CloseSession close -> close;
       case Command.RemoveExpired removal -> removal;
       case Command.ChangeFormat newer -> newer;
+      case Command.RetriablePut put -> put;
     };
   }
 
@@ -102,6 +103,7 @@ final class NodeMutants {
     return switch (command) {
       case InSession wrapped -> wrapped.command();
       case TopicCommand plain -> plain;
+      case Command.RetriablePut retriable -> retriable.put();
       case Command.OpenSession _,
           Command.CloseSession _,
           Command.RemoveExpired _,

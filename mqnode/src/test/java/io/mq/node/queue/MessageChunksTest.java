@@ -16,7 +16,7 @@ class MessageChunksTest {
   private QueuedMessage last = message(1, new BodyRef(7, 3, 0), 5);
 
   private static QueuedMessage message(long id, BodyRef body, long sinceMillis) {
-    return new QueuedMessage(id, body, sinceMillis, 77);
+    return new QueuedMessage(id, body, sinceMillis, Fingerprint.ofWeak(77));
   }
 
   /** Returns a message of the same put as the last one, or of a later one. */

@@ -14,8 +14,7 @@ final class PutBodies implements BodyRef.Reader<RuntimeException> {
   /** Applies a command and returns the answer as clients get it. */
   Result apply(QueueState state, Command command, long index, long timeMillis) {
     now = Math.max(now, timeMillis);
-    Command bare = command instanceof Command.InSession in ? in.command() : command;
-    if (bare instanceof Command.Put put) {
+    if (command.bare() instanceof Command.Put put) {
       store(index, now, put);
     }
     return in(state.apply(command, index, timeMillis));

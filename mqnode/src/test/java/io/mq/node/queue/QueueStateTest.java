@@ -213,8 +213,8 @@ class QueueStateTest {
   @Test
   void one_answer_hands_out_a_bounded_number_of_bytes_but_always_one_message() {
     apply(new Command.CreateTopic("t"));
-    Body large = Body.of(new byte[TopicQueue.MAX_DELIVERED_BYTES + 1]);
-    Body half = Body.of(new byte[TopicQueue.MAX_DELIVERED_BYTES / 2]);
+    Body large = Body.of(new byte[Delivery.MAX_BYTES + 1]);
+    Body half = Body.of(new byte[Delivery.MAX_BYTES / 2]);
     apply(Command.Put.of("t", List.of(large, half, half, half)));
 
     assertEquals(1, count(bodies.in(state.query(new Query.Peek("t", 9), now))));

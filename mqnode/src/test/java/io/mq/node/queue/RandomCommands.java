@@ -125,15 +125,16 @@ final class RandomCommands {
       case 4, 5, 6, 7, 8 -> new Command.Put(topic, messages());
       case 9, 10, 11 -> new Command.Get(topic, 1 + random.nextInt(3));
       case 12, 13, 14, 15 ->
-          new Command.Lease(
-              topic,
-              1 + random.nextInt(3),
-              random.nextInt(300),
-              format >= Formats.RETRIED_LEASES ? random.nextInt(3) : Command.Lease.NO_KEY);
+          new Command.Lease(topic, 1 + random.nextInt(3), random.nextInt(300), requestKey());
       case 16, 17 -> new Command.Acknowledge(topic, someReceipts());
       case 18 -> new Command.Extend(topic, someReceipts(), random.nextInt(300));
       default -> new Command.Return(topic, someReceipts());
     };
+  }
+
+  private Fingerprint requestKey() {
+    int request = format >= Formats.RETRIED_LEASES ? random.nextInt(3) : 0;
+    return request == 0 ? Fingerprint.NONE : Fingerprint.of("r" + request, format);
   }
 
   private String topic() {

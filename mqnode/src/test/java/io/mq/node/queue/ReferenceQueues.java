@@ -152,7 +152,7 @@ final class ReferenceQueues {
   private final List<Topic> topics = new ArrayList<>();
   private final List<Session> sessions = new ArrayList<>();
   private long now;
-  private boolean isLikeSqs;
+  private int format;
 
   Result apply(Command command, long index, long timeMillis) {
     passTime(timeMillis);
@@ -178,9 +178,10 @@ final class ReferenceQueues {
         yield new Result.TopicChanged();
       }
       case Command.ChangeFormat(int newer) -> {
-        isLikeSqs |= newer >= Formats.LIKE_SQS;
+        format = Math.max(format, newer);
         yield new Result.TopicChanged();
       }
+      case Command.RetriablePut _ -> throw new IllegalStateException("not compared");
       case TopicCommand topicCommand -> applyToTopic(topicCommand);
     };
   }
@@ -231,6 +232,12 @@ final class ReferenceQueues {
       return refused(Refusal.SESSIONS_FULL);
     }
     Result result = applyToTopic(in.command());
+    boolean isTransient =
+        result.equals(refused(Refusal.TOPIC_FULL))
+            || result.equals(refused(Refusal.SETTINGS_CHANGED));
+    if (isTransient && format >= Formats.STRONG_HASHES) {
+      return result;
+    }
     if (!in.waits() || !result.equals(refused(Refusal.QUEUE_EMPTY))) {
       session.answers.put(in.sequence(), result);
     }
@@ -272,7 +279,7 @@ final class ReferenceQueues {
       case Command.Purge ignored -> {
         long count = topic.entries.size();
         topic.entries.clear();
-        if (isLikeSqs) {
+        if (format >= Formats.LIKE_SQS) {
           topic.recent.clear();
         }
         yield new Result.Counted(count);
@@ -300,18 +307,18 @@ final class ReferenceQueues {
     List<Entry> leased =
         topic.entries.stream()
             .filter(entry -> entry.leasedUntil.isPresent() && entry.requestKey != 0)
-            .filter(entry -> entry.requestKey == lease.requestKey())
+            .filter(entry -> entry.requestKey == lease.requestKey().weak())
             .limit(lease.max())
             .toList();
     if (leased.isEmpty()) {
-      leased = take(topic, lease.max(), isLikeSqs);
+      leased = take(topic, lease.max(), format >= Formats.LIKE_SQS);
       leased.forEach(entry -> entry.attempts++);
       topic.entries.addAll(leased);
       topic.entries.sort(Comparator.comparingLong(entry -> entry.id));
     }
     for (Entry entry : leased) {
       entry.leasedUntil = Optional.of(now + millis);
-      entry.requestKey = lease.requestKey();
+      entry.requestKey = lease.requestKey().weak();
     }
     return messagesOrEmpty(leased.stream().map(entry -> entry.delivered(entry.attempts)).toList());
   }
@@ -320,7 +327,7 @@ final class ReferenceQueues {
     return check(
         topic,
         receipts,
-        isLikeSqs && acceptsExpired(topic),
+        format >= Formats.LIKE_SQS && acceptsExpired(topic),
         entry -> {
           entry.leasedUntil = Optional.of(now + leaseMillis).filter(until -> until > now);
           entry.requestKey = 0;

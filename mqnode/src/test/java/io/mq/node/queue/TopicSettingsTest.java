@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,7 +123,7 @@ class TopicSettingsTest {
     }
 
     assertEquals(List.of("good"), lease("t", 1));
-    assertEquals(List.of("failed"), state.filledTopics());
+    assertEquals(Set.of("failed"), state.filledTopics());
     Delivered dead = leased("failed", 1).getFirst();
     assertEquals(Optional.of(new DeadLetter("t", 1, 2)), dead.deadLetter());
     assertEquals(1_000, dead.stored().putMillis());
@@ -247,7 +248,7 @@ class TopicSettingsTest {
     create("other", Map.of("source", "fast"));
     put("t", identified("a", "1"), identified("repeated", "1"), identified("b", "2"));
 
-    assertEquals(List.of("slow", "fast"), state.filledTopics());
+    assertEquals(Set.of("slow", "fast"), state.filledTopics());
     assertEquals(List.of("a", "b"), take("t"));
     assertEquals(List.of("a", "b"), take("fast"));
     assertEquals(List.of(), take("slow"));

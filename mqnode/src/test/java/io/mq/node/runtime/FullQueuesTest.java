@@ -22,14 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replicas with 64 KiB of memory for queues. */
+/** Replicas with 512 KiB of memory for queues. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FullQueuesTest {
 
-  private static final int MAX_QUEUE_BYTES = 64 << 10;
+  private static final int MAX_QUEUE_BYTES = 512 << 10;
   private static final Answer FULL = new Answer.Failed(ErrorCode.QUEUES_FULL, Optional.empty());
 
-  private static final int TOGETHER = 1_000;
+  private static final int TOGETHER = 1_500;
 
   private LocalCluster cluster;
 
@@ -50,7 +50,7 @@ class FullQueuesTest {
   void given_full_queues_then_puts_fail_until_gets_make_room() throws Exception {
     int put = putUntilFull();
 
-    assertTrue(put > 20, "a message takes about two bytes of 64 KiB: " + put + "000");
+    assertTrue(put > 140, "a message takes about two bytes of 512 KiB: " + put + "000");
     assertEquals(FULL, execute(new Command.CreateTopic("another")), "a topic takes memory, too");
     awaitEvent("the queues are full with 0 MiB of memory");
 
@@ -74,7 +74,7 @@ class FullQueuesTest {
 
     assertEquals(FULL, answer);
     assertTrue(leased.size() >= 10, "consumers can empty full queues");
-    assertTrue(leased.size() < put * TOGETHER / 10, leased.size() + " leases in 64 KiB");
+    assertTrue(leased.size() < put * TOGETHER / 10, leased.size() + " leases in 512 KiB");
     assertInstanceOf(Answer.Done.class, execute(new Command.Acknowledge("t", leased)));
     assertInstanceOf(Answer.Done.class, execute(lease));
   }
@@ -105,7 +105,7 @@ class FullQueuesTest {
 
     int put = putUntilFull();
 
-    assertTrue(put > 10, "the queue gets most of 64 KiB: " + put);
+    assertTrue(put > 100, "the queue gets most of 512 KiB: " + put);
     assertEquals("m0", text(answers.getFirst()));
     for (int i = 0; i < answers.size() - 1; i++) {
       assertEquals(answers.get(i), execute(take(session, i + 1)), "repeat " + i);
@@ -119,7 +119,7 @@ class FullQueuesTest {
   }
 
   private static Command take(long session, long sequence) {
-    return new Command.InSession(session, sequence, new Command.Get("t", 30));
+    return new Command.InSession(session, sequence, new Command.Get("t", 240));
   }
 
   private static Result done(Answer answer) {
@@ -134,7 +134,7 @@ class FullQueuesTest {
       }
       assertInstanceOf(Answer.Done.class, answer);
     }
-    throw new AssertionError("a million messages fit into 64 KiB");
+    throw new AssertionError("a million messages fit into 512 KiB");
   }
 
   private void awaitEvent(String text) throws InterruptedException {

@@ -256,6 +256,7 @@ final class QueueMutants {
         case Command.CloseSession close -> close;
         case Command.RemoveExpired removal -> removal;
         case Command.ChangeFormat newer -> newer;
+        case Command.RetriablePut put -> put;
       };
     }
 
@@ -338,6 +339,7 @@ final class QueueMutants {
         case Command.CloseSession close -> close;
         case Command.RemoveExpired removal -> removal;
         case Command.ChangeFormat newer -> newer;
+        case Command.RetriablePut put -> put;
       };
     }
 

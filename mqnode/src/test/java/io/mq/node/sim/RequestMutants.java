@@ -99,6 +99,7 @@ final class RequestMutants {
           case Command.CloseSession close -> close;
           case Command.RemoveExpired removal -> removal;
           case Command.ChangeFormat newer -> newer;
+          case Command.RetriablePut put -> put;
         };
   }
 

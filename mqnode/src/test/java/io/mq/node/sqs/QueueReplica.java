@@ -75,7 +75,7 @@ final class QueueReplica implements ReplicaPort {
   }
 
   private Delivered delivered(Result.Reference message) {
-    Command.Put put = (Command.Put) log.get((int) message.body().index() - 1);
+    Command.Put put = (Command.Put) log.get((int) message.body().index() - 1).bare();
     return new Delivered(
         message.receipt(),
         new StoredMessage(put.messages().get(message.body().position()), 0),

@@ -3,11 +3,14 @@ package io.mq.shared.backup;
 import java.util.SortedMap;
 
 /**
- * Receives the content of a backup: each topic, followed by its messages.
+ * Receives the content of a backup: each topic, followed by its messages and recent ids.
  *
  * @param <E> thrown on failure
  */
 public interface BackupContent<E extends Exception> {
+
+  /** Sets the version of the file, before all else. */
+  default void version(int version) {}
 
   /** Sets the log time of the backup, before the first topic. All other times relate to it. */
   void time(long logMillis) throws E;
@@ -21,4 +24,7 @@ public interface BackupContent<E extends Exception> {
    * @param body must not be modified afterwards
    */
   void message(BackupMessage message, byte[] body) throws E;
+
+  /** Adds a recent deduplication id to the current topic. They come oldest first. */
+  default void recentId(BackupId id) throws E {}
 }

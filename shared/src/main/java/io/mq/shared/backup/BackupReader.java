@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
 public final class BackupReader {
 
   static final String MAGIC = "mq-backup";
-  static final int VERSION = 2;
+  static final int VERSION = 3;
   static final String NAME = "name";
   static final String NEXT_MESSAGE_ID = "nextMessageId";
   static final String SETTINGS = "settings";
@@ -30,6 +30,7 @@ public final class BackupReader {
   /** Files of version 1 have no put times, settings and options. */
   private static final int FIRST_VERSION = 1;
 
+  private static final int HASH_DIGITS = 32;
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int MAX_LINE_BYTES = 4 << 20;
   private static final int MAX_MESSAGE_BYTES = 64 << 20;
@@ -39,6 +40,7 @@ public final class BackupReader {
   private final CRC32C checksum = new CRC32C();
   private final Set<String> names = new HashSet<>();
   private byte[] line = new byte[4 << 10];
+  private int version;
   private int position;
   private int limit;
   private long messages;
@@ -80,6 +82,7 @@ public final class BackupReader {
 
   private <E extends Exception> BackupSummary read(BackupContent<E> content) throws IOException, E {
     String createdAt = header();
+    content.version(version);
     while (true) {
       int length = readLine();
       String[] words = new String(line, 0, length, StandardCharsets.UTF_8).split(" ", 6);
@@ -94,6 +97,10 @@ public final class BackupReader {
         topic(content, new String(line, 0, length, StandardCharsets.UTF_8).substring(6));
       } else if (words[0].equals("message") && words.length >= 4 && !names.isEmpty()) {
         message(content, words);
+      } else if (words[0].equals("recent")
+          && version >= BackupId.SINCE_VERSION
+          && !names.isEmpty()) {
+        content.recentId(recentId(words));
       } else {
         throw damaged("unknown line");
       }
@@ -119,6 +126,7 @@ public final class BackupReader {
               + words[1]
               + " is not supported; use the version of mq that created the backup, or a later one");
     }
+    version = (int) number(words[1]);
     return words[2];
   }
 
@@ -180,6 +188,19 @@ public final class BackupReader {
         new BackupMessage(
             id, (int) number(words[2]), words.length > 4 ? number(words[4]) : 0, options),
         body);
+  }
+
+  private BackupId recentId(String[] words) throws BackupDamagedException {
+    if (words.length != 4
+        || words[3].length() != HASH_DIGITS
+        || !words[3].chars().allMatch(HexFormat::isHexDigit)) {
+      throw damaged("a recent id needs a message id, a time and 32 hexadecimal digits");
+    }
+    return new BackupId(
+        number(words[1]),
+        number(words[2]),
+        HexFormat.fromHexDigitsToLong(words[3], 0, HASH_DIGITS / 2),
+        HexFormat.fromHexDigitsToLong(words[3], HASH_DIGITS / 2, HASH_DIGITS));
   }
 
   private void end(String[] words) throws IOException {

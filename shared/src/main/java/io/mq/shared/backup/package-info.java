@@ -7,14 +7,15 @@
  * <p>A backup is a sequence of lines; each message is followed by its raw bytes and a line feed:
  *
  * <pre>{@code
- * mq-backup 2 2026-12-17T08:01:02Z
+ * mq-backup 3 2026-12-17T08:01:02Z
  * time 85000
  * topic {"name":"orders","nextMessageId":8,"settings":{"delayMillis":"5000"}}
  * message 3 1 11 62000
  * first order
  * message 7 0 12 62345 {"group":"blue and green"}
  * second order
- * end 1 2 e5b6eac6
+ * recent 7 362345 00112233445566778899aabbccddeeff
+ * end 1 2 790f2c37
  * }</pre>
  *
  * <ul>
@@ -26,6 +27,11 @@
  *   <li>{@code message ID ATTEMPTS BYTES TIME OPTIONS}: the messages of the topic. ATTEMPTS counts
  *       the leases of the message, TIME is the log time of its put, and OPTIONS are texts in JSON
  *       that few messages have.
+ *   <li>{@code recent ID TIME HASH}, from version 3 on: a deduplication id that the topic remembers
+ *       until the log time TIME, oldest first. ID is that of its message, which may be gone. HASH
+ *       is the first 128 bits of the SHA-256 of a 0 byte and the id in UTF-8, or of a 1 byte and
+ *       the body. If its first 64 bits are 0, the others are the hash that clusters used before
+ *       their format 9.
  *   <li>{@code end TOPICS MESSAGES CRC32C}: the last line. The checksum, 8 hexadecimal digits,
  *       covers all bytes before this line. A file without it is truncated.
  * </ul>

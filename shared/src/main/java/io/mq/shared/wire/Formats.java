@@ -25,7 +25,10 @@ public record Formats(int current, int newest) {
   /** From this format on, a lease remembers its request, so that a retry gets the same messages. */
   public static final int RETRIED_LEASES = 8;
 
-  /** The format that follows those of the release with {@link #RETRIED_LEASES}. */
+  /**
+   * From this format on, deduplication ids, groups and requests are told apart by SHA-256, a
+   * session does not remember a refusal that the client should retry, and there are retriable puts.
+   */
   public static final int STRONG_HASHES = 9;
 
   /** Every release that can be a member of a cluster supports this format. */

@@ -46,13 +46,30 @@ final class BackupFormatTest {
       end 1 2 e5b6eac6
       """;
 
+  private static final String VERSION_3 =
+      """
+      mq-backup 3 2026-12-17T08:01:02Z
+      time 85000
+      topic {"name":"orders","nextMessageId":8,"settings":{"delayMillis":"5000"}}
+      message 3 1 11 62000
+      first order
+      message 7 0 12 62345 {"group":"blue and green"}
+      second order
+      recent 7 362345 00112233445566778899aabbccddeeff
+      end 1 2 790f2c37
+      """;
+
   private static BackupMessage message(long id, int attempts) {
     return new BackupMessage(id, attempts, 0, Collections.emptySortedMap());
   }
 
   private static String written() throws IOException {
+    return written(BackupWriter.NEWEST_VERSION);
+  }
+
+  private static String written(int version) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    BackupWriter writer = new BackupWriter(out, Instant.parse("2026-12-17T08:01:02.345Z"));
+    BackupWriter writer = new BackupWriter(out, Instant.parse("2026-12-17T08:01:02.345Z"), version);
     writer.time(85_000);
     writer.topic("orders", 8, new TreeMap<>(Map.of("delayMillis", "5000")));
     writer.message(
@@ -61,6 +78,7 @@ final class BackupFormatTest {
     writer.message(
         new BackupMessage(7, 0, 62_345, new TreeMap<>(Map.of("group", "blue and green"))),
         "second order".getBytes(StandardCharsets.UTF_8));
+    writer.recentId(new BackupId(7, 362_345, 0x0011223344556677L, 0x8899aabbccddeeffL));
     writer.finish();
     return out.toString(StandardCharsets.UTF_8);
   }
@@ -76,10 +94,16 @@ final class BackupFormatTest {
   @Test
   void a_backup_looks_as_documented() throws IOException {
     String text = written();
-    assertEquals(VERSION_2, text);
+    assertEquals(VERSION_3, text);
     assertEquals(
         new BackupSummary("2026-12-17T08:01:02Z", 1, 2, 23),
         verify(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  @Test
+  void version_2_is_still_read_and_written_for_older_programs() throws IOException {
+    assertEquals(VERSION_2, written(2));
+    assertEquals(2, verify(VERSION_2.getBytes(StandardCharsets.UTF_8)).messages());
   }
 
   @Test
@@ -156,9 +180,9 @@ final class BackupFormatTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "mq-backup 2 | mq-backup 3 | backup format 3 is not supported; use the version of mq that"
+        "mq-backup 3 | mq-backup 4 | backup format 4 is not supported; use the version of mq that"
             + " created the backup, or a later one",
-        "mq-backup 2 | PK-backup 2 | not a backup file",
+        "mq-backup 3 | PK-backup 3 | not a backup file",
         "end 1 2     | end 1 3     | checksum mismatch",
         "settings    | ttl         | corrupt after 0 messages: duplicate topic or unknown field,"
             + " {\"name\":\"orders\",\"nextMessageId\":8,\"ttl\":{\"delayMillis\":\"5000\"}}",

@@ -1,0 +1,38 @@
+package io.mq.node.queue;
+
+import io.mq.node.queue.Result.Reference;
+import io.mq.node.queue.Result.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects the messages of one answer within limits; the first one always fits. */
+final class Delivery {
+
+  /** Limit on the bytes of one answer, unless it is a single larger message. */
+  static final int MAX_BYTES = 1 << 20;
+
+  private final int max;
+  private final List<Reference> messages = new ArrayList<>();
+  private long bytes;
+
+  Delivery(int max) {
+    this.max = max;
+  }
+
+  boolean hasRoomFor(QueuedMessage message) {
+    return messages.size() < max
+        && (messages.isEmpty() || bytes + message.body().size() <= MAX_BYTES);
+  }
+
+  void add(QueuedMessage message, int attempt) {
+    Receipt receipt = new Receipt(message.id(), attempt);
+    messages.add(new Reference(receipt, message.body(), message.deadLetter()));
+    bytes += message.body().size();
+  }
+
+  Result result() {
+    return messages.isEmpty()
+        ? new Result.Refused(Refusal.QUEUE_EMPTY)
+        : new Result.References(messages);
+  }
+}

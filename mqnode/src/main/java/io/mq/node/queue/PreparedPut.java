@@ -1,0 +1,65 @@
+package io.mq.node.queue;
+
+import io.mq.node.queue.TopicSettings.Deduplication;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The messages of a put with their sizes and fingerprints, which are computed once however many
+ * topics get a copy.
+ */
+final class PreparedPut {
+
+  private final List<Message> messages;
+  private final int format;
+  private final int[] sizes;
+  private final Fingerprint[] groups;
+  private final Fingerprint[] keys;
+
+  PreparedPut(List<Message> messages, int format) {
+    this.messages = messages;
+    this.format = format;
+    this.sizes = new int[messages.size()];
+    this.groups = new Fingerprint[sizes.length];
+    this.keys = new Fingerprint[sizes.length];
+    for (int i = 0; i < sizes.length; i++) {
+      sizes[i] = messages.get(i).size();
+    }
+  }
+
+  int count() {
+    return sizes.length;
+  }
+
+  int size(int position) {
+    return sizes[position];
+  }
+
+  /** Returns the delay of a message in a topic with these settings. */
+  long delayMillis(int position, TopicSettings settings) {
+    return messages.get(position).delayMillis().orElse(settings.delayMillis());
+  }
+
+  Fingerprint group(int position) {
+    if (groups[position] == null) {
+      groups[position] = QueuedMessage.groupOf(messages.get(position), format);
+    }
+    return groups[position];
+  }
+
+  /** Returns what a duplicate of a message has in common with it, or empty if it can have none. */
+  Optional<Fingerprint> key(int position, Deduplication rule) {
+    Message message = messages.get(position);
+    Optional<String> id = message.deduplicationId();
+    if (rule == Deduplication.OFF || (rule == Deduplication.BY_ID && id.isEmpty())) {
+      return Optional.empty();
+    }
+    if (keys[position] == null) {
+      keys[position] =
+          id.isPresent()
+              ? Fingerprint.of(id.get(), format)
+              : Fingerprint.of(message.body(), format);
+    }
+    return Optional.of(keys[position]);
+  }
+}

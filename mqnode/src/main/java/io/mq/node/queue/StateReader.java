@@ -1,0 +1,300 @@
+package io.mq.node.queue;
+
+import io.mq.node.queue.QueueState.DamagedException;
+import io.mq.node.queue.Result.Reference;
+import io.mq.node.queue.TimedMessages.Request;
+import io.mq.node.queue.TimedMessages.Timed;
+import io.mq.node.queue.TopicQueue.Clock;
+import io.mq.shared.wire.Formats;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Reads the {@link StateCodec byte form} of a state from a source that may split it anywhere. */
+final class StateReader<E extends Exception> {
+
+  private final QueueState.Source<E> source;
+  private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
+  private ByteBuffer piece = ByteBuffer.allocate(0);
+  private int format;
+
+  StateReader(QueueState.Source<E> source) {
+    this.source = source;
+  }
+
+  QueueState read(int newestFormat) throws E, DamagedException {
+    try {
+      format = getInt();
+      if (format < Formats.FIRST) {
+        throw new DamagedException("there is no format " + format);
+      }
+      if (format > newestFormat) {
+        throw new QueueState.NewerFormatException(format);
+      }
+      QueueState state = new QueueState();
+      state.restoreFormat(format);
+      state.restoreTime(getLong());
+      long hash = getLong();
+      readContent(state);
+      if (state.stateHash() != hash) {
+        throw new DamagedException("the state does not match its hash");
+      }
+      return state;
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new DamagedException("the state cannot be read: " + e.getMessage());
+    }
+  }
+
+  private void readContent(QueueState state) throws E, DamagedException {
+    long createdBefore = -1;
+    for (int left = getCount(); left > 0; left--) {
+      String name = getText();
+      long created = getLong();
+      if (created <= createdBefore) {
+        throw new DamagedException("topic " + name + " is out of order");
+      }
+      createdBefore = created;
+      state.restore(topic(name, created, TopicSettings.ofTexts(texts())));
+    }
+    long idBefore = -1;
+    for (int left = getCount(); left > 0; left--) {
+      Sessions.Snapshot session = session();
+      if (session.id() <= idBefore) {
+        throw new DamagedException("session " + session.id() + " is out of order");
+      }
+      idBefore = session.id();
+      state.restore(session);
+    }
+    if (format >= Formats.STRONG_HASHES) {
+      recent(state.retriablePuts());
+    }
+    if (!isAtEnd()) {
+      throw new DamagedException("unexpected bytes after the end of the state");
+    }
+  }
+
+  private TopicQueue topic(String name, long created, TopicSettings settings)
+      throws E, DamagedException {
+    TopicQueue topic =
+        new TopicQueue(name, created, settings, getLong(), new Clock(getLong(), getLong()));
+    TopicMessages messages = topic.messages();
+    for (int left = getCount(); left > 0; left--) {
+      fresh(messages);
+      for (int added = getCount(); added > 0; added--) {
+        messages.add(message());
+      }
+    }
+    for (int left = getCount(); left > 0; left--) {
+      messages.lease(timed());
+    }
+    for (int left = getCount(); left > 0; left--) {
+      messages.delay(timed());
+    }
+    recent(topic.recent());
+    return topic;
+  }
+
+  private void recent(RecentIds ids) throws E, DamagedException {
+    for (int left = getCount(); left > 0; left--) {
+      long messageId = getLong();
+      long high = format >= Formats.STRONG_HASHES ? getLong() : 0;
+      ids.add(new RecentIds.Recent(messageId, high, getLong(), getLong()));
+    }
+  }
+
+  private Fingerprint fingerprint() throws E, DamagedException {
+    long weak = getLong();
+    return format >= Formats.STRONG_HASHES && weak != 0
+        ? new Fingerprint(weak, getLong(), getLong())
+        : Fingerprint.ofWeak(weak);
+  }
+
+  private void fresh(TopicMessages messages) throws E, DamagedException {
+    long size = getLong();
+    if (size == 0) {
+      return;
+    }
+    if (size < 0) {
+      throw new DamagedException("negative number of messages " + size);
+    }
+    QueuedMessage first = freshMessage();
+    List<byte[]> chunks = new ArrayList<>();
+    for (int left = getCount(); left > 0; left--) {
+      chunks.add(getBytes());
+    }
+    new MessageChunks.Snapshot(first, size, chunks)
+        .forEach(
+            message -> {
+              messages.append(message.message());
+              return true;
+            });
+  }
+
+  private Timed timed() throws E, DamagedException {
+    return new Timed(
+        message(), getLong(), format >= Formats.RETRIED_LEASES ? request() : Optional.empty());
+  }
+
+  private Optional<Request> request() throws E, DamagedException {
+    Fingerprint key = fingerprint();
+    return key.equals(Fingerprint.NONE)
+        ? Optional.empty()
+        : Optional.of(new Request(key, getLong()));
+  }
+
+  private QueuedMessage message() throws E, DamagedException {
+    QueuedMessage fresh = freshMessage();
+    return new QueuedMessage(
+        fresh.id(), fresh.body(), getInt(), fresh.sinceMillis(), fresh.group(), deadLetter());
+  }
+
+  private QueuedMessage freshMessage() throws E, DamagedException {
+    return new QueuedMessage(getLong(), body(), getLong(), fingerprint());
+  }
+
+  private Sessions.Snapshot session() throws E, DamagedException {
+    long id = getLong();
+    long idleMillis = getLong();
+    long expiresMillis = getLong();
+    long windowEnd = getLong();
+    List<Sessions.Remembered> answers = new ArrayList<>();
+    for (int left = getCount(); left > 0; left--) {
+      long sequence = getLong();
+      answers.add(new Sessions.Remembered(sequence, answer()));
+    }
+    return new Sessions.Snapshot(id, idleMillis, expiresMillis, windowEnd, answers);
+  }
+
+  private Result answer() throws E, DamagedException {
+    int tag = number(1).get(0);
+    return switch (tag) {
+      case StateCodec.TOPIC_CHANGED -> new Result.TopicChanged();
+      case StateCodec.APPENDED -> {
+        long first = getLong();
+        int count = getInt();
+        TreeMap<Integer, Long> duplicates = new TreeMap<>();
+        for (int left = getCount(); left > 0; left--) {
+          duplicates.put(getInt(), getLong());
+        }
+        yield new Result.Appended(first, count, duplicates);
+      }
+      case StateCodec.COUNTED -> new Result.Counted(getLong());
+      case StateCodec.MESSAGES -> {
+        List<Reference> messages = new ArrayList<>();
+        for (int left = getCount(); left > 0; left--) {
+          messages.add(new Reference(receipt(), body(), deadLetter()));
+        }
+        yield new Result.References(messages);
+      }
+      case StateCodec.RECEIPTS_CHECKED -> new Result.ReceiptsChecked(receipts(), receipts());
+      case StateCodec.REFUSED -> new Result.Refused(Result.Refusal.valueOf(getText()));
+      default -> throw new DamagedException("unknown kind of answer: " + tag);
+    };
+  }
+
+  private Optional<DeadLetter> deadLetter() throws E, DamagedException {
+    return switch (number(1).get(0)) {
+      case 0 -> Optional.empty();
+      case 1 -> Optional.of(new DeadLetter(getText(), getLong(), getInt()));
+      default -> throw new DamagedException("a message is neither a dead letter nor another");
+    };
+  }
+
+  private SortedMap<String, String> texts() throws E, DamagedException {
+    TreeMap<String, String> texts = new TreeMap<>();
+    for (int left = getCount(); left > 0; left--) {
+      texts.put(getText(), getText());
+    }
+    return texts;
+  }
+
+  private List<Receipt> receipts() throws E, DamagedException {
+    List<Receipt> receipts = new ArrayList<>();
+    for (int left = getCount(); left > 0; left--) {
+      receipts.add(receipt());
+    }
+    return receipts;
+  }
+
+  private Receipt receipt() throws E, DamagedException {
+    return new Receipt(getLong(), getInt());
+  }
+
+  private BodyRef body() throws E, DamagedException {
+    return new BodyRef(getLong(), getInt(), getInt());
+  }
+
+  private int getInt() throws E, DamagedException {
+    return number(Integer.BYTES).getInt(0);
+  }
+
+  private long getLong() throws E, DamagedException {
+    return number(Long.BYTES).getLong(0);
+  }
+
+  private int getCount() throws E, DamagedException {
+    int count = getInt();
+    if (count < 0) {
+      throw new DamagedException("negative length " + count);
+    }
+    return count;
+  }
+
+  private String getText() throws E, DamagedException {
+    return new String(getBytes(), StandardCharsets.UTF_8);
+  }
+
+  /** Grows the array as bytes arrive, so that a damaged length does not exhaust the memory. */
+  private byte[] getBytes() throws E, DamagedException {
+    int length = getCount();
+    byte[] bytes = new byte[0];
+    int done = 0;
+    while (done < length) {
+      fill();
+      int count = Math.min(piece.remaining(), length - done);
+      if (bytes.length < done + count) {
+        int grown = (int) Math.min(length, Math.max(2L * bytes.length, (long) done + count));
+        bytes = Arrays.copyOf(bytes, grown);
+      }
+      piece.get(bytes, done, count);
+      done += count;
+    }
+    return bytes;
+  }
+
+  /** Returns a buffer with the next bytes at its start. */
+  private ByteBuffer number(int bytes) throws E, DamagedException {
+    if (piece.remaining() >= bytes) {
+      number.put(0, piece, piece.position(), bytes);
+      piece.position(piece.position() + bytes);
+      return number;
+    }
+    for (int i = 0; i < bytes; i++) {
+      fill();
+      number.put(i, piece.get());
+    }
+    return number;
+  }
+
+  private void fill() throws E, DamagedException {
+    if (isAtEnd()) {
+      throw new DamagedException("the state is truncated");
+    }
+  }
+
+  private boolean isAtEnd() throws E {
+    while (!piece.hasRemaining()) {
+      Optional<ByteBuffer> next = source.next();
+      if (next.isEmpty()) {
+        return true;
+      }
+      piece = next.get();
+    }
+    return false;
+  }
+}

@@ -1,0 +1,308 @@
+package io.mq.node.queue;
+
+import io.mq.node.queue.Command.Acknowledge;
+import io.mq.node.queue.Command.ChangeSettings;
+import io.mq.node.queue.Command.CreateTopic;
+import io.mq.node.queue.Command.DeleteTopic;
+import io.mq.node.queue.Command.Extend;
+import io.mq.node.queue.Command.Get;
+import io.mq.node.queue.Command.Lease;
+import io.mq.node.queue.Command.Purge;
+import io.mq.node.queue.Command.Put;
+import io.mq.node.queue.Command.Redrive;
+import io.mq.node.queue.Command.Return;
+import io.mq.node.queue.Command.TopicCommand;
+import io.mq.node.queue.Result.Refusal;
+import io.mq.node.queue.TopicQueue.Clock;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** All topics with their totals, and what commands do across topics: copies and moves. */
+final class Topics {
+
+  private static final SortedMap<Integer, Long> NO_DUPLICATES = Collections.emptySortedMap();
+
+  private final Map<String, TopicQueue> topics = new LinkedHashMap<>();
+  private final Subscribers subscribers = new Subscribers();
+
+  /** Log time of the command that is being applied. */
+  private long timeMillis;
+
+  private Set<String> filledTopics = Collections.emptySet();
+
+  // Sums over all topics. Every change of a topic is between two calls of count().
+  private long hash;
+  private long messageCount;
+  private long putCount;
+  private long messageBytes;
+  private long memoryBytes;
+  private long idBytes;
+  private long everLeased;
+
+  /** Returns a topic, or null. */
+  TopicQueue get(String name) {
+    return topics.get(name);
+  }
+
+  /** Returns all topics in order of creation. */
+  Collection<TopicQueue> all() {
+    return topics.values();
+  }
+
+  Collection<TopicQueue> subscribersOf(String source) {
+    return subscribers.of(source);
+  }
+
+  /** Adds a topic after all others. */
+  void add(TopicQueue topic) {
+    if (topics.putIfAbsent(topic.name(), topic) != null) {
+      throw new IllegalArgumentException("topic " + topic.name() + " occurs twice");
+    }
+    subscribers.add(topic);
+    count(topic, 1);
+  }
+
+  /** Must be called before each command, with its log time. */
+  void begin(long commandMillis) {
+    timeMillis = commandMillis;
+    filledTopics = Collections.emptySet();
+  }
+
+  /** Lets time pass for all topics. */
+  void pass() {
+    for (TopicQueue topic : topics.values()) {
+      update(topic, () -> {});
+    }
+  }
+
+  /** See {@link QueueState#filledTopics}. */
+  Set<String> filled() {
+    return filledTopics;
+  }
+
+  /** See {@link QueueState#topicsFilledBy}. */
+  Map<String, Long> filledBy(Put put, Predicate<String> isWanted, int format) {
+    Map<String, Long> filled = new LinkedHashMap<>();
+    TopicQueue topic = topics.get(put.topic());
+    if (topic != null) {
+      PreparedPut prepared = new PreparedPut(put.messages(), format);
+      withSubscribers(topic)
+          .filter(each -> isWanted.test(each.name()))
+          .forEach(each -> filled.put(each.name(), each.servableAfter(prepared)));
+      filled.values().removeIf(count -> count == 0);
+    }
+    return filled;
+  }
+
+  long hash() {
+    return hash;
+  }
+
+  long messageCount() {
+    return messageCount;
+  }
+
+  long putCount() {
+    return putCount;
+  }
+
+  long messageBytes() {
+    return messageBytes;
+  }
+
+  long memoryBytes() {
+    return memoryBytes;
+  }
+
+  long idBytes() {
+    return idBytes;
+  }
+
+  long everLeased() {
+    return everLeased;
+  }
+
+  Result apply(TopicCommand command, long index, int format) {
+    TopicQueue topic = topics.get(command.topic());
+    if (command instanceof CreateTopic(String name, TopicSettings settings)) {
+      if (topic != null) {
+        return new Result.Refused(Refusal.TOPIC_EXISTS);
+      }
+      add(new TopicQueue(name, index, settings, 1, new Clock(timeMillis, 0)));
+      return new Result.TopicChanged();
+    }
+    if (topic == null) {
+      return new Result.Refused(Refusal.TOPIC_UNKNOWN);
+    }
+    count(topic, -1);
+    topic.pass(timeMillis);
+    if (command instanceof DeleteTopic(String name)) {
+      topics.remove(name);
+      subscribers.remove(topic);
+      return new Result.TopicChanged();
+    }
+    Result result = change(topic, command, index, format);
+    count(topic, 1);
+    return result;
+  }
+
+  /** Applies a put whose deduplication ids are compared with earlier ones, but not remembered. */
+  Result putWithoutIds(TopicQueue topic, List<Message> messages, long index, int format) {
+    count(topic, -1);
+    topic.pass(timeMillis);
+    Result result = put(topic, new PreparedPut(messages, format), false, index);
+    count(topic, 1);
+    return result;
+  }
+
+  private Result change(TopicQueue topic, TopicCommand command, long index, int format) {
+    return switch (command) {
+      case CreateTopic _, DeleteTopic _ -> throw new IllegalStateException("handled by the caller");
+      case Put(_, List<Message> messages) ->
+          put(topic, new PreparedPut(messages, format), true, index);
+      case Get(_, int max) -> topic.get(max, transferFrom(topic));
+      case Lease lease -> topic.lease(lease, timeMillis, format, transferFrom(topic));
+      case Acknowledge(_, List<Receipt> receipts) -> topic.acknowledge(receipts);
+      case Return(_, List<Receipt> receipts) -> topic.giveBack(receipts, format);
+      case Extend(_, List<Receipt> receipts, long leaseMillis) ->
+          topic.extend(receipts, timeMillis, leaseMillis, format);
+      case ChangeSettings(_, TopicSettings expected, TopicSettings settings) -> {
+        subscribers.remove(topic);
+        Result changed = topic.change(expected, settings, timeMillis);
+        subscribers.add(topic);
+        yield changed;
+      }
+      case Purge _ -> topic.purge(format);
+      case Redrive(_, Optional<String> target, int max) ->
+          topic.redrive(target, max, transferFrom(topic));
+    };
+  }
+
+  /** Puts messages into a topic and all its subscribers, or into none of them. */
+  private Result put(TopicQueue topic, PreparedPut put, boolean remembersIds, long index) {
+    SortedMap<Integer, Long> duplicates = topic.duplicates(put, NO_DUPLICATES);
+    Collection<TopicQueue> copies = subscribers.of(topic.name());
+    copies.forEach(copy -> update(copy, () -> {}));
+    if (topic.isFullFor(put, duplicates)
+        || copies.stream()
+            .filter(TopicQueue::mayRefuse)
+            .anyMatch(copy -> copy.isFullFor(put, copy.duplicates(put, duplicates)))) {
+      return new Result.Refused(Refusal.TOPIC_FULL);
+    }
+    for (TopicQueue copy : copies) {
+      SortedMap<Integer, Long> inCopy = copy.duplicates(put, duplicates);
+      update(copy, () -> copy.put(put, inCopy, remembersIds, index, timeMillis));
+      filled(copy.name());
+    }
+    return topic.put(put, duplicates, remembersIds, index, timeMillis);
+  }
+
+  private Stream<TopicQueue> withSubscribers(TopicQueue topic) {
+    return Stream.concat(Stream.of(topic), subscribers.of(topic.name()).stream());
+  }
+
+  private TopicQueue.Transfer transferFrom(TopicQueue source) {
+    return (message, deadLetter, name) -> {
+      TopicQueue target = topics.get(name);
+      if (target == null || target == source) {
+        return false;
+      }
+      update(target, () -> target.receive(message, deadLetter));
+      filled(name);
+      return true;
+    };
+  }
+
+  private void filled(String topic) {
+    if (filledTopics.isEmpty()) {
+      filledTopics = new LinkedHashSet<>();
+    }
+    filledTopics.add(topic);
+  }
+
+  /** Lets time pass for a topic that the command does not name, and changes it. */
+  private void update(TopicQueue topic, Runnable change) {
+    count(topic, -1);
+    topic.pass(timeMillis);
+    change.run();
+    count(topic, 1);
+  }
+
+  /** Adds a topic to the totals, or removes it if {@code sign} is -1. */
+  private void count(TopicQueue topic, int sign) {
+    hash += sign * topic.hash();
+    messageCount += sign * topic.size();
+    putCount += sign * topic.putCount();
+    messageBytes += sign * topic.bytes();
+    memoryBytes += sign * topic.memoryBytes();
+    idBytes += sign * topic.recent().memoryBytes();
+    everLeased += sign * topic.messages().everLeased();
+  }
+
+  /** See {@link QueueState#preview}. */
+  Optional<Result> preview(TopicCommand command, long atMillis, int format) {
+    TopicQueue topic = topics.get(command.topic());
+    if (command instanceof CreateTopic) {
+      return topic == null ? Optional.empty() : refused(Refusal.TOPIC_EXISTS);
+    }
+    if (topic == null) {
+      return refused(Refusal.TOPIC_UNKNOWN);
+    }
+    return switch (command) {
+      case CreateTopic _ -> throw new IllegalStateException("handled above");
+      case DeleteTopic _, ChangeSettings _, Purge _, Redrive _ -> Optional.empty();
+      case Put(_, List<Message> messages) ->
+          staysFullFor(topic, messages, atMillis, format)
+              ? refused(Refusal.TOPIC_FULL)
+              : Optional.empty();
+      case Lease lease when !topic.messages().leasedBy(lease, atMillis).isEmpty() ->
+          Optional.empty();
+      case Get _, Lease _ -> emptyAt(topic, atMillis);
+      case Acknowledge(_, List<Receipt> receipts) ->
+          stale(topic.nothingToAcknowledge(receipts, atMillis), receipts);
+      case Return(_, List<Receipt> receipts) ->
+          stale(topic.allStale(receipts, atMillis, format), receipts);
+      case Extend(_, List<Receipt> receipts, _) ->
+          stale(topic.allStale(receipts, atMillis, format), receipts);
+    };
+  }
+
+  private boolean staysFullFor(
+      TopicQueue topic, List<Message> messages, long atMillis, int format) {
+    Collection<TopicQueue> copies = subscribers.of(topic.name());
+    if (!topic.mayRefuse() && copies.stream().noneMatch(TopicQueue::mayRefuse)) {
+      return false;
+    }
+    PreparedPut put = new PreparedPut(messages, format);
+    SortedMap<Integer, Long> duplicates = topic.duplicates(put, NO_DUPLICATES);
+    return topic.staysFullFor(put, duplicates, atMillis)
+        || copies.stream()
+            .filter(TopicQueue::mayRefuse)
+            .anyMatch(copy -> copy.staysFullFor(put, copy.duplicates(put, duplicates), atMillis));
+  }
+
+  private static Optional<Result> emptyAt(TopicQueue topic, long atMillis) {
+    return topic.nextReadyMillis().orElse(Long.MAX_VALUE) <= atMillis
+        ? Optional.empty()
+        : refused(Refusal.QUEUE_EMPTY);
+  }
+
+  private static Optional<Result> stale(boolean areStale, List<Receipt> receipts) {
+    return areStale
+        ? Optional.of(new Result.ReceiptsChecked(List.of(), receipts))
+        : Optional.empty();
+  }
+
+  private static Optional<Result> refused(Refusal reason) {
+    return Optional.of(new Result.Refused(reason));
+  }
+}
