@@ -6,7 +6,6 @@ import io.mq.shared.config.ConfigValue;
 import io.mq.shared.config.Durations;
 import io.mq.shared.json.Yaml;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Reads and writes schedules as YAML:
@@ -53,7 +51,7 @@ public final class ScheduleFile {
    */
   public static Schedule read(Path file) throws ConfigException {
     try {
-      return parse(Files.readString(file));
+      return parse(ConfigValue.read(file));
     } catch (NoSuchFileException e) {
       throw new ConfigException("schedule " + file + " does not exist");
     } catch (IOException e) {
@@ -76,7 +74,7 @@ public final class ScheduleFile {
       }
     }
     Optional<ConfigValue> seed = root.field("seed");
-    if (seed.isPresent() && !(seed.get().value() instanceof Long)) {
+    if (seed.isPresent() && seed.get().wholeNumber().isEmpty()) {
       throw seed.get().wrong("expected a whole number");
     }
     ConfigValue duration =
@@ -89,7 +87,9 @@ public final class ScheduleFile {
       }
     }
     return new Schedule(
-        seed.isPresent() ? OptionalLong.of((Long) seed.get().value()) : OptionalLong.empty(),
+        seed.isPresent()
+            ? OptionalLong.of(seed.get().wholeNumber().orElseThrow())
+            : OptionalLong.empty(),
         millis(duration),
         faults);
   }
@@ -102,7 +102,7 @@ public final class ScheduleFile {
     Map<String, String> settings = new LinkedHashMap<>();
     for (Map.Entry<String, ConfigValue> field : fault.fields().entrySet()) {
       if (!KNOWN_OF_FAULT.contains(field.getKey()) && field.getValue().value() != null) {
-        settings.put(field.getKey(), text(field.getValue().value()));
+        settings.put(field.getKey(), text(field.getValue()));
       }
     }
     return new PlannedFault(
@@ -115,12 +115,15 @@ public final class ScheduleFile {
   }
 
   /** Joins lists with spaces: {@code [append, vote]} is the same as {@code append vote}. */
-  private static String text(Object value) {
-    return switch (value) {
-      case List<?> list -> list.stream().map(ScheduleFile::text).collect(Collectors.joining(" "));
-      case ConfigValue element -> text(element.value());
-      default -> value.toString();
-    };
+  private static String text(ConfigValue setting) throws ConfigException {
+    if (!(setting.value() instanceof List)) {
+      return setting.scalar();
+    }
+    List<String> words = new ArrayList<>();
+    for (ConfigValue element : setting.elements()) {
+      words.add(text(element));
+    }
+    return String.join(" ", words);
   }
 
   private static Trigger trigger(ConfigValue when) throws ConfigException {

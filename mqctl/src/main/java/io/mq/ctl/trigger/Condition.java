@@ -42,12 +42,18 @@ public interface Condition {
     private static final Pattern TOKEN =
         Pattern.compile("\\s*([a-z][a-z0-9]*|[0-9]+|[<>!]=|[<>=()])");
 
+    /** Also bounds the depth of the recursion. */
+    private static final int MAX_LENGTH = 1_000;
+
     private final String text;
     private final List<String> tokens = new ArrayList<>();
     private int next;
 
     private Parser(String text) {
       this.text = text;
+      if (text.length() > MAX_LENGTH) {
+        throw ClusterException.usage("a condition can have at most " + MAX_LENGTH + " characters.");
+      }
       Matcher matcher = TOKEN.matcher(text);
       int end = 0;
       while (end < text.stripTrailing().length()) {

@@ -4,7 +4,7 @@ import io.mq.shared.config.ClusterFile.Node;
 import io.mq.shared.config.ClusterFile.NodeOverrides;
 import io.mq.shared.config.OtherProgram.PeerPort;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,11 +81,13 @@ public final class ClusterFileReader {
   public ClusterFile read(Path file) throws ConfigException {
     boolean json = file.getFileName().toString().endsWith(".json");
     try {
-      return parse(Files.readString(file), json).at(file.toAbsolutePath().getParent());
+      return parse(ConfigValue.read(file), json).at(file.toAbsolutePath().getParent());
     } catch (NoSuchFileException e) {
       throw new ConfigException("cluster file " + file + " does not exist");
     } catch (IOException e) {
       throw new ConfigException("cannot read cluster file " + file + ": " + e.getMessage());
+    } catch (InvalidPathException e) {
+      throw new ConfigException(file + " has an invalid file name: " + e.getReason());
     } catch (ConfigException e) {
       throw new ConfigException(file + ", " + e.getMessage());
     }
@@ -96,12 +98,12 @@ public final class ClusterFileReader {
     ConfigValue root = ConfigValue.parse(text, json, "nodes is required");
     warnOfUnknown(root, FIELDS);
     Optional<ConfigValue> name = root.field("name");
-    if (name.isPresent() && !name.get().text().matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
+    if (name.isPresent() && !name.get().scalar().matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
       throw name.get().wrong("expected letters, digits, dots, dashes and underscores");
     }
     ClusterFile file =
         new ClusterFile(
-            name.map(value -> (String) value.value()),
+            name.map(ConfigValue::written),
             nodes(root),
             timing(root),
             snapshots(root),
@@ -124,7 +126,7 @@ public final class ClusterFileReader {
       throw new ConfigException(root.place() + "specify either nodes or addresses");
     }
     ConfigValue list = nodes.or(() -> addresses).orElseThrow();
-    if (nodes.isPresent() && list.value() instanceof Long) {
+    if (nodes.isPresent() && !(list.value() instanceof List)) {
       return Collections.nCopies(list.number(1, ClusterFile.MAX_NODES), Node.ANY);
     }
     int size = list.elements().size();
@@ -167,10 +169,10 @@ public final class ClusterFileReader {
 
   private static Optional<String> data(ConfigValue fields) throws ConfigException {
     Optional<ConfigValue> data = fields.field("data");
-    if (data.isPresent() && data.get().text().isBlank()) {
+    if (data.isPresent() && (data.get().scalar().isBlank() || data.get().scalar().contains("\0"))) {
       throw data.get().wrong("expected a folder");
     }
-    return data.map(value -> (String) value.value());
+    return data.map(ConfigValue::written);
   }
 
   private static Optional<Integer> port(
@@ -279,10 +281,11 @@ public final class ClusterFileReader {
 
   private static boolean isTrue(ConfigValue root, String field) throws ConfigException {
     Optional<ConfigValue> found = root.field(field);
-    if (found.isPresent() && !(found.get().value() instanceof Boolean)) {
-      throw found.get().wrong("expected true or false");
+    String value = found.map(each -> each.value().toString()).orElse("false");
+    if (!value.equals("true") && !value.equals("false")) {
+      throw found.orElseThrow().wrong("expected true or false");
     }
-    return found.isPresent() && (Boolean) found.get().value();
+    return value.equals("true");
   }
 
   private static Map<String, String> texts(ConfigValue root, String field) throws ConfigException {
@@ -290,7 +293,7 @@ public final class ClusterFileReader {
     Optional<ConfigValue> found = root.field(field);
     if (found.isPresent()) {
       for (Map.Entry<String, ConfigValue> each : found.get().fields().entrySet()) {
-        texts.put(each.getKey(), String.valueOf(each.getValue().value()));
+        texts.put(each.getKey(), each.getValue().value() == null ? "" : each.getValue().scalar());
       }
     }
     return texts;
@@ -302,7 +305,7 @@ public final class ClusterFileReader {
     }
     List<String> words = new ArrayList<>();
     for (ConfigValue word : command.elements()) {
-      words.add(word.text());
+      words.add(word.scalar());
     }
     if (words.isEmpty() || words.getFirst().isBlank()) {
       throw command.wrong("expected a program and its arguments");

@@ -1,16 +1,9 @@
 package io.mq.shared.config;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.mq.shared.json.JsonObject;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,8 +14,18 @@ import java.util.function.Consumer;
  *
  * @param path such as {@code nodes[2].port}; empty at the top
  * @param value a map, a list, a string, a number, a boolean or null
+ * @param written the value as the file spells it, such as {@code 1.10}; empty for a map or list
  */
-public record ConfigValue(String path, int line, Object value) {
+public record ConfigValue(String path, int line, Object value, String written) {
+
+  /**
+   * Returns the text of a file in UTF-8, or in UTF-16 with a byte order mark.
+   *
+   * @throws ConfigException if it is too large, or in another encoding
+   */
+  public static String read(Path file) throws IOException, ConfigException {
+    return ConfigParser.read(file);
+  }
 
   /**
    * Parses a file, which must contain an object.
@@ -31,59 +34,7 @@ public record ConfigValue(String path, int line, Object value) {
    */
   public static ConfigValue parse(String text, boolean json, String ifEmpty)
       throws ConfigException {
-    JsonFactory factory =
-        json
-            ? JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build()
-            : YAMLFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
-    try (JsonParser parser = factory.createParser(text)) {
-      if (parser.nextToken() == null) {
-        throw new ConfigException("line 1: the file is empty; " + ifEmpty);
-      }
-      ConfigValue root = read(parser, "");
-      root.fields();
-      return root;
-    } catch (JsonProcessingException e) {
-      JsonLocation location = e.getLocation();
-      String where = location == null ? "" : "line " + Math.max(1, location.getLineNr()) + ": ";
-      String what = e.getOriginalMessage().lines().findFirst().orElse("");
-      throw new ConfigException(where + "invalid " + (json ? "JSON" : "YAML") + ": " + what);
-    } catch (IOException e) {
-      throw new ConfigException(e.getMessage());
-    }
-  }
-
-  private static ConfigValue read(JsonParser parser, String path) throws IOException {
-    int line = parser.currentTokenLocation().getLineNr();
-    Object value =
-        switch (parser.currentToken()) {
-          case START_OBJECT -> map(parser, path);
-          case START_ARRAY -> list(parser, path);
-          case VALUE_STRING -> parser.getText();
-          case VALUE_NUMBER_INT -> parser.getLongValue();
-          case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
-          case VALUE_TRUE -> true;
-          case VALUE_FALSE -> false;
-          default -> null;
-        };
-    return new ConfigValue(path, line, value);
-  }
-
-  private static Map<String, ConfigValue> map(JsonParser parser, String path) throws IOException {
-    Map<String, ConfigValue> map = new LinkedHashMap<>();
-    while (parser.nextToken() != JsonToken.END_OBJECT) {
-      String name = parser.currentName();
-      parser.nextToken();
-      map.put(name, read(parser, path.isEmpty() ? name : path + "." + name));
-    }
-    return map;
-  }
-
-  private static List<ConfigValue> list(JsonParser parser, String path) throws IOException {
-    List<ConfigValue> list = new ArrayList<>();
-    while (parser.nextToken() != JsonToken.END_ARRAY) {
-      list.add(read(parser, path + "[" + list.size() + "]"));
-    }
-    return list;
+    return ConfigParser.parse(text, json, ifEmpty);
   }
 
   /** Returns a field of this object, if present and not null. */
@@ -117,10 +68,24 @@ public record ConfigValue(String path, int line, Object value) {
     throw wrong("expected a string");
   }
 
+  /** Returns this string, or a number or boolean as it is written. */
+  public String scalar() throws ConfigException {
+    return value instanceof Number || value instanceof Boolean ? written : text();
+  }
+
+  /** Returns this whole number, which may be in quotes; empty for any other value. */
+  public Optional<Long> wholeNumber() {
+    if (value instanceof String text && text.matches("-?[0-9]{1,18}")) {
+      return Optional.of(Long.valueOf(text));
+    }
+    return value instanceof Long number ? Optional.of(number) : Optional.empty();
+  }
+
   /** Returns this whole number from {@code min} to {@code max}. */
   public int number(int min, int max) throws ConfigException {
-    if (value instanceof Long number && number >= min && number <= max) {
-      return number.intValue();
+    Optional<Long> number = wholeNumber().filter(found -> found >= min && found <= max);
+    if (number.isPresent()) {
+      return number.get().intValue();
     }
     throw wrong("expected a whole number from " + min + " to " + max);
   }
@@ -163,9 +128,11 @@ public record ConfigValue(String path, int line, Object value) {
           case null -> "nothing";
           case Map<?, ?> _ -> "an object";
           case List<?> _ -> "a list";
-          default -> "\"" + value + "\"";
+          default -> JsonObject.describe(value.toString());
         };
-    return new ConfigException(place() + expected + "; got " + got);
+    String cause =
+        ConfigParser.NO_BREAK_SPACE.matcher(written).find() ? ", with a no-break space" : "";
+    return new ConfigException(place() + expected + "; got " + got + cause);
   }
 
   /** Returns the location of this value, to start an error message. */

@@ -127,7 +127,7 @@ public record InitialState(long term, List<Entry> log) {
   }
 
   private static Entry entry(ConfigValue element) throws ConfigException {
-    if (element.value() instanceof Long) {
+    if (element.wholeNumber().isPresent()) {
       return Entry.ofTerm(element.number(1, MAX_TERM));
     }
     Optional<ConfigValue> term = element.field(TERM);
@@ -142,7 +142,7 @@ public record InitialState(long term, List<Entry> log) {
     Optional<ConfigValue> topic = create.or(() -> put);
     return new Entry(
         term.get().number(1, MAX_TERM),
-        topic.isPresent() ? Optional.of(topic.get().text()) : Optional.empty(),
-        message.isPresent() ? Optional.of(message.get().text()) : Optional.empty());
+        topic.isPresent() ? Optional.of(topic.get().scalar()) : Optional.empty(),
+        message.isPresent() ? Optional.of(message.get().scalar()) : Optional.empty());
   }
 }

@@ -3,7 +3,6 @@ package io.mq.shared.config;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -51,7 +50,7 @@ public final class NodeConfigReader {
    */
   public NodeConfig read(Path file, int index) throws ConfigException {
     try {
-      return parse(Files.readString(file), index);
+      return parse(ConfigValue.read(file), index);
     } catch (NoSuchFileException e) {
       throw new ConfigException("config " + file + " does not exist");
     } catch (IOException e) {
@@ -95,7 +94,7 @@ public final class NodeConfigReader {
 
   private static ConfigValue object(ConfigValue root, String name, Object defaultValue)
       throws ConfigException {
-    return root.field(name).orElse(new ConfigValue(name, root.line(), defaultValue));
+    return root.field(name).orElse(new ConfigValue(name, root.line(), defaultValue, ""));
   }
 
   private List<NodeAddress> addresses(ConfigValue root) throws ConfigException {

@@ -109,8 +109,8 @@ final class NodeConfigReaderTest {
             + " | line 1, field addresses[0].ip: expected a host name or address; got \"\"",
         "{\"addresses\":[{\"ip\":\"h\",\"port\":0}]} | line 1, field addresses[0].port: expected a"
             + " whole number from 1 to 65535; got \"0\"",
-        "{\"addresses\":[{\"ip\":\"h\",\"port\":\"80\"}]} | line 1, field addresses[0].port:"
-            + " expected a whole number from 1 to 65535; got \"80\"",
+        "{\"addresses\":[{\"ip\":\"h\",\"port\":\"8o\"}]} | line 1, field addresses[0].port:"
+            + " expected a whole number from 1 to 65535; got \"8o\"",
         "{\"addresses\":[{\"ip\":\"h\",\"port\":60000}]} | line 1, field addresses[0]:"
             + " internal_port is required, because port + 10000 exceeds 65535",
         "{\"addresses\":[{\"ip\":\"h\",\"port\":1},{\"ip\":\"h\",\"port\":1,\"internal_port\":5}]}"

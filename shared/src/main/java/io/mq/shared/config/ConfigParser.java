@@ -1,0 +1,215 @@
+package io.mq.shared.config;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.TSFBuilder;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonLimits;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Reads YAML and JSON files within limits, and names the invisible causes of mistakes. */
+final class ConfigParser {
+
+  /** The largest file. The YAML library accepts no more characters. */
+  static final int MAX_BYTES = 3 << 20;
+
+  private static final int MAX_VALUES = 200_000;
+
+  /** Each value keeps its path, so that long names would be stored once for each value in them. */
+  private static final int MAX_PATH_LENGTH = 200;
+
+  /** Web pages and word processors put these in place of spaces. */
+  static final Pattern NO_BREAK_SPACE = Pattern.compile("[\\u00A0\\u2007\\u202F]");
+
+  private static final Pattern TAB = Pattern.compile("\t");
+  private static final String NO_BREAK_ADVICE =
+      "has a no-break space; replace it with a normal space";
+
+  private static final StreamReadConstraints LIMITS =
+      StreamReadConstraints.builder()
+          .maxNestingDepth(JsonLimits.MAX_DEPTH)
+          .maxNumberLength(JsonLimits.MAX_NUMBER_LENGTH)
+          .maxNameLength(JsonLimits.MAX_NAME_LENGTH)
+          .build();
+
+  private final JsonParser in;
+  private int values;
+
+  private ConfigParser(JsonParser in) {
+    this.in = in;
+  }
+
+  static String read(Path file) throws IOException, ConfigException {
+    byte[] bytes;
+    try (InputStream in = Files.newInputStream(file)) {
+      bytes = in.readNBytes(MAX_BYTES + 1);
+    }
+    if (bytes.length > MAX_BYTES) {
+      throw tooLarge();
+    }
+    // PowerShell writes UTF-16, which begins with FF FE or FE FF.
+    boolean isUtf16 = bytes.length > 1 && (bytes[0] ^ bytes[1]) == 1 && (bytes[0] | 1) == -1;
+    Charset charset = isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+    ByteBuffer rest = ByteBuffer.wrap(bytes);
+    try {
+      return charset.newDecoder().decode(rest).toString();
+    } catch (CharacterCodingException e) {
+      long line =
+          new String(bytes, 0, rest.position(), charset).chars().filter(c -> c == '\n').count() + 1;
+      throw new ConfigException(
+          "line " + line + ": the text is not UTF-8; save the file in that encoding");
+    }
+  }
+
+  private static ConfigException tooLarge() {
+    return new ConfigException("line 1: the file exceeds " + (MAX_BYTES >> 20) + " MiB");
+  }
+
+  static ConfigValue parse(String written, boolean json, String ifEmpty) throws ConfigException {
+    if (written.length() > MAX_BYTES) {
+      throw tooLarge();
+    }
+    String text = written.startsWith("\uFEFF") ? written.substring(1) : written;
+    try {
+      return document(text, json, ifEmpty);
+    } catch (ConfigException e) {
+      blame(NO_BREAK_SPACE, NO_BREAK_ADVICE, text, json);
+      blame(TAB, "has a tab, which YAML does not allow there; use spaces", text, json);
+      throw e;
+    }
+  }
+
+  /** Reports a character as the cause if the text is valid with spaces in its place. */
+  private static void blame(Pattern character, String advice, String text, boolean json)
+      throws ConfigException {
+    if (!character.matcher(text).find()
+        || !isValid(
+            character.matcher(text).replaceAll(found -> found.group().equals("\t") ? "  " : " "),
+            json)) {
+      return;
+    }
+    List<String> lines = text.lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
+      if (character.matcher(lines.get(i).split("#", 2)[0]).find()) {
+        throw new ConfigException("line " + (i + 1) + " " + advice);
+      }
+    }
+  }
+
+  private static boolean isValid(String text, boolean json) {
+    try {
+      document(text, json, "");
+      return true;
+    } catch (ConfigException e) {
+      return false;
+    }
+  }
+
+  private static ConfigValue document(String text, boolean json, String ifEmpty)
+      throws ConfigException {
+    TSFBuilder<?, ?> factory = json ? JsonFactory.builder() : YAMLFactory.builder();
+    factory.enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).streamReadConstraints(LIMITS);
+    try (JsonParser in = factory.build().createParser(text)) {
+      try {
+        if (in.nextToken() == null) {
+          throw new ConfigException("line 1: the file is empty; " + ifEmpty);
+        }
+        ConfigValue root = new ConfigParser(in).value("");
+        root.fields();
+        return root;
+      } catch (StreamConstraintsException e) {
+        throw new ConfigException(
+            "line " + in.currentLocation().getLineNr() + ": " + Json.describe(e));
+      }
+    } catch (JsonProcessingException e) {
+      JsonLocation location = e.getLocation();
+      String where = location == null ? "" : "line " + Math.max(1, location.getLineNr()) + ": ";
+      String what = e.getOriginalMessage().lines().findFirst().orElse("");
+      throw new ConfigException(where + "invalid " + (json ? "JSON" : "YAML") + ": " + what);
+    } catch (IOException e) {
+      throw new ConfigException(e.getMessage());
+    }
+  }
+
+  private ConfigValue value(String fullPath) throws IOException, ConfigException {
+    String path =
+        fullPath.length() > MAX_PATH_LENGTH ? fullPath.substring(0, MAX_PATH_LENGTH) : fullPath;
+    int line = in.currentTokenLocation().getLineNr();
+    if (++values > MAX_VALUES) {
+      throw new ConfigException(
+          "line " + line + ": the file has more than " + MAX_VALUES + " values");
+    }
+    if (in instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
+      // The parser would return the name of the anchor as the value.
+      throw new ConfigException(
+          "line "
+              + line
+              + ": aliases such as *"
+              + in.getText()
+              + " are not supported; write the value");
+    }
+    String written = in.currentToken().isScalarValue() ? in.getText() : "";
+    if (in.currentToken().isNumeric()) {
+      LIMITS.validateIntegerLength(written.length());
+    }
+    Object value =
+        switch (in.currentToken()) {
+          case START_OBJECT -> map(path);
+          case START_ARRAY -> list(path);
+          case VALUE_STRING -> written;
+          case VALUE_NUMBER_INT ->
+              in.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                  ? in.getBigIntegerValue()
+                  : in.getLongValue();
+          case VALUE_NUMBER_FLOAT -> in.getDoubleValue();
+          case VALUE_TRUE -> true;
+          case VALUE_FALSE -> false;
+          default -> null;
+        };
+    return new ConfigValue(path, line, value, written);
+  }
+
+  private Map<String, ConfigValue> map(String path) throws IOException, ConfigException {
+    Map<String, ConfigValue> map = new LinkedHashMap<>();
+    while (in.nextToken() != JsonToken.END_OBJECT) {
+      String name = in.currentName();
+      LIMITS.validateNameLength(name.length());
+      if (!name.contains("/") && NO_BREAK_SPACE.matcher(name).find()) {
+        // An indented field would otherwise be an unknown one, and be ignored. Paths may have it.
+        throw new ConfigException(
+            "line " + in.currentTokenLocation().getLineNr() + " " + NO_BREAK_ADVICE);
+      }
+      in.nextToken();
+      map.put(name, value(path.isEmpty() ? name : path + "." + name));
+    }
+    return map;
+  }
+
+  private List<ConfigValue> list(String path) throws IOException, ConfigException {
+    List<ConfigValue> list = new ArrayList<>();
+    while (in.nextToken() != JsonToken.END_ARRAY) {
+      list.add(value(path + "[" + list.size() + "]"));
+    }
+    return list;
+  }
+}
