@@ -14,7 +14,9 @@ public final class RequiredProgram {
   /** Returns the first of these programs that is on the PATH. Without any, skips the test. */
   public static Path find(String... names) {
     return Stream.of(names)
-        .flatMap(name -> Stream.of(System.getenv("PATH").split(":")).map(dir -> Path.of(dir, name)))
+        .flatMap(
+            name ->
+                Stream.of(System.getenv("PATH").split(":")).map(dir -> Path.of(dir).resolve(name)))
         .filter(Files::isExecutable)
         .findFirst()
         .orElseGet(() -> Assumptions.abort("no " + names[0]));
@@ -22,8 +24,14 @@ public final class RequiredProgram {
 
   /** Skips the test if Python cannot import a module. */
   public static void requirePythonModule(String name) throws IOException, InterruptedException {
+    requirePythonModule("python3", name);
+  }
+
+  /** Skips the test if this Python, a name or a path, cannot import a module. */
+  public static void requirePythonModule(String program, String name)
+      throws IOException, InterruptedException {
     Process python =
-        new ProcessBuilder(find("python3").toString(), "-c", "import " + name)
+        new ProcessBuilder(find(program).toString(), "-c", "import " + name)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();

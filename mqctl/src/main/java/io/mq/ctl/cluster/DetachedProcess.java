@@ -20,6 +20,17 @@ final class DetachedProcess {
    */
   private static final String SCRIPT = "umask 077; \"$0\" \"$@\" >&2 & echo $! > pid; echo $!";
 
+  private static final String PERL = "/usr/bin/perl";
+
+  /** Does what setsid does. macOS lacks that program, but has Perl. */
+  static final List<String> WITH_PERL =
+      List.of(
+          PERL,
+          "-MPOSIX",
+          "-e",
+          "setsid(); exec {$ARGV[0]} @ARGV or die \"$ARGV[0]: $!\\n\"",
+          "--");
+
   private DetachedProcess() {}
 
   /**
@@ -66,11 +77,14 @@ final class DetachedProcess {
   }
 
   /** The prefix that runs a command in a session of its own, with the same pid. */
-  private static List<String> newSession() {
+  static List<String> newSession() {
     for (String setsid : List.of("/usr/bin/setsid", "/bin/setsid")) {
       if (Files.isExecutable(Path.of(setsid))) {
         return List.of(setsid);
       }
+    }
+    if (Files.isExecutable(Path.of(PERL))) {
+      return WITH_PERL;
     }
     return List.of("/bin/sh", "-c", "trap '' HUP; exec \"$0\" \"$@\"");
   }

@@ -49,6 +49,7 @@ public final class FreePorts {
    * @throws ClusterException if there are not enough
    */
   public static synchronized List<Integer> find(int count, Set<String> ips, Set<Integer> taken) {
+    ips.forEach(FreePorts::requireLocal);
     ByteBuffer last = ByteBuffer.allocate(Integer.BYTES);
     int anywhere = ThreadLocalRandom.current().nextInt();
     try (FileChannel cursor = FileChannel.open(CURSOR, CREATE, READ, WRITE, NOFOLLOW_LINKS)) {
@@ -61,6 +62,17 @@ public final class FreePorts {
       return found;
     } catch (IOException e) {
       return search(anywhere, count, ips, taken); // A random start makes a conflict unlikely.
+    }
+  }
+
+  /** Rejects an address at which nothing can listen, before each port is tried at it. */
+  static void requireLocal(String ip) {
+    if (!isFree(ip, 0)) {
+      String advice =
+          ip.startsWith("127.")
+              ? "only Linux has all of 127.x.x.x; on macOS, run sudo ifconfig lo0 alias " + ip
+              : "set ip to one that is";
+      throw ClusterException.failed(ip + " is not an address of this machine: " + advice + ".");
     }
   }
 

@@ -64,8 +64,7 @@ public interface NodeProgram {
    */
   static NodeProgram find(Map<String, String> environment, Optional<OtherProgram> other) {
     if (other.isPresent()) {
-      requireInstalled(other.get().needs(), environment);
-      NodeUser.of(other.get()).ifPresent(_ -> requireInstalled(NodeUser.NEEDS, environment));
+      Needs.requireFiles(other.get(), environment);
       return new Other(other.get());
     }
     String named = environment.getOrDefault("MQNODE", "");
@@ -75,21 +74,6 @@ public interface NodeProgram {
       throw ClusterException.failed(program + " does not exist or is not executable.");
     }
     return new Mqnode(program);
-  }
-
-  private static void requireInstalled(Map<String, String> needs, Map<String, String> environment) {
-    List<String> path = List.of(environment.getOrDefault("PATH", "").split(":"));
-    needs.forEach(
-        (name, advice) -> {
-          boolean isInstalled =
-              name.contains("/")
-                  ? Files.exists(Path.of(name))
-                  : path.stream().anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
-          if (!isInstalled) {
-            String problem = name.contains("/") ? " does not exist; " : " is not installed; ";
-            throw ClusterException.failed(name + problem + advice + ".");
-          }
-        });
   }
 
   /**

@@ -2,6 +2,7 @@ package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.ProcessIdentity.Signal;
 import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.ctl.proxy.Sockets;
 import io.mq.shared.config.OtherProgram.PeerPort;
 import io.mq.shared.config.OtherSystem;
 import java.util.List;
@@ -20,6 +21,9 @@ final class ProxyProcess {
 
   /** Delays buffer up to 64 MiB, and each direction of a connection up to 256 KiB. */
   private static final String JAVA_OPTIONS = "-Xms16m -Xmx192m -XX:+ExitOnOutOfMemoryError";
+
+  private static final String NEEDS_LINUX =
+      "they need Linux, whose /proc tells which node has opened a connection";
 
   private final Cluster cluster;
 
@@ -81,7 +85,9 @@ final class ProxyProcess {
             ? List.of()
             : program.proxies().stream().map(proxy -> link(state, proxy)).toList(),
         system.map(OtherSystem::client).orElse(List.of()),
-        noNetworkFaults.orElse(null));
+        noNetworkFaults
+            .or(() -> system.filter(_ -> !Sockets.areVisible()).map(_ -> NEEDS_LINUX))
+            .orElse(null));
   }
 
   private static ProxyConfig.Link link(ClusterState state, ProgramState.Proxy proxy) {

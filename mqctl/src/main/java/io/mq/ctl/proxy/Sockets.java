@@ -43,6 +43,11 @@ public final class Sockets {
 
   private Sockets() {}
 
+  /** Returns true if this system shows its sockets. */
+  public static boolean areVisible() {
+    return Files.exists(PROC.resolve("net/tcp"));
+  }
+
   /** Returns the processes that listen on a port, lowest pid first: children inherit sockets. */
   public static Stream<Path> listeners(int port) {
     List<String> sockets =

@@ -9,7 +9,7 @@ _mqctl() {
   while IFS=$'\t' read -r word _; do
     if [[ $word == :files ]]; then
       compopt -o filenames 2> /dev/null
-      mapfile -t COMPREPLY < <(compgen -f -- "$cur")
+      while IFS= read -r word; do COMPREPLY+=("$word"); done < <(compgen -f -- "$cur")
     else
       [[ $word == *[^A-Za-z0-9_./,=:@%+-]* ]] && word=$(printf %q "$word")
       COMPREPLY+=("$word")

@@ -3,12 +3,14 @@ package io.mq.ctl.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.ctl.RequiredProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,7 @@ class DetachedProcessTest {
 
   @Test
   void a_process_lives_until_its_last_thread_has_ended() throws Exception {
+    assumeTrue(Files.exists(Path.of("/proc/self/stat")), "needs Linux");
     String endsItsMainThread =
         "import ctypes, threading, time; threading.Thread(target=time.sleep, args=(60,)).start();"
             + " ctypes.CDLL(None).pthread_exit(None)";
@@ -142,5 +145,14 @@ class DetachedProcessTest {
 
   private ProcessIdentity start(List<String> command, Path log) {
     return DetachedProcess.start("it", command, Map.of("WORD", "of mq"), folder, log);
+  }
+
+  @Test
+  void without_setsid_perl_gives_a_process_its_own_session() throws Exception {
+    assumeTrue(Files.isExecutable(Path.of(DetachedProcess.WITH_PERL.getFirst())), "no perl");
+    List<String> command = new ArrayList<>(DetachedProcess.WITH_PERL);
+    command.addAll(List.of("perl", "-e", "exit(getpgrp() == $$ ? 7 : 1)"));
+
+    assertEquals(7, new ProcessBuilder(command).start().waitFor());
   }
 }

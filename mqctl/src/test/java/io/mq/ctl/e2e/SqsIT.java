@@ -174,7 +174,7 @@ class SqsIT {
 
   @Test
   void boto3_speaks_the_query_protocol_with_the_same_results() throws Exception {
-    assumeTrue(Files.exists(Path.of("/usr/lib/python3/dist-packages/boto3")), "no boto3");
+    RequiredProgram.requirePythonModule("/usr/bin/python3", "boto3");
     Path script = SCRIPTS.resolve("sqs.py");
     Process python =
         // Debian's Python has Debian's boto3, which still speaks the query protocol.
@@ -229,8 +229,9 @@ class SqsIT {
   }
 
   /** Starts clients with the SDKs for Java, Python and, if it is installed, JavaScript. */
-  private static SqsClients sdks(SqsClient client, String url) throws IOException {
-    assumeTrue(Files.exists(Path.of("/usr/lib/python3/dist-packages/boto3")), "no boto3");
+  private static SqsClients sdks(SqsClient client, String url)
+      throws IOException, InterruptedException {
+    RequiredProgram.requirePythonModule("/usr/bin/python3", "boto3");
     String dead = create(client, "dead", Map.of());
     String policy =
         "{\"deadLetterTargetArn\":\"arn:aws:sqs:us-east-1:000000000000:dead\","

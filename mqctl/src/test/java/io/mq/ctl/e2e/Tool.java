@@ -130,7 +130,12 @@ final class Tool implements AutoCloseable {
   Process begin(String words) throws IOException {
     // A build in the background ignores SIGINT, and so would the tool.
     List<String> command =
-        new ArrayList<>(List.of("env", "--default-signal=INT", launcher.toString()));
+        new ArrayList<>(
+            List.of(
+                RequiredProgram.find("perl").toString(),
+                "-e",
+                "$SIG{INT} = 'DEFAULT'; exec {$ARGV[0]} @ARGV",
+                launcher.toString()));
     command.addAll(List.of(words.split(" ")));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().clear();

@@ -2,6 +2,7 @@ package io.mq.ctl.e2e;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
@@ -160,6 +161,7 @@ class WaitingIT {
   }
 
   private double leaderMebibytes(String field) throws IOException {
+    assumeTrue(Files.exists(Path.of("/proc/self")), "needs Linux");
     String status = Files.readString(Path.of("/proc/" + leaderPid + "/status"));
     return Long.parseLong(status.replaceAll("(?s).*" + field + ":\\s*(\\d+) kB.*", "$1")) / 1024.0;
   }
@@ -175,6 +177,7 @@ class WaitingIT {
 
   /** Leaves out the JVM's compilers, which go on for a while after any new kind of work. */
   private long leaderCpuNanos() throws IOException {
+    assumeTrue(Files.exists(Path.of("/proc/self")), "needs Linux");
     ProcessHandle leader = ProcessHandle.of(leaderPid).orElseThrow();
     long nanos = leader.info().totalCpuDuration().orElseThrow().toNanos();
     try (Stream<Path> threads = Files.list(Path.of("/proc/" + leaderPid + "/task"))) {

@@ -3,7 +3,9 @@ package io.mq.ctl.proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.mq.ctl.cluster.FreePorts;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.Bandwidth;
 import io.mq.shared.fault.Effect.Block;
@@ -142,6 +144,7 @@ class LinkProxyTest {
 
   @Test
   void listens_at_the_address_of_the_target() throws Exception {
+    assumeTrue(FreePorts.isFree("127.0.0.2", 0), "needs the address 127.0.0.2");
     try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2"));
         LinkProxy _ =
             new LinkProxy(
