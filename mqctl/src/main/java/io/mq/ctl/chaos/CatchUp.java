@@ -1,9 +1,8 @@
 package io.mq.ctl.chaos;
 
-import io.mq.ctl.cluster.ClusterHealth;
-import io.mq.ctl.cluster.NodeHealth;
+import io.mq.ctl.cluster.NodeStatus;
+import io.mq.ctl.cluster.SystemStatus;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.wire.AdminState;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -29,15 +28,15 @@ final class CatchUp {
   /** When a node was first seen in the leader's term, and how much any node had applied then. */
   private record Joined(long nanos, long applied) {}
 
-  private final Supplier<ClusterHealth> health;
+  private final Supplier<SystemStatus> status;
   private final LongSupplier clock;
   private final Set<NodeId> behind = new TreeSet<>();
   private final Map<NodeId, Joined> joined = new TreeMap<>();
   private final Set<NodeId> unconfirmed = new TreeSet<>();
   private long polledNanos;
 
-  CatchUp(Supplier<ClusterHealth> health, LongSupplier clock) {
-    this.health = health;
+  CatchUp(Supplier<SystemStatus> status, LongSupplier clock) {
+    this.status = status;
     this.clock = clock;
     this.polledNanos = clock.getAsLong() - POLL_NANOS;
   }
@@ -52,10 +51,10 @@ final class CatchUp {
     if (behind.isEmpty() || clock.getAsLong() - polledNanos < POLL_NANOS) {
       return;
     }
-    ClusterHealth now = health.get();
+    SystemStatus now = status.get();
     polledNanos = clock.getAsLong();
     long most = now.nodes().stream().mapToLong(CatchUp::applied).max().orElse(-1);
-    for (NodeHealth node : now.nodes()) {
+    for (NodeStatus node : now.nodes()) {
       if (!behind.contains(node.id())) {
         continue;
       }
@@ -74,14 +73,13 @@ final class CatchUp {
     }
   }
 
-  private static boolean followsLeader(NodeHealth node, Optional<NodeHealth> leader) {
-    return node.state().isPresent()
-        && !node.role().contains("candidate")
+  private static boolean followsLeader(NodeStatus node, Optional<NodeStatus> leader) {
+    return node.state().filter(state -> !state.role().contains("CANDIDATE")).isPresent()
         && leader.filter(known -> known.term() == node.term()).isPresent();
   }
 
-  private static long applied(NodeHealth node) {
-    return node.state().map(AdminState::appliedIndex).orElse(-1L);
+  private static long applied(NodeStatus node) {
+    return node.state().map(NodeStatus.State::appliedIndex).orElse(-1L);
   }
 
   /** Returns true if no restarted node is still catching up. */

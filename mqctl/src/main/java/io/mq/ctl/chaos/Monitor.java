@@ -2,13 +2,12 @@ package io.mq.ctl.chaos;
 
 import io.mq.ctl.chaos.InvariantChecker.Breach;
 import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.ClusterHealth;
-import io.mq.ctl.cluster.NodeHealth;
+import io.mq.ctl.cluster.NodeStatus;
+import io.mq.ctl.cluster.SystemStatus;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.trigger.Facts;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
-import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.Checkpoint;
 import io.mq.shared.wire.NodeEvent;
 import java.io.BufferedWriter;
@@ -34,8 +33,8 @@ final class Monitor implements AutoCloseable {
   private final Path file;
   private final BufferedWriter out;
   private final InvariantChecker invariants = new InvariantChecker();
-  private final AtomicReference<ClusterHealth> last =
-      new AtomicReference<>(new ClusterHealth(List.of()));
+  private final AtomicReference<SystemStatus> last =
+      new AtomicReference<>(new SystemStatus(List.of()));
   private final Thread poller;
   private int initialTerms = -1;
   private Runnable stopFollowing = () -> {};
@@ -72,15 +71,15 @@ final class Monitor implements AutoCloseable {
   }
 
   private void poll() {
-    ClusterHealth health = system.health();
+    SystemStatus status = system.status();
     long nanos = clock.nanos();
-    List<String> present = health.nodes().stream().map(node -> node.id().toString()).toList();
-    for (NodeHealth node : last.get().nodes()) {
+    List<String> present = status.nodes().stream().map(node -> node.id().toString()).toList();
+    for (NodeStatus node : last.get().nodes()) {
       if (!present.contains(node.id().toString())) {
         write(stateEvent(nanos, node, "gone"));
       }
     }
-    for (NodeHealth node : health.nodes()) {
+    for (NodeStatus node : status.nodes()) {
       Map<String, Object> event = stateEvent(nanos, node, node.condition().word());
       node.state()
           .ifPresent(
@@ -89,20 +88,23 @@ final class Monitor implements AutoCloseable {
                 event.put("term", state.term());
                 event.put("commit", state.commitIndex());
                 event.put("applied", state.appliedIndex());
-                event.put("hash", state.stateHash());
+                event.put("hash", state.hash());
               });
       write(event);
     }
     synchronized (invariants) {
-      health.nodes().forEach(node -> node.state().ifPresent(state -> check(state, nanos)));
+      status
+          .nodes()
+          .forEach(
+              node -> node.state().ifPresent(state -> check(node.id().toString(), state, nanos)));
       if (initialTerms < 0) {
         initialTerms = invariants.terms();
       }
     }
-    last.set(health);
+    last.set(status);
   }
 
-  private static Map<String, Object> stateEvent(long nanos, NodeHealth node, String condition) {
+  private static Map<String, Object> stateEvent(long nanos, NodeStatus node, String condition) {
     Map<String, Object> event = new LinkedHashMap<>();
     event.put("time", nanos);
     event.put("type", "state");
@@ -111,11 +113,11 @@ final class Monitor implements AutoCloseable {
     return event;
   }
 
-  private void check(AdminState state, long nanos) {
+  private void check(String node, NodeStatus.State state, long nanos) {
     if (state.role().equals("LEADER")) {
-      invariants.leader(state.node(), state.term(), nanos);
+      invariants.leader(node, state.term(), nanos);
     }
-    invariants.state(state.node(), state.appliedIndex(), state.stateHash(), nanos);
+    invariants.state(node, state.appliedIndex(), state.hash(), nanos);
   }
 
   private void checkpoint(Checkpoint checkpoint) {

@@ -2,8 +2,8 @@ package io.mq.ctl.chaos;
 
 import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.NodeHealth;
 import io.mq.ctl.cluster.NodeHealth.Condition;
+import io.mq.ctl.cluster.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -147,10 +147,10 @@ record Recovery(long millis, boolean isServing, String problem, boolean isStarve
   }
 
   private static Optional<String> down(SystemUnderTest system) {
-    return system.health().nodes().stream()
+    return system.status().nodes().stream()
         .filter(node -> node.condition() != Condition.UP)
         .findFirst()
-        .map(NodeHealth::id)
+        .map(NodeStatus::id)
         .map(
             id -> {
               String output = system.lastOutput(id);

@@ -3,7 +3,7 @@ package io.mq.ctl.chaos;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.ClusterHealth;
+import io.mq.ctl.cluster.SystemStatus;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.MessageType;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 
 /**
  * A system under test: everything that the chaos engine knows about it. The nodes are running when
- * a run begins. One thread changes the nodes; {@link #health} and {@link #connect} are thread-safe.
+ * a run begins. One thread changes the nodes; {@link #status} and {@link #connect} are thread-safe.
  * Methods that change nodes throw a {@link ClusterException} if they fail.
  */
 public interface SystemUnderTest extends AutoCloseable {
@@ -120,7 +120,7 @@ public interface SystemUnderTest extends AutoCloseable {
   List<NodeId> nodes();
 
   /** Asks all nodes for their condition, their role and their term. */
-  ClusterHealth health();
+  SystemStatus status();
 
   /**
    * Connects a client. It first uses the node with that index, or the leader if it knows it.

@@ -35,7 +35,7 @@ public final class Target {
       RandomGenerator random,
       Consumer<List<FaultPlan>> onChange) {
     this.system = system;
-    this.catchUp = new CatchUp(system::health, System::nanoTime);
+    this.catchUp = new CatchUp(system::status, System::nanoTime);
     this.load = load;
     this.random = random;
     this.onChange = onChange;
@@ -78,8 +78,11 @@ public final class Target {
 
   private List<NodeId> resolve(List<String> words) {
     // A schedule does not wait for an election.
-    return new NodeSelector(all(), system::health, () -> system.health().requireLeader(), random)
-        .resolve(words);
+    return new NodeSelector(all(), system::status, Target::noLeader, random).resolve(words);
+  }
+
+  private static NodeId noLeader() {
+    throw ClusterException.unreachable("there is no leader.");
   }
 
   /** Injects a fault into nodes. */

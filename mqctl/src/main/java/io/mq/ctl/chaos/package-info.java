@@ -18,7 +18,7 @@
  *   <li>{@link io.mq.ctl.chaos.SystemUnderTest#traits} says which faults it supports. {@link
  *       io.mq.ctl.chaos.FaultKinds} has those that need nothing but the port; a system can add a
  *       {@link io.mq.ctl.chaos.FaultKind} of its own.
- *   <li>{@link io.mq.ctl.chaos.SystemUnderTest#health} tells which nodes are up and who leads.
+ *   <li>{@link io.mq.ctl.chaos.SystemUnderTest#status} tells which nodes are up and who leads.
  *   <li>{@link io.mq.ctl.chaos.SystemUnderTest#connect} connects a client, which performs one
  *       operation at a time and answers {@code OK}, {@code FAIL} (it certainly had no effect) or
  *       {@code UNKNOWN}.

@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.NodeSelector;
 import io.mq.ctl.cluster.Progress;
+import io.mq.ctl.cluster.SystemStatus;
 import io.mq.ctl.script.Interpreter.CapturedOutput;
 import io.mq.shared.config.ClusterFile;
 import io.mq.shared.id.NodeId;
@@ -187,7 +188,10 @@ abstract class BaseCommand implements Callable<Integer> {
 
   NodeSelector selectors(Cluster cluster) {
     return new NodeSelector(
-        cluster.state().nodeIds(), cluster::health, cluster::leader, RandomGenerator.getDefault());
+        cluster.state().nodeIds(),
+        () -> SystemStatus.of(cluster.health()),
+        () -> cluster.leader().id(),
+        RandomGenerator.getDefault());
   }
 
   static String names(List<NodeId> nodes) {

@@ -22,10 +22,10 @@ public final class NodeSelector {
       List.of("leader", "followers", "all", "random", "minority", "majority");
 
   private final List<NodeId> all;
-  private final Supplier<ClusterHealth> look;
-  private final Supplier<NodeHealth> awaitLeader;
+  private final Supplier<SystemStatus> look;
+  private final Supplier<NodeId> awaitLeader;
   private final RandomGenerator random;
-  private ClusterHealth health;
+  private SystemStatus status;
 
   /**
    * Creates a selector.
@@ -35,8 +35,8 @@ public final class NodeSelector {
    */
   public NodeSelector(
       List<NodeId> all,
-      Supplier<ClusterHealth> look,
-      Supplier<NodeHealth> awaitLeader,
+      Supplier<SystemStatus> look,
+      Supplier<NodeId> awaitLeader,
       RandomGenerator random) {
     this.all = all;
     this.look = look;
@@ -93,14 +93,14 @@ public final class NodeSelector {
   }
 
   private NodeId leader() {
-    return health().leader().orElseGet(awaitLeader).id();
+    return status().leader().map(NodeStatus::id).orElseGet(awaitLeader);
   }
 
   private NodeId any() {
     List<NodeId> alive =
-        health().nodes().stream()
+        status().nodes().stream()
             .filter(node -> node.condition() != Condition.DOWN)
-            .map(NodeHealth::id)
+            .map(NodeStatus::id)
             .toList();
     List<NodeId> candidates = alive.isEmpty() ? all : alive;
     return candidates.get(random.nextInt(candidates.size()));
@@ -108,7 +108,7 @@ public final class NodeSelector {
 
   private List<NodeId> minority() {
     List<NodeId> nodes = new ArrayList<>(all);
-    Optional<NodeId> leader = health().leader().map(NodeHealth::id);
+    Optional<NodeId> leader = status().leader().map(NodeStatus::id);
     leader.ifPresent(
         id -> {
           nodes.remove(id);
@@ -117,10 +117,10 @@ public final class NodeSelector {
     return nodes.subList(0, (nodes.size() - 1) / 2);
   }
 
-  private ClusterHealth health() {
-    if (health == null) {
-      health = look.get();
+  private SystemStatus status() {
+    if (status == null) {
+      status = look.get();
     }
-    return health;
+    return status;
   }
 }

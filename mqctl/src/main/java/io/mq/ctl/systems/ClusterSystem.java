@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterHealth;
 import io.mq.ctl.cluster.NodeLog;
 import io.mq.ctl.cluster.Progress;
+import io.mq.ctl.cluster.SystemStatus;
 import io.mq.ctl.events.EventFeed;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Faults;
@@ -78,7 +79,12 @@ abstract class ClusterSystem implements SystemUnderTest {
   }
 
   @Override
-  public final ClusterHealth health() {
+  public final SystemStatus status() {
+    return SystemStatus.of(health());
+  }
+
+  /** Asks all nodes through their admin API. */
+  final ClusterHealth health() {
     return ClusterHealth.of(cluster.state(), admin);
   }
 
@@ -94,7 +100,7 @@ abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final List<NodeId> pause(List<NodeId> nodes) {
-    nodes.forEach(node -> pauseGuard.watch(cluster.state().node(node)));
+    nodes.forEach(node -> pauseGuard.watch(node, cluster.state().node(node).process()));
     return cluster.pause(nodes);
   }
 

@@ -1,7 +1,6 @@
 package io.mq.ctl.systems;
 
 import io.mq.ctl.cluster.NodeLog;
-import io.mq.ctl.cluster.NodeRecord;
 import io.mq.ctl.cluster.ProcessIdentity;
 import io.mq.ctl.cluster.ProcessIdentity.Signal;
 import io.mq.shared.id.NodeId;
@@ -150,18 +149,13 @@ final class MaelstromNode {
 
   /** Pauses or resumes the process and returns true if it ran. */
   boolean signal(Signal signal) {
-    return record().process().filter(running -> running.signal(signal)).isPresent();
+    return process().filter(running -> running.signal(signal)).isPresent();
   }
 
-  NodeRecord record() {
-    Process current = process;
-    return new NodeRecord(
-        id,
-        "127.0.0.1",
-        0,
-        0,
-        current != null && current.isAlive()
-            ? ProcessIdentity.of(current.toHandle())
-            : Optional.empty());
+  /** Returns the process, if it runs. */
+  Optional<ProcessIdentity> process() {
+    return Optional.ofNullable(process)
+        .filter(Process::isAlive)
+        .flatMap(running -> ProcessIdentity.of(running.toHandle()));
   }
 }

@@ -9,26 +9,23 @@ import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.ClusterHealth;
-import io.mq.ctl.cluster.NodeHealth;
 import io.mq.ctl.cluster.NodeHealth.Condition;
-import io.mq.ctl.cluster.NodeRecord;
+import io.mq.ctl.cluster.NodeStatus;
+import io.mq.ctl.cluster.ProcessIdentity;
 import io.mq.ctl.cluster.ProcessIdentity.Signal;
+import io.mq.ctl.cluster.SystemStatus;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.systems.RaftRoles.Role;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.history.Values;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
-import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.Checkpoint;
 import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -139,31 +136,19 @@ public final class MaelstromSystem implements SystemUnderTest {
   }
 
   @Override
-  public ClusterHealth health() {
-    return new ClusterHealth(nodes().stream().map(this::health).toList());
+  public SystemStatus status() {
+    return new SystemStatus(nodes().stream().map(this::status).toList());
   }
 
-  private NodeHealth health(NodeId node) {
-    NodeRecord record = nodes.get(node).record();
-    if (!record.isRunning()) {
-      return new NodeHealth(record, Condition.DOWN, Optional.empty(), "not running");
-    }
-    if (record.isPaused()) {
-      return new NodeHealth(record, Condition.PAUSED, Optional.empty(), "paused");
+  private NodeStatus status(NodeId node) {
+    Optional<ProcessIdentity> process = nodes.get(node).process();
+    if (process.isEmpty() || process.get().isPaused()) {
+      return new NodeStatus(
+          node, process.isEmpty() ? Condition.DOWN : Condition.PAUSED, Optional.empty());
     }
     Role role = network.role(node);
-    Map<String, Object> state = new LinkedHashMap<>();
-    state.put("node", node.toString());
-    state.put("role", role.name());
-    state.put("term", role.term());
-    state.put("leader", role.leader());
-    state.put("changingMembers", false);
-    try {
-      AdminState admin = new JsonObject(state).as(AdminState.class);
-      return new NodeHealth(record, Condition.UP, Optional.of(admin), "");
-    } catch (JsonException e) {
-      throw new IllegalStateException(e);
-    }
+    return new NodeStatus(
+        node, Condition.UP, Optional.of(new NodeStatus.State(role.name(), role.term())));
   }
 
   @Override
@@ -357,7 +342,7 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   @Override
   public List<NodeId> pause(List<NodeId> paused) {
-    paused.forEach(id -> pauseGuard.watch(nodes.get(id).record()));
+    paused.forEach(id -> pauseGuard.watch(id, nodes.get(id).process()));
     return paused.stream().filter(id -> nodes.get(id).signal(Signal.STOP)).toList();
   }
 

@@ -1,7 +1,8 @@
 package io.mq.ctl.systems;
 
 import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.NodeRecord;
+import io.mq.ctl.cluster.ProcessIdentity;
+import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Resumes paused processes when this program ends, even if it is killed. A small shell process
@@ -24,8 +26,8 @@ final class PauseGuard implements AutoCloseable {
   private Process process;
 
   /** Registers a node and its child processes. Must be called before they are paused. */
-  void watch(NodeRecord node) {
-    if (node.process().isEmpty()) {
+  void watch(NodeId node, Optional<ProcessIdentity> running) {
+    if (running.isEmpty()) {
       return;
     }
     try {
@@ -33,13 +35,12 @@ final class PauseGuard implements AutoCloseable {
         process = start();
       }
       OutputStream in = process.getOutputStream();
-      for (ProcessHandle each : node.process().get().tree()) {
+      for (ProcessHandle each : running.get().tree()) {
         in.write((each.pid() + "\n").getBytes(StandardCharsets.US_ASCII));
       }
       in.flush();
     } catch (IOException e) {
-      throw ClusterException.failed(
-          "cannot pause " + node.id() + " safely: " + e.getMessage() + ".");
+      throw ClusterException.failed("cannot pause " + node + " safely: " + e.getMessage() + ".");
     }
   }
 

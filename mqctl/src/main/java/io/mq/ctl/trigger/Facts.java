@@ -1,9 +1,8 @@
 package io.mq.ctl.trigger;
 
-import io.mq.ctl.cluster.ClusterHealth;
-import io.mq.ctl.cluster.NodeHealth;
+import io.mq.ctl.cluster.NodeStatus;
+import io.mq.ctl.cluster.SystemStatus;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.wire.AdminState;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -22,19 +21,19 @@ public record Facts(
     Optional<NodeId> leader, long term, long commit, SortedMap<NodeId, Long> last, long elections) {
 
   /** Extracts the figures from the status of the nodes. */
-  public static Facts of(ClusterHealth health, long elections) {
+  public static Facts of(SystemStatus status, long elections) {
     long term = 0;
     long commit = 0;
     TreeMap<NodeId, Long> last = new TreeMap<>();
-    for (NodeHealth node : health.nodes()) {
-      Optional<AdminState> state = node.state();
+    for (NodeStatus node : status.nodes()) {
+      Optional<NodeStatus.State> state = node.state();
       if (state.isPresent()) {
         term = Math.max(term, state.get().term());
         commit = Math.max(commit, state.get().commitIndex());
         last.put(node.id(), state.get().lastIndex());
       }
     }
-    return new Facts(health.leader().map(NodeHealth::id), term, commit, last, elections);
+    return new Facts(status.leader().map(NodeStatus::id), term, commit, last, elections);
   }
 
   /** Returns true if the node answers. */

@@ -2,6 +2,7 @@ package io.mq.ctl.trigger;
 
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterHealth;
+import io.mq.ctl.cluster.SystemStatus;
 import io.mq.ctl.cluster.Threads;
 import io.mq.ctl.events.EventFeed;
 import io.mq.shared.wire.NodeEvent;
@@ -42,7 +43,7 @@ public final class Observer implements AutoCloseable {
   public Facts look() {
     ClusterHealth health = cluster.health();
     synchronized (wonTerms) {
-      return Facts.of(health, wonTerms.size());
+      return Facts.of(SystemStatus.of(health), wonTerms.size());
     }
   }
 

@@ -3,10 +3,9 @@ package io.mq.ctl.chaos;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.ClusterHealth;
-import io.mq.ctl.cluster.NodeHealth;
 import io.mq.ctl.cluster.NodeHealth.Condition;
-import io.mq.ctl.cluster.NodeRecord;
+import io.mq.ctl.cluster.NodeStatus;
+import io.mq.ctl.cluster.SystemStatus;
 import io.mq.ctl.cluster.Threads;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.shared.history.Operation;
@@ -94,17 +93,16 @@ final class FakeSystem implements SystemUnderTest {
   }
 
   @Override
-  public synchronized ClusterHealth health() {
-    List<NodeHealth> all = new ArrayList<>();
+  public synchronized SystemStatus status() {
+    List<NodeStatus> all = new ArrayList<>();
     for (NodeId id : nodes()) {
       Condition condition =
           stopped.contains(id)
               ? Condition.DOWN
               : paused.contains(id) ? Condition.PAUSED : Condition.UP;
-      NodeRecord node = new NodeRecord(id, "127.0.0.1", 1, 2, Optional.empty());
-      all.add(new NodeHealth(node, condition, Optional.empty(), ""));
+      all.add(new NodeStatus(id, condition, Optional.empty()));
     }
-    return new ClusterHealth(all);
+    return new SystemStatus(all);
   }
 
   /** Returns true if no node is down or paused and no fault is active. */

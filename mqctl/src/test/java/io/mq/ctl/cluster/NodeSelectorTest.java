@@ -75,7 +75,11 @@ class NodeSelectorTest {
     ClusterState cluster = cluster(size);
     ClusterHealth health = leader == 0 ? health(cluster) : health(cluster, leader);
     List<NodeId> nodes =
-        new NodeSelector(cluster.nodeIds(), () -> health, health::requireLeader, RANDOM)
+        new NodeSelector(
+                cluster.nodeIds(),
+                () -> SystemStatus.of(health),
+                () -> health.requireLeader().id(),
+                RANDOM)
             .resolve(List.of(words));
     return String.join(" ", nodes.stream().map(NodeId::toString).toList());
   }

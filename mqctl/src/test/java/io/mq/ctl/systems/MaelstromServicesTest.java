@@ -40,6 +40,24 @@ class MaelstromServicesTest {
   }
 
   @Test
+  void only_a_write_that_changes_something_brings_a_client_of_seq_kv_up_to_date()
+      throws IOException {
+    int stale = 0;
+    for (long value = 1; value <= 100; value++) {
+      ask("seq-kv", "n1", "{'type':'write','key':'sum','value':" + value + "}");
+      ask("seq-kv", "n2", "{'type':'write','key':'same','value':0}");
+      stale +=
+          Long.valueOf(value)
+                  .equals(ask("seq-kv", "n2", "{'type':'read','key':'sum'}").get("value"))
+              ? 0
+              : 1;
+      ask("seq-kv", "n3", "{'type':'write','key':'other','value':" + value + "}");
+      assertEquals(value, ask("seq-kv", "n3", "{'type':'read','key':'sum'}").get("value"));
+    }
+    assertTrue(stale > 10, "stale reads: " + stale);
+  }
+
+  @Test
   void lww_kv_converges_to_the_last_write() throws IOException {
     ask("lww-kv", "n1", "{'type':'write','key':1,'value':1}");
     ask("lww-kv", "n1", "{'type':'write','key':1,'value':2}");

@@ -2,7 +2,6 @@ package io.mq.ctl.systems;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.cluster.NodeRecord;
 import io.mq.ctl.cluster.ProcessIdentity;
 import io.mq.ctl.cluster.ProcessIdentity.Signal;
 import io.mq.shared.id.NodeId;
@@ -21,9 +20,8 @@ class PauseGuardTest {
     ProcessHandle child = wrapper.children().findFirst().orElseThrow();
     try {
       ProcessIdentity identity = ProcessIdentity.of(wrapper.toHandle()).orElseThrow();
-      NodeRecord node = new NodeRecord(new NodeId(1), "127.0.0.1", 1, 2, Optional.of(identity));
       PauseGuard guard = new PauseGuard();
-      guard.watch(node);
+      guard.watch(new NodeId(1), Optional.of(identity));
       assertTrue(identity.signal(Signal.STOP));
       awaitPaused(identity, true);
       awaitPaused(ProcessIdentity.of(child).orElseThrow(), true);
