@@ -4,7 +4,7 @@ nodes: 3
 one_by_one: true
 needs:
   /usr/lib/rabbitmq/bin/rabbitmq-server: run apt-get install rabbitmq-server
-  /usr/lib/python3/dist-packages/pika: run apt-get install python3-pika
+  import pika: run apt-get install python3-pika, or pip install pika
 files:
   rabbitmq.conf: |
     listeners.tcp.1 = {ip}:{port}

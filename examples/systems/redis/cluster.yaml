@@ -7,7 +7,7 @@ peers_dial: both
 needs:
   redis-server: run apt-get install redis-server
   redis-sentinel: run apt-get install redis-sentinel
-  /usr/lib/python3/dist-packages/redis: run apt-get install python3-redis
+  import redis: run apt-get install python3-redis, or pip install redis
 files:
   redis.conf: |
     bind {ip}

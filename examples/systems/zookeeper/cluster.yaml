@@ -5,7 +5,7 @@ nodes: 5
 needs:
   java: run apt-get install openjdk-17-jre-headless
   "{folder}/lib": run mvn -f examples/systems/zookeeper dependency:copy-dependencies
-  /usr/lib/python3/dist-packages/kazoo: run apt-get install python3-kazoo
+  import kazoo: run apt-get install python3-kazoo, or pip install kazoo
 command:
   - sh
   - -c

@@ -55,6 +55,7 @@ public final class Clusters {
         requireNoLeftovers(folder);
         // Fails before anything is written if the program is missing.
         NodeProgram.find(environment, file.flatMap(ClusterFile::program));
+        file.flatMap(ClusterFile::program).ifPresent(Needs::requireModules);
         ClusterState state =
             new NewCluster(home).create(name, file.orElse(ClusterFile.ofSize(DEFAULT_SIZE)));
         DataFolder.requireUnused(state, home);
@@ -93,6 +94,7 @@ public final class Clusters {
       DataFolder.requireUnused(state, home);
     }
     NodeProgram program = NodeProgram.find(environment, state.program().map(ProgramState::program));
+    state.program().map(ProgramState::program).ifPresent(Needs::requireModules);
     return new UpPlan.Planner(folder, state, program, environment)
         .plan(existing.isPresent() ? Optional.empty() : Optional.of(settings), fromBackup);
   }

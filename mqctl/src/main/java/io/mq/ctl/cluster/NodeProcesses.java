@@ -103,6 +103,7 @@ final class NodeProcesses {
 
   /** Waits a moment: the system may free the ports of a killed process after its end. */
   private static void requireFreePorts(NodeRecord node) {
+    FreePorts.requireLocal(node.ip());
     for (int port : new int[] {node.port(), node.internalPort()}) {
       if (!Threads.await(
           POLL_MILLIS, PORT_RELEASE_MILLIS, () -> FreePorts.isFree(node.ip(), port))) {
