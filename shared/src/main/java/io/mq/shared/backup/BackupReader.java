@@ -93,7 +93,7 @@ public final class BackupReader {
       sum(length);
       if (words[0].equals("time") && words.length == 2 && names.isEmpty()) {
         content.time(number(words[1]));
-      } else if (words[0].equals("topic")) {
+      } else if (words[0].equals("topic") && words.length > 1) {
         topic(content, new String(line, 0, length, StandardCharsets.UTF_8).substring(6));
       } else if (words[0].equals("message") && words.length >= 4 && !names.isEmpty()) {
         message(content, words);
@@ -148,7 +148,7 @@ public final class BackupReader {
       throw damaged("invalid topic, " + e.getMessage());
     }
     if (known != 0 || nextMessageId < 1 || !names.add(name)) {
-      throw damaged("duplicate topic or unknown field, " + json);
+      throw damaged("duplicate topic or unknown field, " + json.substring(0, Math.min(json.length(), 300)));
     }
     content.topic(name, nextMessageId, settings);
   }
@@ -166,7 +166,10 @@ public final class BackupReader {
       throws IOException, E {
     long id = number(words[1]);
     long bytes = number(words[3]);
-    if (id < 1 || id >= nextMessageId || bytes > MAX_MESSAGE_BYTES) {
+    if (id < 1
+        || id >= nextMessageId
+        || bytes > MAX_MESSAGE_BYTES
+        || number(words[2]) > Integer.MAX_VALUE) {
       throw damaged("message " + id + " has a wrong id or is too large");
     }
     SortedMap<String, String> options = Collections.emptySortedMap();
@@ -241,13 +244,16 @@ public final class BackupReader {
   }
 
   private byte[] body(int length) throws IOException {
-    byte[] body = new byte[length];
     int done = Math.min(length, limit - position);
-    System.arraycopy(buffer, position, body, 0, done);
-    position += done;
-    if (in.readNBytes(body, done, length - done) < length - done) {
+    // Grows with the bytes that are there, not with the length that the file claims.
+    byte[] rest = in.readNBytes(length - done);
+    if (rest.length < length - done) {
       throw cutOff();
     }
+    byte[] body = new byte[length];
+    System.arraycopy(buffer, position, body, 0, done);
+    System.arraycopy(rest, 0, body, done, rest.length);
+    position += done;
     checksum.update(body);
     return body;
   }
@@ -274,7 +280,7 @@ public final class BackupReader {
     } catch (NumberFormatException e) {
       // Reported below.
     }
-    throw damaged("\"" + digits + "\" is not a number");
+    throw damaged(JsonObject.describe(digits) + " is not a number");
   }
 
   private BackupDamagedException cutOff() {

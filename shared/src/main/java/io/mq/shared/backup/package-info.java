@@ -2,6 +2,8 @@
  * Job: the file format of backups. It is independent of the formats that nodes store or exchange,
  * so backups also move queues to other versions of mq.
  *
+ * <p>A line has at most 4 MiB, and a message at most 64 MiB.
+ *
  * <p>Import rule: the JDK and {@code shared.json}.
  *
  * <p>A backup is a sequence of lines; each message is followed by its raw bytes and a line feed:

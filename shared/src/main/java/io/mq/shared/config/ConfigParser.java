@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Reads YAML and JSON files within limits, and names the invisible causes of mistakes. */
 final class ConfigParser {
@@ -144,7 +145,13 @@ final class ConfigParser {
     } catch (JsonProcessingException e) {
       JsonLocation location = e.getLocation();
       String where = location == null ? "" : "line " + Math.max(1, location.getLineNr()) + ": ";
-      String what = e.getOriginalMessage().lines().findFirst().orElse("");
+      // YAML's errors give the context, then the problem, each followed by an indented excerpt.
+      String what =
+          e.getOriginalMessage()
+              .lines()
+              .filter(line -> !line.isEmpty() && !line.startsWith(" "))
+              .limit(2)
+              .collect(Collectors.joining(", "));
       throw new ConfigException(where + "invalid " + (json ? "JSON" : "YAML") + ": " + what);
     } catch (IOException e) {
       throw new ConfigException(e.getMessage());
