@@ -38,8 +38,8 @@ public record RunSpec(
   public String command(String schedule) {
     StringBuilder command = new StringBuilder("mqctl chaos run");
     nodes.ifPresent(number -> command.append(" -n ").append(number));
-    file.ifPresent(path -> command.append(" -f ").append(path));
-    maelstrom.ifPresent(node -> command.append(" --maelstrom '").append(node).append('\''));
+    file.ifPresent(path -> command.append(" -f ").append(quoted(path.toString())));
+    maelstrom.ifPresent(node -> command.append(" --maelstrom ").append(quoted(node)));
     WorkloadPlan defaults = WorkloadPlan.DEFAULT;
     if (!workload.kind().equals(defaults.kind())) {
       command.append(" --workload ").append(workload.kind());
@@ -48,7 +48,11 @@ public record RunSpec(
         .options()
         .forEach(
             option ->
-                command.append(" --").append(option.name()).append(' ').append(option.value()));
+                command
+                    .append(" --")
+                    .append(option.name())
+                    .append(' ')
+                    .append(quoted(String.valueOf(option.value()))));
     if (workload.clients() != defaults.clients()) {
       command.append(" -c ").append(workload.clients());
     }
@@ -61,7 +65,12 @@ public record RunSpec(
     if (workload.sessions() != defaults.sessions()) {
       command.append(" --sessions ").append(workload.sessions().name().toLowerCase(Locale.ROOT));
     }
-    return command.append(" --schedule ").append(schedule).toString();
+    return command.append(" --schedule ").append(quoted(schedule)).toString();
+  }
+
+  /** Returns a text as one word of a POSIX shell. */
+  private static String quoted(String text) {
+    return text.matches("[A-Za-z0-9_./,:@%+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   /** Returns the fields for {@code verdict.json}. */

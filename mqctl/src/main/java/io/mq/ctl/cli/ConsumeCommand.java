@@ -3,7 +3,7 @@ package io.mq.ctl.cli;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.Threads;
 import io.mq.shared.client.MqSession;
-import io.mq.shared.client.MqSession.LeasedMessage;
+import io.mq.shared.client.MqSession.LeasedBytes;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.ErrorCode.RetryRule;
@@ -71,7 +71,7 @@ final class ConsumeCommand extends ReceiveCommand {
     try (ShutdownGuard _ = new ShutdownGuard()) {
       while (remaining > 0 && !Thread.currentThread().isInterrupted()) {
         int max = command == null ? Math.min(BATCH, remaining) : 1;
-        List<LeasedMessage> messages = receive(session, max);
+        List<LeasedBytes> messages = receive(session, max);
         remaining -= messages.size();
         if (Thread.currentThread().isInterrupted()) {
           Threads.finish(() -> giveBack(session, messages));
@@ -92,8 +92,9 @@ final class ConsumeCommand extends ReceiveCommand {
   }
 
   /** Waits for messages. Returns none after an error that may pass, such as an election. */
-  private List<LeasedMessage> receive(MqSession session, int max) {
-    Outcome<List<LeasedMessage>> outcome = session.lease(topic, max, lease.millis(), WAIT_MILLIS);
+  private List<LeasedBytes> receive(MqSession session, int max) {
+    Outcome<List<LeasedBytes>> outcome =
+        session.leaseBytes(topic, max, lease.millis(), WAIT_MILLIS);
     boolean mayPass =
         switch (outcome) {
           case Outcome.Done<?> _ -> false;
@@ -107,7 +108,7 @@ final class ConsumeCommand extends ReceiveCommand {
   }
 
   /** Returns false if the message was returned to the topic. */
-  private boolean process(MqSession session, List<LeasedMessage> messages) {
+  private boolean process(MqSession session, List<LeasedBytes> messages) {
     if (command == null) {
       print(session, messages);
       out().flush();
@@ -124,14 +125,14 @@ final class ConsumeCommand extends ReceiveCommand {
   }
 
   /** Runs the command and returns its exit code. Extends the lease as long as it runs. */
-  private int execute(MqSession session, LeasedMessage message) {
+  private int execute(MqSession session, LeasedBytes message) {
     long periodMillis = lease.millis() / EXTENSIONS_PER_LEASE;
     try {
       Process process =
           new ProcessBuilder("sh", "-c", IGNORE_INTERRUPT + command)
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
-      Thread.ofPlatform().daemon().name("stdin").start(() -> write(message.text(), process));
+      Thread.ofPlatform().daemon().name("stdin").start(() -> write(message.bytes(), process));
       Thread output = Thread.ofPlatform().daemon().name("stdout").start(() -> copyOutput(process));
       while (!process.waitFor(periodMillis, TimeUnit.MILLISECONDS)
           || !output.join(Duration.ofMillis(periodMillis))) {
@@ -154,9 +155,9 @@ final class ConsumeCommand extends ReceiveCommand {
     }
   }
 
-  private static void write(String message, Process process) {
+  private static void write(byte[] message, Process process) {
     try (OutputStream stdin = process.getOutputStream()) {
-      stdin.write(message.getBytes(StandardCharsets.UTF_8));
+      stdin.write(message);
     } catch (IOException e) {
       // The command need not read its input.
     }

@@ -4,7 +4,7 @@ import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.Threads;
 import io.mq.ctl.script.Utf8Lines;
 import io.mq.shared.client.MqSession;
-import io.mq.shared.client.MqSession.LeasedMessage;
+import io.mq.shared.client.MqSession.LeasedBytes;
 import io.mq.shared.client.MqSession.TopicInfo;
 import io.mq.shared.client.Outcome;
 import java.io.IOException;
@@ -369,7 +369,7 @@ final class TopicCommands extends CommandGroup {
         description = "Wait for messages while the topic is empty (default: 0s)")
     TimeSpan wait = TimeSpan.parse("0s");
 
-    private final List<LeasedMessage> leased = new ArrayList<>();
+    private final List<LeasedBytes> leased = new ArrayList<>();
     private int remaining;
 
     @Override
@@ -383,7 +383,7 @@ final class TopicCommands extends CommandGroup {
           long left = wait.millis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
           if (left > 0) {
             // Ctrl-C ends the wait at once.
-            Outcome<List<LeasedMessage>> outcome = lease(session, left);
+            Outcome<List<LeasedBytes>> outcome = lease(session, left);
             if (outcome instanceof Outcome.Done || !Thread.currentThread().isInterrupted()) {
               Threads.finish(() -> received(session, outcome), GRACE_MILLIS);
             }
@@ -399,12 +399,12 @@ final class TopicCommands extends CommandGroup {
       return ExitCode.OK;
     }
 
-    private Outcome<List<LeasedMessage>> lease(MqSession session, long waitMillis) {
-      return session.lease(topic, Math.min(BATCH, remaining), LEASE_MILLIS, waitMillis);
+    private Outcome<List<LeasedBytes>> lease(MqSession session, long waitMillis) {
+      return session.leaseBytes(topic, Math.min(BATCH, remaining), LEASE_MILLIS, waitMillis);
     }
 
-    private void received(MqSession session, Outcome<List<LeasedMessage>> outcome) {
-      if (outcome instanceof Outcome.Done<List<LeasedMessage>>(List<LeasedMessage> messages)) {
+    private void received(MqSession session, Outcome<List<LeasedBytes>> outcome) {
+      if (outcome instanceof Outcome.Done<List<LeasedBytes>>(List<LeasedBytes> messages)) {
         leased.addAll(messages);
         remaining -= messages.size();
         // Other formats print all messages as one document.

@@ -3,15 +3,12 @@ package io.mq.ctl.main;
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.Context;
 import io.mq.ctl.cli.ExitCode;
+import io.mq.ctl.cli.StandardStream;
 import io.mq.ctl.cli.Terminals;
 import io.mq.ctl.cli.Version;
-import java.io.BufferedWriter;
 import java.io.FileDescriptor;
-import java.io.FileOutputStream;
-import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** The program {@code mqctl}. */
@@ -20,7 +17,7 @@ public final class MqCtl {
   private MqCtl() {}
 
   public static void main(String[] args) {
-    PrintWriter out = writer(FileDescriptor.out);
+    PrintWriter out = new StandardStream(FileDescriptor.out);
     if (args.length == 1 && (args[0].equals("version") || args[0].equals("--version"))) {
       // Answers quickly, without building the command line.
       out.println(Version.text());
@@ -38,15 +35,13 @@ public final class MqCtl {
     }
     Context context =
         new Context(
-            System.getenv(), System.in, out, writer(FileDescriptor.err), Terminals.detect());
+            System.getenv(),
+            System.in,
+            out,
+            new StandardStream(FileDescriptor.err),
+            Terminals.detect());
     // Also after Ctrl-C: closes the session, which the cluster would otherwise keep for minutes.
     Runtime.getRuntime().addShutdownHook(new Thread(context::close, "close"));
     System.exit(new CommandTree(context).run(words));
-  }
-
-  private static PrintWriter writer(FileDescriptor descriptor) {
-    return new PrintWriter(
-        new BufferedWriter(
-            new OutputStreamWriter(new FileOutputStream(descriptor), StandardCharsets.UTF_8)));
   }
 }

@@ -1,10 +1,13 @@
 package io.mq.ctl.e2e;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.e2e.Tool.Ended;
+import io.mq.shared.client.Http;
+import io.mq.shared.client.HttpRequest;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -152,6 +155,24 @@ class AwkwardTextIT {
     assertEquals(2, shell("printf 'ok\\ncaf\\351\\n' | \"$0\" put bytes -"));
 
     assertEquals(List.of("café", "ok"), take("bytes"));
+  }
+
+  @Test
+  void a_message_that_is_no_text_reaches_a_file_unchanged_or_stays_in_its_topic() throws Exception {
+    mqctl.run("topic create binary").done();
+    try (Http http = new Http(5_000, 1)) {
+      HttpRequest put =
+          HttpRequest.json(
+              "POST", "/v1/topics/binary/messages", "{\"messagesBase64\":[\"/wA=\",\"/wA=\"]}");
+      assertEquals(201, http.send(mqctl.clientUrls("default").getFirst(), put, 30_000).status());
+    }
+    Path file = mqctl.state().resolve("binary");
+
+    assertEquals(1, mqctl.run("get binary -o json").status());
+    assertEquals(0, shell("\"$0\" get binary > " + file));
+    mqctl.run("", "consume", "binary", "-n", "1", "--exec", "cat >> " + file).done();
+
+    assertArrayEquals(new byte[] {-1, 0, '\n', -1, 0}, Files.readAllBytes(file));
   }
 
   private static int shell(String command) throws Exception {

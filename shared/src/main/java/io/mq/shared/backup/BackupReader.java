@@ -148,7 +148,8 @@ public final class BackupReader {
       throw damaged("invalid topic, " + e.getMessage());
     }
     if (known != 0 || nextMessageId < 1 || !names.add(name)) {
-      throw damaged("duplicate topic or unknown field, " + json.substring(0, Math.min(json.length(), 300)));
+      throw damaged(
+          "duplicate topic or unknown field, " + json.substring(0, Math.min(json.length(), 300)));
     }
     content.topic(name, nextMessageId, settings);
   }

@@ -56,6 +56,10 @@ public final class MqSession {
    */
   public record LeasedMessage(String receipt, String text) {}
 
+  /** Like {@link LeasedMessage}, with the bytes of a message that need not be UTF-8. */
+  @SuppressWarnings("ArrayRecordComponent") // Callers own the array, and do not compare messages.
+  public record LeasedBytes(String receipt, byte[] bytes) {}
+
   private static final long UNOPENED = 0;
 
   /** Clients, proxies and servers remove such segments from a path, even if they are encoded. */
@@ -189,18 +193,33 @@ public final class MqSession {
    */
   public Outcome<List<LeasedMessage>> lease(
       String topic, int max, long leaseMillis, long waitMillis) {
+    return leaseBytes(topic, max, leaseMillis, waitMillis)
+        .map(
+            all ->
+                all.stream()
+                    .map(
+                        each ->
+                            new LeasedMessage(
+                                each.receipt(), new String(each.bytes(), StandardCharsets.UTF_8)))
+                    .toList());
+  }
+
+  /** Leases messages as above, and leaves those that are no text unchanged. */
+  public Outcome<List<LeasedBytes>> leaseBytes(
+      String topic, int max, long leaseMillis, long waitMillis) {
     String path = messagesPath(topic) + "/lease?max=" + max + "&leaseMillis=" + leaseMillis;
     HttpRequest request = HttpRequest.of("POST", path).waiting();
     long start = System.nanoTime();
     long left = waitMillis;
-    Outcome<List<LeasedMessage>> leased;
+    Outcome<List<LeasedBytes>> leased;
     do {
       leased = change(request, MqSession::leased, Math.clamp(left, 0, MAX_WAIT_MILLIS));
       left = waitMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
     } while (isEmpty(leased) && left > 0 && !Thread.currentThread().isInterrupted());
-    if (leased instanceof Outcome.Refused<List<LeasedMessage>>(ErrorCode code, String _)
+    if (leased instanceof Outcome.Refused<List<LeasedBytes>>(ErrorCode code, String _)
         && code == ErrorCode.NOT_FOUND) {
-      return get(topic).map(text -> List.of(new LeasedMessage("", text)));
+      return get(topic)
+          .map(text -> List.of(new LeasedBytes("", text.getBytes(StandardCharsets.UTF_8))));
     }
     return leased;
   }
@@ -386,10 +405,10 @@ public final class MqSession {
     return messages;
   }
 
-  private static List<LeasedMessage> leased(HttpResponse response) throws IOException {
-    List<LeasedMessage> messages = new ArrayList<>();
+  private static List<LeasedBytes> leased(HttpResponse response) throws IOException {
+    List<LeasedBytes> messages = new ArrayList<>();
     for (JsonObject each : response.json().objects("messages")) {
-      messages.add(new LeasedMessage(each.text("receipt"), text(each)));
+      messages.add(new LeasedBytes(each.text("receipt"), bytes(each)));
     }
     return messages;
   }
@@ -397,8 +416,13 @@ public final class MqSession {
   private static String text(JsonObject message) throws IOException {
     return message.has("message")
         ? message.text("message")
-        : new String(
-            Base64.getDecoder().decode(message.text("messageBase64")), StandardCharsets.UTF_8);
+        : new String(bytes(message), StandardCharsets.UTF_8);
+  }
+
+  private static byte[] bytes(JsonObject message) throws IOException {
+    return message.has("message")
+        ? message.text("message").getBytes(StandardCharsets.UTF_8)
+        : Base64.getDecoder().decode(message.text("messageBase64"));
   }
 
   private static TopicInfo info(JsonObject json) throws IOException {
