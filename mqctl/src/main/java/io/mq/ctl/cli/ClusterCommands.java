@@ -6,10 +6,12 @@ import io.mq.ctl.cluster.ClusterExport;
 import io.mq.ctl.cluster.ClusterFolder;
 import io.mq.ctl.cluster.ClusterState;
 import io.mq.ctl.cluster.NodeRecord;
+import io.mq.ctl.cluster.OfflineBackup;
 import io.mq.ctl.cluster.StateHome;
 import io.mq.shared.backup.BackupSummary;
 import io.mq.shared.config.ClusterFile;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -159,7 +161,7 @@ final class ClusterCommands extends CommandGroup {
   @Command(
       name = "backup",
       description = {
-        "Save all topics and messages of a running cluster",
+        "Save all topics and messages of a cluster",
         "",
         "The file contains everything that was acknowledged before the backup began and",
         "not taken. Leased messages are saved as waiting; sessions are not saved. Later",
@@ -173,6 +175,11 @@ final class ClusterCommands extends CommandGroup {
 
     @Option(names = "--force", description = "Replace the file if it exists")
     boolean force;
+
+    @Option(
+        names = "--offline",
+        description = "Read the files of the stopped nodes; exit code 5 if messages may be missing")
+    boolean offline;
 
     @Option(
         names = "--timeout",
@@ -191,10 +198,22 @@ final class ClusterCommands extends CommandGroup {
       if (!force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
         throw ClusterException.usage(file + " exists; use --force to replace it.");
       }
-      BackupSummary saved = cluster().backup(file, timeout.millis(), progress());
+      if (!offline) {
+        print(cluster().backup(file, timeout.millis(), progress()), Map.of());
+        return ExitCode.OK;
+      }
+      OfflineBackup saved = cluster().backupOffline(file);
+      saved.findings().forEach(finding -> warn(finding + "."));
+      print(
+          saved.summary(),
+          Json.object("complete", saved.isComplete(), "findings", saved.findings()));
+      return saved.isComplete() ? ExitCode.OK : ExitCode.UNDECIDED;
+    }
+
+    private void print(BackupSummary saved, Map<String, Object> moreFields) {
       if (isTable()) {
         note("Saved " + describe(saved) + " in " + file + ".");
-        return ExitCode.OK;
+        return;
       }
       Map<String, Object> record = new LinkedHashMap<>();
       record.put("file", file.toString());
@@ -202,8 +221,8 @@ final class ClusterCommands extends CommandGroup {
       record.put("topics", saved.topics());
       record.put("messages", saved.messages());
       record.put("message_bytes", saved.messageBytes());
+      record.putAll(moreFields);
       printer().record(record);
-      return ExitCode.OK;
     }
 
     /** Returns a summary such as "2 messages in 1 topic". */

@@ -268,6 +268,14 @@ public final class Cluster {
     return new Backup(state, admin(state), progress).save(file, timeoutMillis);
   }
 
+  /** Saves what the data directories of the stopped nodes still have. */
+  public OfflineBackup backupOffline(Path file) {
+    requireMqnode("back up the queues");
+    try (ClusterLock _ = ClusterLock.take(folder)) {
+      return OfflineBackup.save(this, file);
+    }
+  }
+
   /**
    * Starts nodes that are down and waits until they answer.
    *

@@ -66,6 +66,7 @@ public final class Clusters {
       Cluster cluster = open(folder);
       new NodeProcesses(cluster, progress).startWithLeader(cluster.state().nodes(), timeoutMillis);
       folder.dropBackup();
+      OldData.deleteKeptFiles(cluster, progress);
       return cluster;
     }
   }

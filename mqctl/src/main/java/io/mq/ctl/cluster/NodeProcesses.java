@@ -72,6 +72,7 @@ final class NodeProcesses {
    * @return the nodes that run now and are not paused
    */
   List<NodeRecord> launch(List<NodeRecord> nodes) {
+    OldData.convertFor(cluster, nodes, progress);
     ClusterState state = cluster.state();
     NodeProgram program = cluster.program();
     List<NodeRecord> running = new ArrayList<>();

@@ -3,6 +3,10 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.NodeHealth.Condition;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
+import io.mq.shared.wire.DataLayout;
+import io.mq.shared.wire.Formats;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +15,17 @@ import java.util.Optional;
 final class RollingRestart {
 
   private static final long POLL_MILLIS = 25;
+
+  private static final Formats FORMATS_OF_60FC8571 =
+      new Formats(Formats.FIRST, Formats.RETRIED_LEASES);
+
+  /** A program that cannot read the files says so at once; verifying all of them may take long. */
+  private static final long INSPECT_MILLIS = 15_000;
+
+  /** The running node may delete a file just before it is read. */
+  private static final int INSPECT_ATTEMPTS = 3;
+
+  private static final int INSPECT_FAILED = 1;
 
   private final Cluster cluster;
   private final long graceMillis;
@@ -26,10 +41,63 @@ final class RollingRestart {
 
   List<NodeId> run() {
     List<NodeId> order = leaderLast();
+    if (cluster.state().program().isEmpty()) {
+      requireCompatible(order.getFirst());
+    }
     for (NodeId node : order) {
       restart(node);
     }
     return order;
+  }
+
+  /** Checks that the installed mqnode can replace the first node, while that node still runs. */
+  private void requireCompatible(NodeId first) {
+    MqnodeCommands mqnode = new MqnodeCommands(cluster);
+    Formats supported = mqnode.formats().orElse(FORMATS_OF_60FC8571);
+    Path data = cluster.folder().dataFolder(first).toAbsolutePath();
+    if (Files.exists(data)) {
+      requireReadable(mqnode, first, data);
+    }
+    for (NodeHealth peer : cluster.health().nodes()) {
+      Optional<Formats> used = peer.state().flatMap(state -> Formats.parse(state.version()));
+      if (used.isPresent() && !used.get().overlap(supported)) {
+        throw refusal(
+            "%s uses format %d, and %s supports only formats %d to %d"
+                .formatted(
+                    peer.id(),
+                    used.get().current(),
+                    mqnode.program(),
+                    supported.current(),
+                    supported.newest()),
+            "install the version that the nodes run or a later one, then run mqctl cluster restart"
+                + " --rolling");
+      }
+    }
+  }
+
+  /** Damage is no obstacle, because the other nodes repair it. Nor is a slow inspection. */
+  private void requireReadable(MqnodeCommands mqnode, NodeId node, Path data) {
+    for (int attempt = 1; ; attempt++) {
+      MqnodeCommands.Ended inspected =
+          mqnode.run(List.of("inspect", data.toString()), INSPECT_MILLIS);
+      if (!inspected.has(INSPECT_FAILED)) {
+        return;
+      }
+      if (DataLayout.needsConversion(data)) {
+        throw refusal(
+            node + " has data of release 00dd57ab, which cannot be upgraded node by node",
+            OldData.ADVICE);
+      }
+      if (attempt == INSPECT_ATTEMPTS) {
+        throw refusal(
+            mqnode.program() + " cannot read the data of " + node + " (" + inspected.error() + ")",
+            "install a version that can, then run mqctl cluster restart --rolling");
+      }
+    }
+  }
+
+  private static ClusterException refusal(String reason, String advice) {
+    return ClusterException.failed("no node was restarted: " + reason + "; " + advice + ".");
   }
 
   /** Leadership moves only once this way. */

@@ -127,9 +127,7 @@ final class InitialData {
       SnapshotStore snapshots = SnapshotStore.open(disk, identity, LogSettings.DEFAULT);
       BackupSummary summary;
       try (KeptWriter kept = snapshots.beginKept()) {
-        BackupLoader<IOException> loader =
-            new BackupLoader<>(
-                (index, timeMillis, put) -> kept.append(entry(index, timeMillis, put)));
+        BackupLoader<IOException> loader = SnapshotFiles.loader(kept);
         summary = read(file, loader);
         QueueState state = loader.finish();
         if (state.memoryBytes() > maxQueueBytes) {
@@ -146,12 +144,6 @@ final class InitialData {
     } catch (IOException e) {
       throw new StartFailedException("data directory " + directory + ": " + e.getMessage(), e);
     }
-  }
-
-  /** Term 0 precedes every election, so all entries of the first leader are newer. */
-  private static Entry entry(long index, long timeMillis, Command put) {
-    ByteBuffer payload = CommandCodec.encode(put);
-    return Entry.of(new LogIndex(index), Term.ZERO, Entry.Kind.COMMAND, timeMillis, payload);
   }
 
   private static BackupSummary read(Path file, BackupLoader<IOException> loader)

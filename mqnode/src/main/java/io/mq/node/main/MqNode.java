@@ -1,5 +1,7 @@
 package io.mq.node.main;
 
+import io.mq.node.convert.ConvertCommand;
+import io.mq.node.offline.BackupCommand;
 import io.mq.node.sim.command.SimulateCommand;
 import io.mq.node.storage.Identity;
 import io.mq.shared.config.ConfigException;
@@ -7,7 +9,9 @@ import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.config.NodeConfigReader;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.Formats;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -52,15 +56,22 @@ public final class MqNode implements Callable<Integer> {
 
   /** Runs the program. */
   public static void main(String[] arguments) {
-    if (arguments.length > 0 && arguments[0].equals("simulate")) {
-      String[] rest = Arrays.copyOfRange(arguments, 1, arguments.length);
-      System.exit(new CommandLine(new SimulateCommand()).setExpandAtFiles(false).execute(rest));
-    }
-    if (arguments.length > 0 && arguments[0].equals("inspect")) {
-      String[] rest = Arrays.copyOfRange(arguments, 1, arguments.length);
-      System.exit(InspectCommand.commandLine().execute(rest));
-    }
-    System.exit(commandLine(System::getenv).execute(arguments));
+    CommandLine command = arguments.length == 0 ? null : subcommand(arguments[0]);
+    System.exit(
+        command == null
+            ? commandLine(System::getenv).execute(arguments)
+            : command.execute(Arrays.copyOfRange(arguments, 1, arguments.length)));
+  }
+
+  /** Returns the command that a first argument names, or null if it is a configuration file. */
+  private static CommandLine subcommand(String name) {
+    return switch (name) {
+      case "simulate" -> new CommandLine(new SimulateCommand());
+      case "inspect" -> InspectCommand.commandLine();
+      case "backup" -> tool(new BackupCommand());
+      case "convert" -> tool(new ConvertCommand());
+      default -> null;
+    };
   }
 
   static CommandLine commandLine(UnaryOperator<String> environment) {
@@ -68,11 +79,27 @@ public final class MqNode implements Callable<Integer> {
   }
 
   static CommandLine commandLine(UnaryOperator<String> environment, NodeParts parts) {
-    return new CommandLine(new MqNode(environment, parts).spec)
-        .setExpandAtFiles(false)
+    return withShortErrors(new CommandLine(new MqNode(environment, parts).spec));
+  }
+
+  /** Reports wrong usage in one line, which mqctl can pass on. */
+  private static CommandLine tool(Object command) {
+    return withShortErrors(new CommandLine(command))
+        .setParameterExceptionHandler(
+            (e, _) -> {
+              CommandLine line = e.getCommandLine();
+              line.getErr().println(line.getCommandName() + ": " + e.getMessage());
+              return ExitCode.USAGE;
+            });
+  }
+
+  private static CommandLine withShortErrors(CommandLine line) {
+    return line.setExpandAtFiles(false)
         .setExecutionExceptionHandler(
             (e, command, parsed) -> {
-              command.getErr().println("mqnode: " + e.getMessage());
+              // The message of such an exception is nothing but the name of the file.
+              String reason = e instanceof AccessDeniedException ? ": permission denied" : "";
+              command.getErr().println(command.getCommandName() + ": " + e.getMessage() + reason);
               command.getErr().flush();
               return ExitCode.SOFTWARE;
             });
@@ -80,6 +107,11 @@ public final class MqNode implements Callable<Integer> {
 
   @Override
   public Integer call() throws StartFailedException {
+    if (spec.commandLine().getParseResult().hasMatchedOption(NodeUsage.FORMATS)) {
+      Formats formats = new Formats(Formats.FIRST, parts.build().newestFormat());
+      spec.commandLine().getOut().println(formats.version());
+      return ExitCode.OK;
+    }
     CompletableFuture<Optional<Node>> started = new CompletableFuture<>();
     // Before the start, because a node may be stopped as soon as its ports are open.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stopWhenStarted(started), "stop"));

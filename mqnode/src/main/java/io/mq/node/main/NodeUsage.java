@@ -19,6 +19,8 @@ final class NodeUsage {
   static final String RESTORE = "--restore";
   static final String ALLOW_FAULTS = "--allow-faults";
 
+  static final String FORMATS = "--formats";
+
   private NodeUsage() {}
 
   /** Returns the specification; {@code command} reads the arguments from the parse result. */
@@ -39,7 +41,7 @@ final class NodeUsage {
             "",
             "Exit codes: 0 stopped by a signal, 1 failed, 2 usage error.",
             "",
-            "See also: mqnode simulate --help, mqnode inspect --help.");
+            "See also: mqnode inspect, backup, convert and simulate, each with --help.");
     return spec;
   }
 
@@ -80,6 +82,7 @@ final class NodeUsage {
             "Restore a backup. All initial nodes of the new cluster need the same file. Ignored",
             "if the node has data."));
     spec.addOption(flag(ALLOW_FAULTS, "Allow fault injection through /admin (for tests)."));
+    spec.addOption(formats());
     spec.addOption(
         OptionSpec.builder("-h", "--help")
             .usageHelp(true)
@@ -90,6 +93,14 @@ final class NodeUsage {
             .versionHelp(true)
             .description("Print version information and exit.")
             .build());
+  }
+
+  @SuppressWarnings("deprecation") // Nothing else lets an option do without the parameters.
+  private static OptionSpec formats() {
+    return OptionSpec.builder(FORMATS)
+        .help(true)
+        .description("Print the cluster formats that this version supports and exit.")
+        .build();
   }
 
   private static OptionSpec path(String name, String label, String... description) {

@@ -1,5 +1,6 @@
 package io.mq.node.runtime;
 
+import io.mq.node.queue.BackupLoader;
 import io.mq.node.queue.BodyRef;
 import io.mq.node.queue.CommandCodec;
 import io.mq.node.queue.FrozenState;
@@ -17,6 +18,8 @@ import io.mq.node.storage.SnapshotFile;
 import io.mq.node.storage.SnapshotReader;
 import io.mq.node.storage.SnapshotStore;
 import io.mq.node.storage.SnapshotWriter;
+import io.mq.shared.id.LogIndex;
+import io.mq.shared.id.Term;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -88,6 +91,20 @@ public final class SnapshotFiles {
     }
   }
 
+  /** Returns a loader that stores each message as a kept entry of its own. */
+  public static BackupLoader<IOException> loader(KeptWriter kept) {
+    // Term 0 precedes every election, so all entries of the next leader are newer.
+    return new BackupLoader<>(
+        (index, timeMillis, put) ->
+            kept.append(
+                Entry.of(
+                    new LogIndex(index),
+                    Term.ZERO,
+                    Entry.Kind.COMMAND,
+                    timeMillis,
+                    CommandCodec.encode(put))));
+  }
+
   /** Reads messages. */
   public static List<StoredMessage> readMessages(KeptEntries.View kept, List<BodyRef> refs)
       throws IOException {
@@ -98,7 +115,8 @@ public final class SnapshotFiles {
     return read;
   }
 
-  static StoredMessage messageIn(Entry entry, BodyRef ref) {
+  /** Returns a message in the entry of its put. */
+  public static StoredMessage messageIn(Entry entry, BodyRef ref) {
     return new StoredMessage(
         CommandCodec.messageAt(entry.payload(), ref.position()), entry.timeMillis());
   }

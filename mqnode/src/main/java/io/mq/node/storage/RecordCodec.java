@@ -8,6 +8,7 @@ import io.mq.node.raft.SnapshotPoint;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
+import io.mq.shared.wire.DataLayout;
 import io.mq.shared.wire.Version;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -204,8 +205,10 @@ final class RecordCodec {
               + Version.current()
               + " reads layout "
               + LAYOUT
-              + "; start the version that wrote them, or move the queues with mqctl cluster backup"
-              + " and mqctl cluster up --from");
+              + (layout == DataLayout.FIRST
+                  ? "; stop all nodes, then run mqctl cluster up, or mqnode convert with the data"
+                      + " directories of all nodes"
+                  : "; start the version that wrote them"));
     }
     long salt = from.getLong();
     NodeId node = new NodeId(from.getInt());

@@ -375,8 +375,7 @@ final class DamageTest {
       assertEquals(
           "its files have layout 99, and mq "
               + Version.current()
-              + " reads layout 6; start the version that wrote them, or move the queues with mqctl"
-              + " cluster backup and mqctl cluster up --from",
+              + " reads layout 6; start the version that wrote them",
           refused.getMessage());
     }
   }

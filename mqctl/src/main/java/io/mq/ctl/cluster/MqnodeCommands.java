@@ -1,0 +1,115 @@
+package io.mq.ctl.cluster;
+
+import io.mq.shared.client.CallThreads;
+import io.mq.shared.wire.Formats;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the commands of a cluster's mqnode that work on its files, such as {@code inspect}. */
+final class MqnodeCommands {
+
+  /** For work whose duration grows with the data. */
+  static final long UNLIMITED = Long.MAX_VALUE;
+
+  private static final int USAGE = 2;
+  private static final long START_MILLIS = 60_000;
+  private static final int DEFAULT_HEAP_MEGABYTES = 768;
+
+  /** The end of a command. Its status is empty if it timed out. */
+  record Ended(OptionalInt status, List<String> lines, String error) {
+    boolean has(int expected) {
+      return status.equals(OptionalInt.of(expected));
+    }
+  }
+
+  private final Cluster cluster;
+  private final Path program;
+
+  /** The cluster must run mqnode. */
+  MqnodeCommands(Cluster cluster) {
+    this.cluster = cluster;
+    this.program = ((NodeProgram.Mqnode) cluster.program()).program();
+  }
+
+  Path program() {
+    return program;
+  }
+
+  /**
+   * Returns the formats that the program supports; empty for releases 00dd57ab and 60fc8571, which
+   * do not say.
+   *
+   * @throws ClusterException if the program does not run at all
+   */
+  Optional<Formats> formats() {
+    Ended ended = run(List.of("--formats"), START_MILLIS);
+    if (!ended.has(0) && !ended.has(USAGE)) {
+      throw ClusterException.failed(program + " does not run: " + ended.error());
+    }
+    return ended.lines().stream().flatMap(line -> Formats.parse(line).stream()).findFirst();
+  }
+
+  /** Returns the data directories of all nodes that have one. */
+  List<String> dataFolders() {
+    return cluster.state().nodeIds().stream()
+        .map(cluster.folder()::dataFolder)
+        .filter(
+            data -> Files.exists(data.resolve("lock")) || Files.exists(data.resolve("identity")))
+        .map(data -> data.toAbsolutePath().toString())
+        .toList();
+  }
+
+  /** Runs the program, and kills it after a timeout or an interrupt. */
+  Ended run(List<String> arguments, long timeoutMillis) {
+    List<String> command = new ArrayList<>(List.of(program.toString()));
+    command.addAll(arguments);
+    ProcessBuilder builder = new ProcessBuilder(command);
+    cluster
+        .state()
+        .heap()
+        .filter(MqnodeCommands::isLarge)
+        .ifPresent(heap -> builder.environment().put("MQ_HEAP", heap));
+    try {
+      Process process = builder.start();
+      try (ExecutorService threads = CallThreads.open()) {
+        try {
+          Future<List<String>> out = threads.submit(() -> process.inputReader().lines().toList());
+          Future<List<String>> err = threads.submit(() -> process.errorReader().lines().toList());
+          if (!process.waitFor(timeoutMillis, TimeUnit.MILLISECONDS)) {
+            return new Ended(OptionalInt.empty(), List.of(), "it did not end in time.");
+          }
+          return new Ended(
+              OptionalInt.of(process.exitValue()), out.get(), error(process, err.get()));
+        } finally {
+          process.destroyForcibly();
+        }
+      }
+    } catch (IOException | ExecutionException e) {
+      throw ClusterException.failed("cannot run " + program + ": " + e.getMessage() + ".");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ClusterException.failed("interrupted.");
+    }
+  }
+
+  /** These commands read the logs of all nodes, so a node's small heap may not be enough. */
+  private static boolean isLarge(String heap) {
+    return heap.matches("[0-9]+[gG]")
+        || (heap.matches("[0-9]{1,9}[mM]")
+            && Integer.parseInt(heap.substring(0, heap.length() - 1)) > DEFAULT_HEAP_MEGABYTES);
+  }
+
+  private static String error(Process process, List<String> lines) {
+    String text = String.join("\n", lines).replaceFirst("^mqnode( [a-z]+)?: ", "");
+    return (text.isEmpty() ? "it ended with exit code " + process.exitValue() : text) + ".";
+  }
+}

@@ -1,0 +1,155 @@
+package io.mq.ctl.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.DataLayout;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** This version opens what each release wrote, and answers as that release did. */
+class ReleasesIT {
+
+  private static final String RELEASES = "io.mq.ctl.e2e.Fixture#releases";
+
+  @ParameterizedTest
+  @MethodSource(RELEASES)
+  void a_stopped_cluster_comes_up_with_its_messages_leases_and_sessions(String release)
+      throws Exception {
+    try (Tool mqctl = new Tool()) {
+      Fixture fixture = Fixture.unpack(release, mqctl);
+
+      mqctl.run("cluster up").done();
+
+      fixture.replay("cluster.jsonl", "default");
+      assertFalse(Files.exists(fixture.data("n1").resolve(DataLayout.OLD_FILES)));
+      if (Files.exists(fixture.folder().resolve("backup"))) {
+        mqctl
+            .run("cluster up -n 1 --name restored --from " + fixture.folder().resolve("backup"))
+            .done();
+        fixture.replay("backup.jsonl", "restored");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RELEASES)
+  void a_run_can_be_checked_reported_and_shrunk(String release) throws Exception {
+    try (Tool mqctl = new Tool()) {
+      Path folder = Fixture.unpack(release, mqctl).folder();
+      Path run = folder.resolve("run");
+      Path verdict = run.resolve("verdict.json");
+      String program = Tool.naiveProgram().toString();
+      Files.writeString(
+          verdict,
+          Files.readString(verdict).replace("RELEASE/examples/programs/naive.yaml", program));
+
+      Tool.Ended checked = mqctl.run("chaos check -o json " + run.resolve("history.jsonl"));
+      JsonObject then = Json.parse(Files.readString(folder.resolve("check.json")));
+      for (String field : List.of("verdict", "accounting")) {
+        Fixture.assertContains(
+            then.fields().get(field), Json.parse(checked.out()).fields().get(field), checked.out());
+      }
+      mqctl.run("chaos report " + run).done();
+      assertTrue(Files.readString(run.resolve("report.html")).contains("LOST"));
+      JsonObject shrunk =
+          Json.parse(mqctl.run("chaos shrink -o json --time 1ms --repeat 1 " + run).done());
+      assertEquals(1, shrunk.number("faults_before"));
+      assertTrue(shrunk.text("again").contains("-c 2 --rate 40"), shrunk.toString());
+    }
+  }
+
+  @Test
+  void an_offline_backup_restores_a_cluster_that_has_lost_its_majority() throws Exception {
+    try (Tool mqctl = new Tool()) {
+      Fixture fixture = Fixture.unpack("60fc8571", mqctl);
+      Path file = mqctl.state().resolve("saved");
+      mqctl.run("cluster backup --offline " + file).done();
+      mqctl.run("wipe n2 n3").done();
+
+      Tool.Ended saved = mqctl.run("cluster backup --offline --force -o json " + file);
+
+      assertEquals(5, saved.status(), saved.toString());
+      assertFalse(Json.parse(saved.out()).truth("complete", true));
+      assertTrue(saved.err().contains("only on n2, n3"), saved.toString());
+      mqctl.run("cluster up -n 1 --name restored --from " + file).done();
+      fixture.replay("backup.jsonl", "restored");
+      Tool.Ended running = mqctl.run("cluster backup --offline --force --cluster restored " + file);
+      assertTrue(running.err().contains("mqctl cluster down"), running.toString());
+    }
+  }
+
+  @Test
+  void a_rolling_restart_stops_no_node_if_the_installed_version_could_not_replace_it(
+      @TempDir Path folder) throws Exception {
+    Path installed = folder.resolve("mqnode");
+    MutantProgram.install(installed, "'" + Tool.root().resolve("mqnode/bin/mqnode") + "'");
+    try (Tool mqctl = new Tool(Map.of("MQNODE", installed.toString()))) {
+      mqctl.run("cluster up -n 1").done();
+      mqctl.run("topic create t").done();
+      List<Long> pids = mqctl.pids("default");
+      Map<String, String> refusalByProgram =
+          Map.of(
+              "echo '0.0.1 (formats 6 to 7)'", "supports only formats 6 to 7",
+              "[ $1 = inspect ] && echo 'it has layout 6' >&2 && exit 1; exit 2", "it has layout 6",
+              "echo 'no JDK' >&2; exit 1", "does not run: no JDK");
+      for (var program : refusalByProgram.entrySet()) {
+        Files.writeString(installed, "#!/bin/sh\n" + program.getKey() + "\n");
+
+        Tool.Ended refused = mqctl.run("cluster restart --rolling");
+
+        assertEquals(1, refused.status(), refused.toString());
+        assertTrue(refused.err().contains(program.getValue()), refused.toString());
+        assertEquals(pids, mqctl.pids("default"));
+      }
+      mqctl.run("put t m").done();
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void a_conversion_that_is_killed_at_random_moments_is_completed_by_the_next() throws Exception {
+    Random random = new Random(31);
+    for (int round = 0; round < 10; round++) {
+      try (Tool mqctl = new Tool()) {
+        Fixture fixture = Fixture.unpack("00dd57ab", mqctl);
+        List<String> command =
+            new ArrayList<>(List.of(Tool.root() + "/mqnode/bin/mqnode", "convert"));
+        Stream.of("n1", "n2", "n3").forEach(node -> command.add(fixture.data(node).toString()));
+        // Most of its time is the start of the JVM, so the moment is counted from one of its steps.
+        Path step =
+            fixture
+                .data("n" + (1 + random.nextInt(3)))
+                .resolve(random.nextBoolean() ? "converting" : DataLayout.OLD_FILES);
+        Process process = new ProcessBuilder(command).start();
+        while (process.isAlive() && !Files.exists(step)) {
+          Thread.sleep(1);
+        }
+        Thread.sleep(random.nextInt(5));
+        process.destroyForcibly();
+        System.out.println(
+            "killed after "
+                + mqctl.folder("default").relativize(step)
+                + ", exit code "
+                + process.waitFor());
+
+        mqctl.run("cluster up").done();
+
+        fixture.replay("cluster.jsonl", "default");
+      }
+    }
+  }
+}

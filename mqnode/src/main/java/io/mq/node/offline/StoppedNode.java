@@ -1,0 +1,79 @@
+package io.mq.node.offline;
+
+import io.mq.node.raft.Configuration;
+import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.storage.Damage;
+import io.mq.node.storage.Disk;
+import io.mq.node.storage.Identity;
+import io.mq.node.storage.LogInspector;
+import io.mq.node.storage.LogRefusedException;
+import io.mq.node.storage.Origin;
+import io.mq.node.storage.Remains;
+import io.mq.shared.id.LogIndex;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The data directory of a stopped node.
+ *
+ * @param initial the members with which its log began; empty if that is lost
+ * @param damages what is damaged or missing, one sentence each
+ * @param hasWholeLog whether its log still has every entry that the node acknowledged
+ * @param logStart the index of the snapshot that its log continues from
+ */
+public record StoppedNode(
+    Path path,
+    Remains remains,
+    Optional<Configuration> initial,
+    List<String> damages,
+    boolean hasWholeLog,
+    LogIndex logStart) {
+
+  /**
+   * Inspects a directory.
+   *
+   * @throws IOException if it cannot be read, or has another layout
+   */
+  public static StoppedNode inspect(Path path, Disk disk) throws IOException {
+    try {
+      return inspect(path, disk, new Remains(disk));
+    } catch (LogRefusedException e) {
+      throw new IOException("data directory " + path + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static StoppedNode inspect(Path path, Disk disk, Remains remains) throws IOException {
+    Optional<Configuration> initial = Origin.read(disk).map(Origin::initial);
+    LogInspector.Report report;
+    try {
+      report = LogInspector.report(disk);
+    } catch (LogRefusedException e) {
+      // The rest of its message is advice for a node that wants to start.
+      List<String> damages = List.of(e.getMessage().split(";", 2)[0]);
+      return new StoppedNode(path, remains, initial, damages, false, LogIndex.ZERO);
+    }
+    List<String> damages = new ArrayList<>();
+    report.damages().forEach(damage -> damages.add(damage.describe()));
+    report.underRepair().ifPresent(lost -> damages.add("its repair is unfinished: " + lost));
+    boolean hasWholeLog =
+        report.underRepair().isEmpty()
+            && remains.identity().isPresent()
+            && report.damages().stream().allMatch(StoppedNode::isOutsideOfLog);
+    LogIndex start = report.mark().map(SnapshotPoint::index).orElse(LogIndex.ZERO);
+    return new StoppedNode(path, remains, initial, damages, hasWholeLog, start);
+  }
+
+  /** What is lost with these files shows when it is needed. */
+  private static boolean isOutsideOfLog(Damage damage) {
+    return damage.file().matches("(snapshot|kept)-.*|identity|origin|peers");
+  }
+
+  /** Returns the node that wrote the directory; empty if no file says so. */
+  public Optional<NodeId> id() {
+    return remains.identity().map(Identity::nodeId);
+  }
+}
