@@ -25,7 +25,7 @@ files:
     done
     exec postgres -D pgdata -c listen_addresses={ip} -c port={port} -c unix_socket_directories= \
       -c "synchronous_standby_names=ANY 1 (n2, n3)" -c wal_keep_size=256MB -c wal_retrieve_retry_interval=500ms \
-      -c max_connections=300 -c shared_buffers=16MB -c dynamic_shared_memory_type=mmap
+      -c wal_receiver_status_interval=1s -c max_connections=300 -c shared_buffers=16MB -c dynamic_shared_memory_type=mmap
 command: [sh, start.sh]
 setup:
   - psql

@@ -83,6 +83,9 @@ record Headline(HistoryVerdict history, Timeline timeline, Violation worst) {
           : things + " came out twice";
     }
     if (worst.kind() == Violation.Kind.PHANTOM) {
+      if (worst.operations().getFirst().outcome() == Operation.Outcome.FAIL) {
+        return things + " came out that had been refused";
+      }
       return otherTopic()
           .map(topic -> "a message put to " + topic + " came out of " + worst.topic())
           .orElse(things + " came out that were never put");

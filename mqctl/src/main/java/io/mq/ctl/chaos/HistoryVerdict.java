@@ -118,7 +118,7 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
           .formatted(count(Outcome.OK), count(Outcome.FAIL), count(Outcome.UNKNOWN));
     }
     Accounting counts = report.accounting();
-    return "puts acknowledged: %d, messages received: %d, empty gets: %d, unknown outcomes: %d; missing: %d (provably lost: %d), duplicated: %d, reordered: %d, never put: %d"
+    return "puts acknowledged: %d, messages received: %d, empty gets: %d, unknown outcomes: %d; missing: %d (provably lost: %d), duplicated: %d, reordered: %d, never put to their topic: %d"
         .formatted(
             counts.acknowledgedPuts(),
             counts.deliveries(),

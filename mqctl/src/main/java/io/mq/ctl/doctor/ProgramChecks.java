@@ -47,6 +47,10 @@ public final class ProgramChecks {
         if (results.stream().noneMatch(result -> result.check().equals("put"))) {
           results.addAll(answers(cluster));
         }
+        if (file.nodes().size() == 1) {
+          results.add(CheckResult.ok("network", "a single node has no peers"));
+          return results;
+        }
         if (isAffected(cluster)) {
           results.add(
               port == program.peersDial()
@@ -56,12 +60,25 @@ public final class ProgramChecks {
           return results;
         }
       } catch (ClusterException e) {
+        // Nodes that exit do so with any peers_dial, which can only keep them from meeting.
+        if (results.isEmpty() && e.kind() != ClusterException.Kind.UNREACHABLE) {
+          return List.of(
+              CheckResult.problem("start", e.getMessage(), "make the command start a node"));
+        }
         results.add(CheckResult.warning("start", "with " + setting + ": " + e.getMessage(), ""));
       } finally {
         if (clusters.home().folder(name).exists()) {
           clusters.open(clusters.home().folder(name)).down(true, STOP_MILLIS, Progress.NONE);
         }
       }
+    }
+    if (results.stream().anyMatch(result -> result.check().equals("start"))) {
+      results.add(
+          CheckResult.problem(
+              "network",
+              "not tested with every peers_dial: the cluster did not start",
+              "see the lines above"));
+      return results;
     }
     results.add(
         CheckResult.problem(

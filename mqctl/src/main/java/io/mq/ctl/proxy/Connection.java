@@ -1,5 +1,6 @@
 package io.mq.ctl.proxy;
 
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -101,7 +102,7 @@ final class Connection {
   }
 
   private void connect() throws IOException, InterruptedException {
-    faults.awaitConnect(from, to);
+    faults.awaitUnblocked(from, to, new FaultEvidence(0, 0, 1, ""));
     target.setTcpNoDelay(true);
     target.connect(address, CONNECT_TIMEOUT_MILLIS);
   }

@@ -210,16 +210,12 @@ public final class LinkFaults implements AutoCloseable {
     return delayBuffer;
   }
 
-  /** Waits until one node may connect to another. */
-  synchronized void awaitConnect(NodeId from, NodeId to) throws InterruptedException {
+  /** Waits until a link is not blocked, and records what waits if it is. */
+  synchronized void awaitUnblocked(NodeId from, NodeId to, FaultEvidence waiting)
+      throws InterruptedException {
     affecting(from, to, Optional.empty()).stream()
         .filter(LinkFaults::blocks)
-        .forEach(fault -> fault.record(new FaultEvidence(0, 0, 1, "")));
-    awaitUnblocked(from, to);
-  }
-
-  /** Waits until a link is not blocked. */
-  synchronized void awaitUnblocked(NodeId from, NodeId to) throws InterruptedException {
+        .forEach(fault -> fault.record(waiting));
     while (affecting(from, to, Optional.empty()).stream().anyMatch(LinkFaults::blocks)) {
       wait();
     }

@@ -2,6 +2,7 @@ package io.mq.ctl.proxy;
 
 import io.mq.ctl.proxy.LinkFaults.Passage;
 import io.mq.ctl.proxy.LinkFaults.Passage.Fate;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,8 +29,13 @@ final class Relay implements AutoCloseable {
 
   private static final ByteBuffer END = ByteBuffer.allocate(0);
 
-  /** A part of the stream; {@code isShared} means that it counts for the shared budget. */
-  private record Piece(ByteBuffer bytes, long dueNanos, boolean isShared) {
+  /**
+   * A part of the stream.
+   *
+   * @param isShared whether it counts for the shared budget
+   * @param wasBlocked whether a block has counted it when it was read
+   */
+  private record Piece(ByteBuffer bytes, long dueNanos, boolean isShared, boolean wasBlocked) {
     int size() {
       return bytes.capacity() + OVERHEAD_BYTES;
     }
@@ -79,10 +85,10 @@ final class Relay implements AutoCloseable {
   private synchronized void put(ByteBuffer bytes, Passage passage) throws InterruptedException {
     // With limited bandwidth, a larger buffer would only make the queue longer.
     boolean mayShare = passage.delayMillis() > 0 && passage.bytesPerSecond() == 0;
-    Piece piece = new Piece(bytes, due(bytes.capacity(), passage), false);
+    Piece piece = new Piece(bytes, due(bytes.capacity(), passage), false, passage.blocked());
     while (!closed && waitingBytes + piece.size() > MAX_WAITING_BYTES) {
       if (mayShare && faults.delayBuffer().tryAcquire(piece.size())) {
-        piece = new Piece(bytes, piece.dueNanos(), true);
+        piece = new Piece(bytes, piece.dueNanos(), true, piece.wasBlocked());
         break;
       }
       wait();
@@ -140,7 +146,8 @@ final class Relay implements AutoCloseable {
       if (early > 0) {
         TimeUnit.NANOSECONDS.sleep(early);
       }
-      faults.awaitUnblocked(from, to);
+      int uncounted = piece.wasBlocked() ? 0 : piece.bytes().remaining();
+      faults.awaitUnblocked(from, to, new FaultEvidence(0, uncounted, 0, ""));
       if (!piece.bytes().hasRemaining()) {
         return;
       }

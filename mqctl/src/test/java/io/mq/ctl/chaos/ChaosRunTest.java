@@ -103,7 +103,9 @@ class ChaosRunTest {
   void a_system_that_stops_serving_without_a_fault_has_stalled() throws Exception {
     long start = System.nanoTime();
 
-    RunVerdict verdict = run(new FakeSystem(true, Bug.STOPS_SERVING), 60_000).verdict();
+    Schedule schedule = new Schedule(OptionalLong.of(1), 60_000, List.of());
+
+    RunVerdict verdict = run(new FakeSystem(true, Bug.STOPS_SERVING), schedule, 60_000).verdict();
 
     assertEquals(List.of("STALLED"), verdict.kinds(), verdict.reason());
     assertTrue(System.nanoTime() - start < TimeUnit.SECONDS.toNanos(10), "the run ends early");

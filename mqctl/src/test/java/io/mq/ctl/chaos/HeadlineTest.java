@@ -85,6 +85,20 @@ class HeadlineTest {
   }
 
   @Test
+  void a_message_whose_put_was_refused_is_not_called_never_put() throws IOException {
+    String headline =
+        headline(
+            TWO_NODES,
+            recorder -> {
+              recorder.fail(2, recorder.invoke(1, "c1", Kind.ENQUEUE, "q1", "m1"), "n1", 400, "no");
+              get(recorder, "q1", "m1");
+            });
+
+    assertEquals(
+        "No fault needed: messages came out that had been refused (1 invented).", headline);
+  }
+
+  @Test
   void loss_is_explained_by_restarts_of_all_nodes_or_by_the_last_fault() throws IOException {
     for (String lastVictim : List.of("n1", "n2")) {
       String headline =

@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.InvariantChecker.Kind;
 import io.mq.ctl.chaos.RunVerdict.Facts;
 import io.mq.ctl.chaos.RunVerdict.Status;
 import io.mq.ctl.chaos.workload.Generator.Drained;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -176,6 +177,41 @@ class RunVerdictTest {
     assertEquals(Status.UNDECIDED, verdict.status());
     assertEquals(
         "no network fault had any effect: no traffic passes the proxies", verdict.reason());
+  }
+
+  @Test
+  void a_network_fault_counts_only_if_it_held_something_back() throws IOException {
+    Files.writeString(folder.events(), "{\"events\":1,\"nodes\":[\"n1\",\"n2\",\"n3\"]}\n");
+
+    RunVerdict idle = judge("isolate", Optional.of(FaultEvidence.NONE), List.of());
+    RunVerdict busy = judge("isolate", Optional.of(new FaultEvidence(0, 90, 1, "")), List.of());
+
+    assertEquals(Status.UNDECIDED, idle.status());
+    assertEquals(
+        "no network fault had any effect: no traffic between the nodes met one", idle.reason());
+    assertEquals(Status.OK, busy.status());
+    assertTrue(
+        busy.counts().contains("isolate of n1 at 0.00 ms held back 90 bytes, 1 connection attempt"),
+        busy.counts().toString());
+  }
+
+  @Test
+  void a_finding_after_a_kill_that_may_have_been_too_early_says_so() throws IOException {
+    history("a1", "ghost");
+
+    RunVerdict verdict = judge("kill", Optional.empty(), List.of(new NodeId(2)));
+
+    assertTrue(
+        verdict.reason().contains("may be due to slow catching up: n1 was stopped when n2 had not"),
+        verdict.reason());
+  }
+
+  private RunVerdict judge(String kind, Optional<FaultEvidence> evidence, List<NodeId> behind)
+      throws IOException {
+    Nemesis.Result fault =
+        new Nemesis.Result(
+            PlannedFault.at(0, kind, "n1", 500), KILLED.victims(), "", 40, evidence, behind);
+    return RunVerdict.judge(folder, facts(fault, List.of(), new Recovery(1, true, "")), 1);
   }
 
   @Test

@@ -32,7 +32,8 @@ class ChaosCheckCommandTest {
         file
             + ": OK 3 operations, all linearizable\n"
             + "  puts acknowledged: 1, messages received: 1, empty gets: 1, unknown outcomes: 0;"
-            + " missing: 0 (provably lost: 0), duplicated: 0, reordered: 0, never put: 0\n",
+            + " missing: 0 (provably lost: 0), duplicated: 0, reordered: 0, never put to their"
+            + " topic: 0\n",
         out.toString());
   }
 
@@ -51,7 +52,7 @@ class ChaosCheckCommandTest {
               c2 get from orders on n2: 5.00 ms to 6.00 ms, got m2
               active fault: isolate n1 (for 2s) from 0.00 ms
               puts acknowledged: 2, messages received: 1, empty gets: 0, unknown outcomes: 0; \
-            missing: 1 (provably lost: 1), duplicated: 0, reordered: 0, never put: 0
+            missing: 1 (provably lost: 1), duplicated: 0, reordered: 0, never put to their topic: 0
             """,
         out.toString());
   }

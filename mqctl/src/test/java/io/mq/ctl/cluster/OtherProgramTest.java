@@ -102,6 +102,36 @@ class OtherProgramTest {
   }
 
   @Test
+  void a_system_gets_a_proxy_for_each_port_on_which_peers_dial() throws Exception {
+    ClusterState state =
+        make("nodes: 2\ncommand: node {peer_port} {proxied_port}\nclient: c\npeers_dial: both");
+    ProgramState program = state.program().orElseThrow();
+
+    List<String> command =
+        new NodeProgram.Other(program.program())
+            .command(new ClusterFolder(temporary.resolve("other")), state, state.node(N2));
+
+    assertEquals(
+        List.of(
+            "node",
+            program.port(N2, N2, PeerPort.INTERNAL_PORT).orElseThrow().toString(),
+            program.port(N2, N2, PeerPort.PORT).orElseThrow().toString()),
+        command);
+  }
+
+  @Test
+  void files_need_no_client_and_fields_that_do_are_reported() throws Exception {
+    List<String> warnings = new ArrayList<>();
+    String text = "nodes: 1\ncommand: node\nfiles: {a.conf: x}\nsetup: init";
+
+    OtherProgram program =
+        new ClusterFileReader(warnings::add).parse(text, false).program().orElseThrow();
+
+    assertEquals(Map.of("a.conf", "x"), program.files());
+    assertEquals(List.of("line 4, field setup: requires the field client, ignored."), warnings);
+  }
+
+  @Test
   void a_node_of_another_system_can_name_any_other() throws Exception {
     ClusterState state =
         make("nodes: 3\ncommand: node {peer_port} {n1.peer_port}\nclient: c\none_by_one: true");

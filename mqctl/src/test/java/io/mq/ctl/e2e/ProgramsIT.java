@@ -184,6 +184,21 @@ class ProgramsIT {
 
   @Test
   @Execution(CONCURRENT)
+  void the_doctor_shows_why_a_program_dies_and_does_not_blame_the_proxies() throws Exception {
+    Path file = mqctl.state().resolve("dies.yaml");
+    Files.writeString(
+        file,
+        "nodes: 3\ncommand: [python3, -c, 'import time; time.sleep(0.5); import no_such_module']");
+
+    Tool.Ended advice = mqctl.run("doctor -f " + file);
+
+    assertEquals(1, advice.status(), advice.toString());
+    assertTrue(advice.out().contains("No module named 'no_such_module'"), advice.toString());
+    assertFalse(advice.out().contains("peers_dial"), advice.toString());
+  }
+
+  @Test
+  @Execution(CONCURRENT)
   void network_faults_are_refused_if_the_nodes_connect_around_the_proxies() throws Exception {
     Path file = mqctl.state().resolve("around.yaml");
     String right = Files.readString(Tool.naiveProgram());

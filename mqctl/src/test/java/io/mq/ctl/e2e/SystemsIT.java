@@ -1,11 +1,17 @@
 package io.mq.ctl.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.e2e.Tool.Ended;
+import io.mq.shared.history.History;
+import io.mq.shared.history.HistoryEvent.FaultEvent;
+import io.mq.shared.history.HistoryReader;
+import io.mq.shared.history.Operation;
+import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,6 +52,78 @@ class SystemsIT {
     assertEquals(0, run.status(), run.toString());
     assertTrue(run.out().contains("all linearizable; effective faults: 1 isolate"), run.toString());
     assertTrue(logs().contains("stepped down to follower since quorum is not active"), this::logs);
+  }
+
+  @Test
+  void an_isolated_primary_of_postgresql_commits_nothing() throws Exception {
+    RequiredProgram.find("psql");
+    assumeTrue(Files.exists(Path.of("/usr/lib/python3/dist-packages/psycopg2")), "no psycopg2");
+
+    Ended run =
+        judge(
+            "postgresql/cluster.yaml",
+            "lin-kv",
+            "-c 3 " + schedule("isolate", "leader", "4s", "6s"));
+
+    assertEquals(0, run.status(), run.toString());
+    assertTrue(run.out().contains("all linearizable; effective faults: 1 isolate"), run.toString());
+    History history = HistoryReader.read(folder.resolve("latest/history.jsonl"));
+    // Clients that began with a standby have moved to the primary.
+    assertTrue(
+        history.operations().stream()
+            .anyMatch(each -> each.process().startsWith("c2") && "n1".equals(each.node())));
+    FaultEvent begin = history.faults().getFirst();
+    assertEquals(
+        List.of(),
+        history.operations().stream()
+            .filter(each -> each.f().equals("write") && each.outcome() == Operation.Outcome.OK)
+            .filter(
+                each ->
+                    each.callIndex() > begin.index()
+                        && each.returnNanos() < begin.timeNanos() + 4_000_000_000L)
+            .toList());
+  }
+
+  @Test
+  void setup_runs_until_it_has_succeeded_once_and_knows_the_proxies() throws Exception {
+    Path cluster = folder.resolve("cluster.yaml");
+    Path server = Tool.root().resolve("mqctl/src/test/resources/io/mq/ctl/e2e/relay-server.py");
+    Files.writeString(
+        cluster,
+        """
+        name: once
+        nodes: 1
+        peers_dial: port
+        user: nobody
+        files: {server.py: "", etc/where: "{folder} {peer_port}"}
+        command: [sh, -c, 'touch etc/mine && exec /usr/bin/python3 {data}/server.py eager none {port}']
+        setup: [sh, -c, 'cat {folder}/permit && echo {n1.peer_port} >> {folder}/calls']
+        client: [python3, '%s', client]
+        """
+            .formatted(server)
+            .replace("\"\"", Json.write(Files.readString(server))));
+    try (Tool mqctl = new Tool()) {
+      Ended failed = mqctl.run("cluster up -f " + cluster);
+      assertEquals(1, failed.status(), failed.toString());
+      assertTrue(
+          failed.err().matches("(?s).*setup command failed with exit code 1.*permit.*"),
+          failed.err());
+
+      Files.createFile(folder.resolve("permit"));
+      mqctl.run("cluster up --name once").done();
+      mqctl.run("cluster up --name once").done();
+
+      Path data = mqctl.state().resolve("mqctl/clusters/once/n1/data").toRealPath();
+      String calls = Files.readString(folder.resolve("calls")).strip();
+      assertEquals(folder + " " + calls, Files.readString(data.resolve("etc/where")));
+      String self = System.getProperty("user.name");
+      assertEquals(
+          self.equals("root") ? "nobody" : self,
+          Files.getOwner(data.resolve("etc/mine")).getName());
+
+      mqctl.run("--no-input cluster down --purge").done();
+      assertFalse(Files.exists(data));
+    }
   }
 
   @Test

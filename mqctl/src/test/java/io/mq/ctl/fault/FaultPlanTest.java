@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cluster.ClusterException;
+import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.Effect.Delay;
 import io.mq.shared.fault.Effect.NetworkEffect;
@@ -33,6 +34,31 @@ final class FaultPlanTest {
     assertEquals(
         List.of("n1: delay 20 ms out n2 n3", "n2: delay 20 ms out n1", "n3: delay 20 ms out n1"),
         plan(new Delay(20, 0), List.of(N1), true));
+  }
+
+  @Test
+  void a_delay_of_several_nodes_applies_once_to_each_of_their_links() {
+    List<NodeId> all = List.of(N1, N2, N3);
+    FaultSpec delay = FaultSpec.network(new Delay(20, 0), 5_000);
+    for (List<NodeId> nodes : List.of(List.of(N1), List.of(N1, N2), all)) {
+      FaultPlan plan = FaultPlan.of(delay, nodes, all);
+
+      for (Link link : Link.between(all, all, true)) {
+        long times =
+            count(plan, link.from(), Direction.OUT, link.to())
+                + count(plan, link.to(), Direction.IN, link.from());
+        assertEquals(
+            nodes.contains(link.from()) || nodes.contains(link.to()) ? 1 : 0,
+            times,
+            nodes + " " + link);
+      }
+    }
+  }
+
+  private static long count(FaultPlan plan, NodeId node, Direction way, NodeId peer) {
+    return plan.specs().getOrDefault(node, List.of()).stream()
+        .filter(spec -> spec.touches(way, peer))
+        .count();
   }
 
   @Test

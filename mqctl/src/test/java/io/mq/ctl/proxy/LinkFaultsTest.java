@@ -14,6 +14,7 @@ import io.mq.shared.fault.Effect.Drop;
 import io.mq.shared.fault.Effect.Duplicate;
 import io.mq.shared.fault.Effect.NetworkEffect;
 import io.mq.shared.fault.Effect.Reset;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.NodeId;
@@ -83,7 +84,7 @@ class LinkFaultsTest {
     long start = System.nanoTime();
     faults.add(N1, List.of(FaultSpec.network(new Block(), 60)));
 
-    faults.awaitUnblocked(N1, N2);
+    faults.awaitUnblocked(N1, N2, FaultEvidence.NONE);
 
     assertTrue(System.nanoTime() - start >= TimeUnit.MILLISECONDS.toNanos(60));
     assertEquals(List.of(), faults.of(N1).list());
@@ -99,7 +100,7 @@ class LinkFaultsTest {
             .start(
                 () -> {
                   try {
-                    faults.awaitUnblocked(N2, N1);
+                    faults.awaitUnblocked(N2, N1, FaultEvidence.NONE);
                     passed.countDown();
                   } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();

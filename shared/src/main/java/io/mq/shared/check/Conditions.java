@@ -90,7 +90,7 @@ final class Conditions {
                     new Violation(
                         Kind.PHANTOM,
                         history.topic,
-                        delivered + " but was never put.",
+                        delivered + " but was never put to this topic.",
                         List.of(get))));
   }
 

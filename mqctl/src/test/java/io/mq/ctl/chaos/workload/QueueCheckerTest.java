@@ -160,7 +160,7 @@ class QueueCheckerTest {
   void message_never_put_is_a_phantom() {
     assertViolation(
         Violation.Kind.PHANTOM,
-        "m9 was delivered at 20.00 ms but was never put.",
+        "m9 was delivered at 20.00 ms but was never put to this topic.",
         """
         c1 put m1   |--|
         c2 get m9        |--|
