@@ -30,6 +30,10 @@ final class Load implements AutoCloseable {
   private static final long LOOK_INTERVAL_MILLIS = 20;
   private static final int MAX_TIMEOUT_WITHOUT_SESSION_MILLIS = 2_000;
   private static final double FIRST_SHARE = 0.125;
+
+  /** Operations per second that need no gentle start, which would take much of a short run. */
+  private static final double GENTLE_RATE = 50;
+
   private static final double MIN_SHARE = 0.01;
 
   private final WorkloadPlan plan;
@@ -47,7 +51,7 @@ final class Load implements AutoCloseable {
   private final List<RecordedClient> pausable = new ArrayList<>();
   private int extraWorkers;
   private volatile boolean stopping;
-  private volatile double share = FIRST_SHARE;
+  private volatile double share;
   private long adaptedNanos;
   private long adaptedAnswers;
   private OptionalInt chokedAt = OptionalInt.empty();
@@ -66,6 +70,7 @@ final class Load implements AutoCloseable {
     this.seed = seed;
     this.clock = clock;
     this.recorder = recorder;
+    this.share = Math.clamp(GENTLE_RATE / plan.ratePerSecond(), FIRST_SHARE, 1);
     this.counts = new Counts(plan.timeoutMillis() / 5);
   }
 

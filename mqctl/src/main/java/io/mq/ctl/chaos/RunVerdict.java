@@ -3,7 +3,6 @@ package io.mq.ctl.chaos;
 import io.mq.ctl.chaos.InvariantChecker.Breach;
 import io.mq.ctl.chaos.InvariantChecker.Kind;
 import io.mq.ctl.chaos.Timeline.Leader;
-import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.chaos.workload.Generator.Drained;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Verdict;
@@ -12,6 +11,7 @@ import io.mq.shared.history.Operation;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -180,7 +180,12 @@ public record RunVerdict(
           .map(Leader::describe)
           .forEach(evidence::add);
     } else {
-      Optional<String> doubt = doubt(history, facts, timeline.nodes().size());
+      Optional<String> doubt =
+          doubt(
+              history,
+              facts,
+              timeline.nodes().size(),
+              needsNoNetwork(folder, events, facts, timeline));
       return new RunVerdict(
           doubt.isPresent() ? Status.UNDECIDED : Status.OK,
           doubt.orElseGet(() -> summary(history, facts)),
@@ -210,8 +215,31 @@ public record RunVerdict(
     return lines;
   }
 
+  /**
+   * Returns true if the nodes were partitioned, but never sent each other anything. That is known
+   * only where mqctl carries all messages. Such nodes, for example a good generator of ids, have
+   * passed the test although no partition held anything back.
+   */
+  private static boolean needsNoNetwork(
+      RunFolder folder, List<JsonObject> events, Facts facts, Timeline timeline)
+      throws IOException {
+    if (!Files.exists(folder.messages())
+        || facts.counted().isEmpty()
+        || facts.faults().stream()
+            .anyMatch(fault -> fault.hadEffect() || !fault.plan().kind().equals("partition"))) {
+      return false;
+    }
+    List<Long> beginnings = facts.faults().stream().map(Nemesis.Result::nanos).toList();
+    return SentMessages.read(folder, SentMessages.started(events), beginnings).sorted().stream()
+        .noneMatch(
+            sent ->
+                timeline.nodes().containsAll(List.of(sent.from(), sent.to()))
+                    && !sent.from().equals(sent.to()));
+  }
+
   /** Returns why the run proves nothing, if so (lesson 44). */
-  private static Optional<String> doubt(HistoryVerdict history, Facts facts, int nodes) {
+  private static Optional<String> doubt(
+      HistoryVerdict history, Facts facts, int nodes, boolean needsNoNetwork) {
     if (facts.interrupted().isPresent()) {
       return facts.interrupted();
     }
@@ -226,13 +254,7 @@ public record RunVerdict(
     if (history.report().verdict() instanceof Verdict.Undecided(String reason)) {
       return Optional.of(reason);
     }
-    // Nodes that need no messages, such as a good generator of ids, pass Maelstrom's partitions.
-    // None can have escaped, because mqctl carries them all.
-    if (history.history().header().options().containsKey(Availability.MAELSTROM)
-        && !facts.faults().isEmpty()
-        && facts.faults().stream()
-            .allMatch(
-                fault -> fault.plan().kind().equals("partition") && fault.evidence().isPresent())) {
+    if (needsNoNetwork) {
       return facts.unprovenFault();
     }
     Optional<String> network = nodes == 1 ? Optional.empty() : facts.ineffectiveNetwork();

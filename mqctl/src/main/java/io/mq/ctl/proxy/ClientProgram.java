@@ -140,7 +140,9 @@ public final class ClientProgram implements AutoCloseable {
   }
 
   private static void read(InputStream in, Consumer<String> consumer, Runnable atEnd) {
-    Thread.ofVirtual()
+    // Not a virtual thread: one that waits for a pipe takes up one of at most 256 carriers.
+    Thread.ofPlatform()
+        .daemon()
         .name("client program")
         .start(
             () -> {

@@ -74,8 +74,10 @@ final class MaelstromNode {
     unread = lines;
     printed = new OutputLines();
     process = started;
-    Thread writer = Thread.ofVirtual().name(id + " input").start(() -> write(started, lines));
-    Thread.ofVirtual().name(id + " output").start(() -> read(started));
+    // Not virtual threads: one that waits for a pipe takes up one of at most 256 carriers.
+    Thread writer =
+        Thread.ofPlatform().daemon().name(id + " input").start(() -> write(started, lines));
+    Thread.ofPlatform().daemon().name(id + " output").start(() -> read(started));
     var _ =
         started
             .onExit()

@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -39,6 +41,8 @@ class CalibrationIT {
   /** Starting many at once would starve those that run. */
   private static final long STAGGER_MILLIS = 400;
 
+  private static final int MAX_ATTEMPTS = 3;
+
   private static final int OK = 0;
   private static final int VIOLATION = 4;
   private static final int UNDECIDED = 5;
@@ -52,7 +56,12 @@ class CalibrationIT {
    * @param program its workload and traits; see node.py, and server.py for queues
    * @param reason a pattern that the output must contain
    */
-  private record Case(String program, String options, int status, String reason) {}
+  private record Case(String program, String options, int status, String reason) {
+
+    boolean fits(Ended run) {
+      return run.status() == status && Pattern.compile(reason).matcher(run.out()).find();
+    }
+  }
 
   private static final List<String> STYLES =
       List.of("eager", "lazy", "slow-start", "forking", "renaming");
@@ -181,7 +190,10 @@ class CalibrationIT {
     List<Future<Optional<String>>> runs = new ArrayList<>();
     try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_RUNS)) {
       for (int seed = 1; seed <= seeds; seed++) {
-        for (Case each : cases) {
+        // Mixed, so that the cases that start a cluster do not all come at once.
+        List<Case> mixed = new ArrayList<>(cases);
+        Collections.shuffle(mixed, new Random(seed));
+        for (Case each : mixed) {
           runs.add(threads.submit(trial(each, seed, folder.resolve("run" + runs.size()))));
           Thread.sleep(STAGGER_MILLIS);
         }
@@ -196,7 +208,10 @@ class CalibrationIT {
     assertEquals("", String.join("\n", wrong));
   }
 
-  /** Returns a run that tells what was said if that is wrong. */
+  /**
+   * Returns a run that tells what was said if that is wrong. On a busy machine, a run may rightly
+   * be undecided, and is then repeated. A false OK or VIOLATION gets no second chance.
+   */
   private static Callable<Optional<String>> trial(Case each, int seed, Path runs) {
     return () -> {
       String common = "chaos run --rate 20 --minimum 10 --seed " + seed + " " + each.options();
@@ -205,10 +220,16 @@ class CalibrationIT {
       words.addAll(system(each.program(), runs));
       try (Tool mqctl = new Tool()) {
         Ended run = mqctl.run("", words.toArray(String[]::new));
-        boolean isRight =
-            run.status() == each.status()
-                && Pattern.compile(each.reason()).matcher(run.out()).find();
-        return isRight ? Optional.empty() : Optional.of(each + " with seed " + seed + ": " + run);
+        for (int attempt = 1;
+            attempt < MAX_ATTEMPTS && run.status() == UNDECIDED && !each.fits(run);
+            attempt++) {
+          System.out.println(
+              "Repeating " + each.program() + ": " + run.out().lines().findFirst().orElse(""));
+          run = mqctl.run("", words.toArray(String[]::new));
+        }
+        return each.fits(run)
+            ? Optional.empty()
+            : Optional.of(each + " with seed " + seed + ": " + run);
       }
     };
   }
