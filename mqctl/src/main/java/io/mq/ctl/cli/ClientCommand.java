@@ -2,6 +2,7 @@ package io.mq.ctl.cli;
 
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterException;
+import io.mq.ctl.cluster.NodeKind;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
@@ -26,7 +27,7 @@ abstract class ClientCommand extends BaseCommand {
   final ExitCode run() throws Exception {
     int deadlineMillis = (int) timeout.millis();
     Cluster cluster = cluster();
-    if (cluster.state().program().flatMap(other -> other.program().system()).isPresent()) {
+    if (cluster.state().kind() instanceof NodeKind.WithClient) {
       throw ClusterException.usage(
           "the nodes do not speak mqnode's API; mqctl chaos run --workload uses them through their"
               + " client program.");

@@ -5,7 +5,6 @@ import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.ClusterExport;
 import io.mq.ctl.cluster.ClusterFolder;
 import io.mq.ctl.cluster.ClusterState;
-import io.mq.ctl.cluster.NodeRecord;
 import io.mq.ctl.cluster.OfflineBackup;
 import io.mq.ctl.cluster.StateHome;
 import io.mq.shared.backup.BackupSummary;
@@ -97,7 +96,7 @@ final class ClusterCommands extends CommandGroup {
     }
 
     private static long running(ClusterState state) {
-      return state.nodes().stream().filter(NodeRecord::isRunning).count();
+      return state.host().alive(state.nodes()).size();
     }
   }
 

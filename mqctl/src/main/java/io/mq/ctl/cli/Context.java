@@ -3,10 +3,12 @@ package io.mq.ctl.cli;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterState;
 import io.mq.ctl.cluster.Clusters;
+import io.mq.ctl.cluster.Host.RunState;
 import io.mq.ctl.cluster.NodeRecord;
 import io.mq.ctl.shell.Tty;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
+import io.mq.shared.id.NodeId;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -219,14 +221,11 @@ public final class Context implements AutoCloseable {
 
   /** Returns the client URLs, with those of nodes that are down or paused at the end. */
   static List<String> urlsRunningFirst(ClusterState state) {
+    Map<NodeId, RunState> states = state.host().states(state.nodes());
     return state.nodes().stream()
-        .sorted(Comparator.comparing(node -> !isRunning(node)))
+        .sorted(Comparator.comparing(node -> states.get(node.id()) != RunState.RUNNING))
         .map(NodeRecord::clientUrl)
         .toList();
-  }
-
-  private static boolean isRunning(NodeRecord node) {
-    return node.process().filter(process -> process.isAlive() && !process.isPaused()).isPresent();
   }
 
   /** Closes the connection to the cluster. Thread-safe: a shutdown hook calls it after Ctrl-C. */

@@ -3,6 +3,8 @@ package io.mq.ctl.cli;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.ClusterHealth;
+import io.mq.ctl.cluster.ClusterState;
+import io.mq.ctl.cluster.Host;
 import io.mq.ctl.cluster.NodeHealth;
 import io.mq.ctl.cluster.NodeLog;
 import io.mq.ctl.cluster.ProcessIdentity;
@@ -65,7 +67,8 @@ final class StatusCommands {
       Cluster cluster = cluster();
       ClusterHealth health = cluster.health();
       printer().rows(table(health));
-      cluster.state().program().ifPresent(this::noteProxies);
+      ClusterState saved = cluster.state();
+      saved.program().ifPresent(program -> noteProxies(saved.host(), program));
       health.pendingUpgrade().ifPresent(this::note);
       if (health.leader().isEmpty()) {
         note("There is no leader.");
@@ -74,11 +77,11 @@ final class StatusCommands {
       return ExitCode.OK;
     }
 
-    private void noteProxies(ProgramState program) {
+    private void noteProxies(Host host, ProgramState program) {
       note(
           program
               .process()
-              .filter(ProcessIdentity::isAlive)
+              .filter(_ -> host.runsProxies(program))
               .map(process -> "The proxies between the nodes are running, pid " + process.pid())
               .orElse("The proxies between the nodes are down; mqctl cluster up starts them")
               .concat("."));

@@ -304,7 +304,7 @@ final class TopicCommands extends CommandGroup {
       options.put("deduplicationId", id);
       options.put("attributes", attributes == null ? null : attributes());
       options.values().removeIf(value -> value == null);
-      if (batch.size() > 1 && options.isEmpty() && cluster().state().program().isEmpty()) {
+      if (batch.size() > 1 && options.isEmpty() && cluster().state().kind().isMqnode()) {
         RequestException.require(topic, session.putAll(topic, batch));
         count += batch.size();
         return;

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.Host.RunState;
 import io.mq.shared.backup.BackupWriter;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
@@ -77,10 +78,17 @@ public final class AdminClient implements AutoCloseable {
 
   private final Http http = new Http(CONNECT_TIMEOUT_MILLIS, MAX_IDLE_CONNECTIONS);
   private final String token;
+  private final Host host;
 
   /** Creates a client that authenticates with the cluster's admin token. */
-  public AdminClient(String token) {
+  public AdminClient(ClusterState cluster) {
+    this(cluster.adminToken(), cluster.host());
+  }
+
+  /** Creates a client with any token, which asks the host whether a node is paused. */
+  public AdminClient(String token, Host host) {
     this.token = token;
+    this.host = host;
   }
 
   /**
@@ -251,8 +259,8 @@ public final class AdminClient implements AutoCloseable {
     return exchange(node, call, timeoutMillis);
   }
 
-  private static boolean isPaused(NodeRecord node) {
-    return node.proxiedAdminUrl().isEmpty() && node.isPaused();
+  private boolean isPaused(NodeRecord node) {
+    return node.proxiedAdminUrl().isEmpty() && host.state(node) == RunState.PAUSED;
   }
 
   private JsonObject exchange(NodeRecord node, HttpRequest call, int timeoutMillis)

@@ -53,6 +53,10 @@ public final class Cluster {
             () -> ClusterException.failed("cluster " + folder.name() + " no longer exists."));
   }
 
+  Host host() {
+    return state().host();
+  }
+
   StateHome home() {
     return StateHome.from(environment);
   }
@@ -220,7 +224,7 @@ public final class Cluster {
       }
       change(timeoutMillis, progress).removeMembers(List.of(node));
       new NodeProcesses(this, progress).stop(List.of(node), graceMillis);
-      folder.deleteData(state(), List.of(node), progress);
+      host().deleteData(this, List.of(node), progress);
       MembershipChange change = change(timeoutMillis, progress);
       NodeId replacement = change.planReplacement(record);
       change.complete();
@@ -250,7 +254,7 @@ public final class Cluster {
   }
 
   private void requireMqnode(String action) {
-    if (state().program().isPresent()) {
+    if (!state().kind().isMqnode()) {
       throw ClusterException.usage(
           "cannot %s: cluster %s runs another program, and only mqnode supports this."
               .formatted(action, folder.name()));
@@ -332,7 +336,7 @@ public final class Cluster {
   public void wipe(Collection<NodeId> nodes, Progress progress) {
     kill(nodes);
     try (ClusterLock _ = ClusterLock.take(folder)) {
-      folder.deleteData(state(), nodes, progress);
+      host().deleteData(this, nodes, progress);
     }
   }
 
@@ -367,9 +371,10 @@ public final class Cluster {
     try (ClusterLock _ = ClusterLock.take(folder)) {
       List<NodeId> all = state().nodeIds();
       List<NodeId> stopped = new NodeProcesses(this, progress).stop(all, graceMillis);
-      new ProxyProcess(this).stop();
+      host().stopProxies(this);
       if (purge) {
-        folder.delete(state(), progress);
+        host().deleteData(this, all, progress);
+        folder.delete(progress);
       }
       return stopped;
     }
@@ -388,7 +393,7 @@ public final class Cluster {
   /** Shared by all requests of this object; its idle connections close by themselves. */
   private AdminClient admin(ClusterState state) {
     if (admin == null) {
-      admin = new AdminClient(state.adminToken());
+      admin = new AdminClient(state);
     }
     return admin;
   }

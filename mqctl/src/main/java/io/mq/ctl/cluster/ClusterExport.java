@@ -1,7 +1,6 @@
 package io.mq.ctl.cluster;
 
 import io.mq.shared.config.ClusterFile;
-import io.mq.shared.config.OtherProgram;
 import io.mq.shared.json.Json;
 import java.util.List;
 import java.util.Map;
@@ -52,8 +51,7 @@ public final class ClusterExport {
 
   /** Returns the addresses of all nodes, in the format of the RRMQ course. */
   public static String rrmq(ClusterState state) {
-    String prefix =
-        state.program().map(ProgramState::program).map(OtherProgram::ipPrefix).orElse("");
+    String prefix = state.kind() instanceof NodeKind.Other other ? other.program().ipPrefix() : "";
     List<Map<String, Object>> addresses =
         state.nodes().stream()
             .map(node -> NodeConfig.address(prefix + node.ip(), node.port(), node.internalPort()))

@@ -17,7 +17,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The files of one cluster. Only their owner can read them.
@@ -130,65 +129,14 @@ public final class ClusterFolder {
   public Optional<ClusterState> load() {
     Path file = stateFile();
     try {
-      return Optional.of(withProcesses(ClusterStateJson.parse(Files.readString(file))));
+      ClusterState saved = ClusterStateJson.parse(Files.readString(file));
+      return Optional.of(saved.host().recover(this, saved));
     } catch (NoSuchFileException e) {
       return Optional.empty();
     } catch (IOException e) {
       throw ClusterException.failed(
           "cannot read %s: %s. Repair it, or stop the nodes and remove %s."
               .formatted(file, e.getMessage(), folder));
-    }
-  }
-
-  private ClusterState withProcesses(ClusterState saved) {
-    ClusterState state = saved;
-    for (NodeRecord node : saved.nodes()) {
-      state = state.with(node.id(), process(nodeFolder(node.id()), node.process()));
-    }
-    return state.withProxies(process(folder, saved.program().flatMap(ProgramState::process)));
-  }
-
-  /**
-   * Returns the process that was started in a directory if it is alive, otherwise the saved one.
-   */
-  private Optional<ProcessIdentity> process(Path directory, Optional<ProcessIdentity> saved) {
-    Path log = directory.equals(folder) ? proxyLogFile() : directory.resolve("log");
-    return saved
-        .flatMap(process -> process.recognize(log))
-        .or(() -> pidFile(directory).flatMap(process -> process.recognize(log)))
-        .or(() -> saved);
-  }
-
-  private static Optional<ProcessIdentity> pidFile(Path directory) {
-    Path file = directory.resolve("pid");
-    try {
-      long pid = Long.parseLong(Files.readString(file).strip());
-      // The file is written right after the start of the process.
-      return Optional.of(new ProcessIdentity(pid, Files.getLastModifiedTime(file).toMillis()));
-    } catch (IOException | NumberFormatException e) {
-      return Optional.empty();
-    }
-  }
-
-  /** Returns the running processes that were started for this cluster but are not in its state. */
-  public List<ProcessIdentity> leftovers() {
-    // Listed before the state is read, which contains processes that are started in between.
-    List<ProcessIdentity> running;
-    try (Stream<Path> entries = Files.list(folder)) {
-      running =
-          Stream.concat(Stream.of(folder), entries.filter(Files::isDirectory).sorted())
-              .flatMap(each -> process(each, Optional.empty()).stream())
-              .toList();
-    } catch (IOException e) {
-      return List.of();
-    }
-    try {
-      Optional<ClusterState> state = load();
-      return running.stream()
-          .filter(process -> state.filter(known -> known.contains(process)).isEmpty())
-          .toList();
-    } catch (ClusterException e) {
-      return running;
     }
   }
 
@@ -205,13 +153,13 @@ public final class ClusterFolder {
   }
 
   void writeConfig(ClusterState state) {
-    if (state.program().isEmpty()) {
+    if (state.kind().isMqnode()) {
       writePrivately(folder.resolve("config.json"), NodeConfig.write(state));
     }
     for (NodeRecord node : state.nodes()) {
       String config = NodeConfig.write(state, node);
       writePrivately(configFile(node.id()), config);
-      if (state.program().isPresent()) {
+      if (!state.kind().isMqnode()) {
         // Some programs ignore their arguments and read it from the folder in which they run.
         writePrivately(dataFolder(node.id()).resolve("config.json"), config);
       }
@@ -309,9 +257,8 @@ public final class ClusterFolder {
     }
   }
 
-  /** Deletes the cluster; see {@link #deleteData}. */
-  void delete(ClusterState state, Progress progress) {
-    deleteData(state, state.nodeIds(), progress);
+  /** Deletes the cluster, once its data is gone. */
+  void delete(Progress progress) {
     try {
       DataFolder.deleteTree(folder);
     } catch (IOException e) {

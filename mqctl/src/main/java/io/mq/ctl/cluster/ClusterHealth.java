@@ -1,13 +1,16 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.Host.RunState;
 import io.mq.ctl.cluster.NodeHealth.Condition;
 import io.mq.shared.client.CallThreads;
+import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -19,21 +22,22 @@ public record ClusterHealth(List<NodeHealth> nodes) {
 
   /** Asks all nodes in parallel. */
   public static ClusterHealth of(ClusterState cluster, AdminClient admin) {
+    Map<NodeId, RunState> states = cluster.host().states(cluster.nodes());
     List<CompletableFuture<NodeHealth>> views = new ArrayList<>();
     try (ExecutorService threads = CallThreads.open()) {
       for (NodeRecord node : cluster.nodes()) {
-        views.add(CompletableFuture.supplyAsync(() -> ask(node, admin), threads));
+        views.add(
+            CompletableFuture.supplyAsync(() -> ask(node, states.get(node.id()), admin), threads));
       }
     }
     return new ClusterHealth(views.stream().map(CompletableFuture::join).toList());
   }
 
-  private static NodeHealth ask(NodeRecord node, AdminClient admin) {
-    Optional<ProcessIdentity> process = node.runningProcess();
-    if (process.isEmpty()) {
+  private static NodeHealth ask(NodeRecord node, RunState state, AdminClient admin) {
+    if (state == RunState.DOWN) {
       return new NodeHealth(node, Condition.DOWN, Optional.empty(), "not running");
     }
-    if (process.get().isPaused()) {
+    if (state == RunState.PAUSED) {
       return new NodeHealth(node, Condition.PAUSED, Optional.empty(), "paused");
     }
     try {

@@ -133,7 +133,7 @@ public record ClusterState(
 
   /** Returns the settings of clients: other programs need not redirect to their leader. */
   public ClientSettings clientSettings() {
-    return program.isPresent() ? ClientSettings.DEFAULT.askingForLeader() : ClientSettings.DEFAULT;
+    return kind().isMqnode() ? ClientSettings.DEFAULT : ClientSettings.DEFAULT.askingForLeader();
   }
 
   /** Returns true if the process is a node, or runs the proxies between the nodes. */
@@ -146,6 +146,16 @@ public record ClusterState(
 
   /** Returns true if the process of any node is alive. */
   public boolean isRunning() {
-    return nodes.stream().anyMatch(NodeRecord::isRunning);
+    return !host().alive(nodes).isEmpty();
+  }
+
+  /** Returns where the nodes run. */
+  public Host host() {
+    return LocalHost.INSTANCE;
+  }
+
+  /** Returns what the nodes run. */
+  public NodeKind kind() {
+    return NodeKind.of(program.map(ProgramState::program));
   }
 }

@@ -136,7 +136,7 @@ public final class Clusters {
   }
 
   private static void requireNoLeftovers(ClusterFolder folder) {
-    List<ProcessIdentity> running = folder.leftovers();
+    List<ProcessIdentity> running = LocalHost.leftovers(folder);
     if (!running.isEmpty()) {
       throw ClusterException.failed(
           "%s has no cluster.json, but its processes are still running; stop them first: %s."

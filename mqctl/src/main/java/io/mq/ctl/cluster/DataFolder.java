@@ -60,7 +60,7 @@ final class DataFolder {
   }
 
   private boolean runsMqnode() {
-    return state.program().isEmpty();
+    return state.kind().isMqnode();
   }
 
   /** Creates the directory or the link, unless it exists. */
@@ -75,7 +75,8 @@ final class DataFolder {
         origin = entries(target).isEmpty() ? Origin.EMPTY : Origin.SHARED;
       }
       link(Files.createDirectories(target), origin);
-    } else if (state.program().flatMap(each -> NodeUser.of(each.program())).isPresent()) {
+    } else if (state.kind() instanceof NodeKind.Other other
+        && NodeUser.of(other.program()).isPresent()) {
       link(NodeUser.createDataFolder(state.name()), Origin.CREATED);
     } else if (!runsMqnode()) {
       // mqnode creates its data directory itself: a missing one marks a new node.
@@ -104,7 +105,7 @@ final class DataFolder {
       for (NodeRecord node : cluster.nodes()) {
         if (node.overrides().data().isPresent()) {
           Path data = resolved(Path.of(node.overrides().data().get()));
-          requireUnused(data, owners, cluster.program().isEmpty());
+          requireUnused(data, owners, cluster.kind().isMqnode());
           owners.put(data, node.id().toString());
         }
       }

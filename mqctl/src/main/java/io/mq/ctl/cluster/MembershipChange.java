@@ -131,7 +131,7 @@ final class MembershipChange {
     }
     removeMembers(nodes);
     new NodeProcesses(cluster, progress).stop(nodes, graceMillis);
-    cluster.folder().deleteData(cluster.state(), nodes, progress);
+    cluster.host().deleteData(cluster, nodes, progress);
     cluster.folder().write(cluster.state().without(nodes));
   }
 

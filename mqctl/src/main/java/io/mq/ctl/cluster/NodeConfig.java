@@ -21,9 +21,10 @@ final class NodeConfig {
 
   /** Returns the configuration of one node. */
   static String write(ClusterState state, NodeRecord node) {
-    return state.program().isPresent()
-        ? otherProgram(state, node)
-        : mqnode(state, node.overrides().timing().or(state::timing));
+    return switch (state.kind()) {
+      case NodeKind.Mqnode _ -> mqnode(state, node.overrides().timing().or(state::timing));
+      case NodeKind.Other _ -> otherProgram(state, node);
+    };
   }
 
   private static String mqnode(ClusterState state, Optional<NodeTiming> timing) {

@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.Host.RunState;
 import io.mq.ctl.cluster.ProcessIdentity.Signal;
-import io.mq.shared.config.OtherSystem;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,26 +14,28 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** Starts and stops the processes of a cluster's nodes. Callers hold the cluster's lock. */
+/** Starts and stops the nodes of a cluster on its {@link Host}. Callers hold the cluster's lock. */
 final class NodeProcesses {
 
   private static final long POLL_MILLIS = 25;
-  private static final long PORT_RELEASE_MILLIS = 2_000;
+
   private static final long KILL_TIMEOUT_MILLIS = 5_000;
   private static final int LOG_LINES = 8;
 
   private final Cluster cluster;
+  private final Host host;
   private final Progress progress;
   private final Map<NodeId, Long> logOffsets = new TreeMap<>();
 
   NodeProcesses(Cluster cluster, Progress progress) {
     this.cluster = cluster;
+    this.host = cluster.host();
     this.progress = progress;
   }
 
   /** Starts nodes and waits until they answer and a leader has committed an entry of its term. */
   void startWithLeader(List<NodeRecord> nodes, long timeoutMillis) {
-    new ProxyProcess(cluster).start(progress, timeoutMillis);
+    host.startProxies(cluster, progress, timeoutMillis);
     List<NodeRecord> running = new ArrayList<>();
     for (List<NodeRecord> next :
         startsOneByOne() ? nodes.stream().map(List::of).toList() : List.of(nodes)) {
@@ -49,17 +51,12 @@ final class NodeProcesses {
   }
 
   private boolean startsOneByOne() {
-    return cluster
-        .state()
-        .program()
-        .flatMap(each -> each.program().system())
-        .filter(OtherSystem::oneByOne)
-        .isPresent();
+    return cluster.state().kind() instanceof NodeKind.WithClient other && other.system().oneByOne();
   }
 
   /** Starts nodes, waits until they answer, and returns those that run now. */
   List<NodeRecord> start(List<NodeRecord> nodes, long timeoutMillis) {
-    new ProxyProcess(cluster).start(progress, timeoutMillis);
+    host.startProxies(cluster, progress, timeoutMillis);
     List<NodeRecord> running = launch(nodes);
     await(running, false, timeoutMillis);
     return running;
@@ -74,27 +71,27 @@ final class NodeProcesses {
   List<NodeRecord> launch(List<NodeRecord> nodes) {
     OldData.convertFor(cluster, nodes, progress);
     ClusterState state = cluster.state();
-    NodeProgram program = cluster.program();
+    Map<NodeId, RunState> states = host.states(nodes);
     List<NodeRecord> running = new ArrayList<>();
     int found = 0;
     for (NodeRecord node : nodes) {
-      Optional<ProcessIdentity> alive = node.runningProcess();
-      if (alive.isPresent()) {
+      if (states.get(node.id()) != RunState.DOWN) {
         found++;
-        boolean paused = alive.get().isPaused();
+        boolean paused = states.get(node.id()) == RunState.PAUSED;
         progress.node(node.id(), paused ? "is paused and stays so" : "is already running");
         if (!paused) {
           running.add(node);
         }
         continue;
       }
-      requireFreePorts(node);
       logOffsets.put(node.id(), cluster.log(node.id()).size());
-      ProcessIdentity process = program.start(cluster.folder(), state, node);
-      state = state.with(node.id(), Optional.of(process));
+      NodeRecord started = host.start(cluster, state.node(node.id()));
+      state = state.with(started);
       cluster.folder().save(state);
-      running.add(state.node(node.id()));
-      progress.node(node.id(), "starting, pid " + process.pid());
+      running.add(started);
+      progress.node(
+          node.id(),
+          "starting" + started.process().map(process -> ", pid " + process.pid()).orElse(""));
     }
     if (found == nodes.size()) {
       progress.note(found == 1 ? "It is already running." : "All nodes are already running.");
@@ -102,32 +99,11 @@ final class NodeProcesses {
     return running;
   }
 
-  /** Waits a moment: the system may free the ports of a killed process after its end. */
-  private static void requireFreePorts(NodeRecord node) {
-    FreePorts.requireLocal(node.ip());
-    for (int port : new int[] {node.port(), node.internalPort()}) {
-      if (!Threads.await(
-          POLL_MILLIS, PORT_RELEASE_MILLIS, () -> FreePorts.isFree(node.ip(), port))) {
-        throw portInUse(node.id(), port);
-      }
-    }
-  }
-
-  static ClusterException portInUse(NodeId node, int port) {
-    return ClusterException.failed(
-        ("port %s of %s is used by %s; stop that process first, because a node's "
-                + "ports do not change.")
-            .formatted(
-                port,
-                node,
-                PortOwners.find(port).map(PortOwners.Owner::describe).orElse("another program")));
-  }
-
   private void await(List<NodeRecord> nodes, boolean withLeader, long timeoutMillis) {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     ClusterState state = cluster.state();
     TreeSet<NodeId> ready = new TreeSet<>();
-    try (AdminClient admin = new AdminClient(state.adminToken())) {
+    try (AdminClient admin = new AdminClient(state)) {
       while (true) {
         for (NodeRecord node : nodes) {
           if (!ready.contains(node.id()) && answers(admin, node)) {
@@ -156,7 +132,7 @@ final class NodeProcesses {
   }
 
   private boolean answers(AdminClient admin, NodeRecord node) {
-    if (!node.isRunning()) {
+    if (!host.isAlive(node)) {
       throw ClusterException.failed(node.id() + " exited during startup." + output(node.id()));
     }
     if (node.proxiedAdminUrl().isEmpty()
@@ -191,7 +167,7 @@ final class NodeProcesses {
       return ClusterException.unreachable(
           late + "\nThey keep running; mqctl status shows when they answer.");
     }
-    boolean isMqnode = nodes.getFirst().proxiedAdminUrl().isEmpty();
+    boolean isMqnode = cluster.state().kind().isMqnode();
     return ClusterException.unreachable(
         "the nodes answer, but %s within %s ms."
             .formatted(
@@ -215,21 +191,20 @@ final class NodeProcesses {
   List<NodeId> stop(Collection<NodeId> nodes, long graceMillis) {
     List<NodeRecord> running = running(nodes);
     for (NodeRecord node : running) {
-      process(node).signal(Signal.TERM);
-      if (process(node).isPaused()) {
-        process(node).signal(Signal.CONT); // Only then does it receive SIGTERM.
+      host.signal(node, Signal.TERM);
+      if (host.state(node) == RunState.PAUSED) {
+        host.signal(node, Signal.CONT); // Only then does it receive SIGTERM.
       }
     }
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMillis);
     for (NodeRecord node : running) {
-      if (process(node).awaitEnd(TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()))) {
+      if (host.awaitEnd(node, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()))) {
         progress.node(node.id(), "stopped");
       } else {
-        process(node).signal(Signal.KILL);
+        host.signal(node, Signal.KILL);
         awaitKilled(node);
         progress.node(node.id(), "did not stop in time and was killed");
       }
-      killLeftovers(node);
     }
     ClusterState state = cluster.state();
     for (NodeId id : nodes) {
@@ -246,9 +221,9 @@ final class NodeProcesses {
    */
   List<NodeId> signal(Collection<NodeId> nodes, Signal signal) {
     List<NodeRecord> reached =
-        running(nodes).stream().filter(node -> process(node).signal(signal)).toList();
+        running(nodes).stream().filter(node -> host.signal(node, signal)).toList();
     if (signal == Signal.KILL) {
-      reached.forEach(NodeProcesses::awaitKilled);
+      reached.forEach(this::awaitKilled);
     }
     return ids(reached);
   }
@@ -268,24 +243,16 @@ final class NodeProcesses {
           // It hangs already, or is of an older version.
         }
       }
-      if (process(node).signal(Signal.STOP)) {
+      if (host.signal(node, Signal.STOP)) {
         paused.add(node);
       }
     }
     return ids(paused);
   }
 
-  private static void awaitKilled(NodeRecord node) {
-    if (!process(node).awaitEnd(KILL_TIMEOUT_MILLIS)) {
-      throw ClusterException.failed(
-          node.id() + " (pid " + process(node).pid() + ") is still alive after SIGKILL.");
-    }
-    killLeftovers(node);
-  }
-
-  private static void killLeftovers(NodeRecord node) {
-    if (node.proxiedAdminUrl().isPresent()) {
-      process(node).killGroup();
+  private void awaitKilled(NodeRecord node) {
+    if (!host.awaitEnd(node, KILL_TIMEOUT_MILLIS)) {
+      throw ClusterException.failed(node.id() + " is still alive after SIGKILL.");
     }
   }
 
@@ -301,7 +268,7 @@ final class NodeProcesses {
       }
     }
     for (NodeRecord node : running) {
-      if (!process(node).awaitEnd(KILL_TIMEOUT_MILLIS)) {
+      if (!host.awaitEnd(node, KILL_TIMEOUT_MILLIS)) {
         throw ClusterException.failed(
             node.id() + " still runs after a simulated power loss; is it paused?");
       }
@@ -311,11 +278,7 @@ final class NodeProcesses {
 
   private List<NodeRecord> running(Collection<NodeId> nodes) {
     ClusterState state = cluster.state();
-    return nodes.stream().map(state::node).filter(NodeRecord::isRunning).toList();
-  }
-
-  private static ProcessIdentity process(NodeRecord node) {
-    return node.process().orElseThrow();
+    return host.alive(nodes.stream().map(state::node).toList());
   }
 
   private static List<NodeId> ids(List<NodeRecord> nodes) {

@@ -69,21 +69,6 @@ public record NodeRecord(
     return proxiedAdminUrl.orElse("http://" + ip + ":" + internalPort);
   }
 
-  /** Returns the process if it is alive. */
-  Optional<ProcessIdentity> runningProcess() {
-    return process.filter(ProcessIdentity::isAlive);
-  }
-
-  /** Returns true if the process is alive, also if it is paused. */
-  public boolean isRunning() {
-    return runningProcess().isPresent();
-  }
-
-  /** Returns true if the process is paused. */
-  public boolean isPaused() {
-    return process.filter(ProcessIdentity::isPaused).isPresent();
-  }
-
   /** Returns a copy with another process. */
   public NodeRecord with(Optional<ProcessIdentity> other) {
     return new NodeRecord(

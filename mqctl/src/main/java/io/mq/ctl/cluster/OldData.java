@@ -26,7 +26,7 @@ final class OldData {
         .anyMatch(
             node ->
                 DataLayout.needsConversion(cluster.folder().dataFolder(node.id()))
-                    && !node.isRunning());
+                    && !cluster.host().isAlive(node));
   }
 
   /**

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * A process, identified by its pid and start time, so that it is never confused with a later
- * process of the same pid (lesson 39).
+ * process of the same pid (lesson 39). Only {@link LocalHost} and its helpers ask the system about
+ * it.
  *
  * @param startMillis by the wall clock. Linux derives it from the time of boot, so it moves when
  *     the clock is set or the machine has slept. Earlier releases saved nothing else
@@ -47,7 +48,7 @@ public record ProcessIdentity(long pid, long startMillis, Optional<String> start
   }
 
   /** Returns the identity of a process; empty if it has ended. */
-  public static Optional<ProcessIdentity> of(ProcessHandle handle) {
+  static Optional<ProcessIdentity> of(ProcessHandle handle) {
     Optional<String> ticks = stat(handle.pid()).map(fields -> BOOT_ID + "/" + fields[START_FIELD]);
     return handle
         .info()
@@ -83,7 +84,7 @@ public record ProcessIdentity(long pid, long startMillis, Optional<String> start
   }
 
   /** Returns the process if it is alive. */
-  public Optional<ProcessHandle> find() {
+  Optional<ProcessHandle> find() {
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)
         .filter(handle -> of(handle).filter(this::isSame).isPresent())
@@ -91,12 +92,12 @@ public record ProcessIdentity(long pid, long startMillis, Optional<String> start
   }
 
   /** Returns true if the process runs or is paused. */
-  public boolean isAlive() {
+  boolean isAlive() {
     return find().isPresent();
   }
 
   /** Returns true if the process is stopped by SIGSTOP. */
-  public boolean isPaused() {
+  boolean isPaused() {
     return state() == 'T';
   }
 
@@ -104,7 +105,7 @@ public record ProcessIdentity(long pid, long startMillis, Optional<String> start
    * Returns the process, followed by its descendants; empty if it has ended. A cluster file's
    * command may be a script around the real program.
    */
-  public List<ProcessHandle> tree() {
+  List<ProcessHandle> tree() {
     return find().stream()
         .flatMap(root -> Stream.concat(Stream.of(root), root.descendants()))
         .toList();
@@ -115,7 +116,7 @@ public record ProcessIdentity(long pid, long startMillis, Optional<String> start
    *
    * @return false if the process had ended
    */
-  public boolean signal(Signal signal) {
+  boolean signal(Signal signal) {
     List<ProcessHandle> tree = tree();
     if (tree.isEmpty()) {
       return false;
@@ -163,7 +164,7 @@ public record ProcessIdentity(long pid, long startMillis, Optional<String> start
    *
    * @return false if it is still alive after the timeout
    */
-  public boolean awaitEnd(long timeoutMillis) {
+  boolean awaitEnd(long timeoutMillis) {
     return Threads.await(5, timeoutMillis, () -> !isAlive());
   }
 

@@ -28,11 +28,6 @@ public record ProgramState(
    */
   public record Proxy(NodeId from, NodeId to, PeerPort reaches, int port) {}
 
-  /** Returns true if the proxies run. */
-  public boolean isRunning() {
-    return process.filter(ProcessIdentity::isAlive).isPresent();
-  }
-
   /** Returns a copy with another process. */
   public ProgramState with(Optional<ProcessIdentity> other) {
     return new ProgramState(program, controlPort, proxies, other);

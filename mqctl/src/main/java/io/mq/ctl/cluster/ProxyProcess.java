@@ -34,7 +34,7 @@ final class ProxyProcess {
   /** Starts the process if the cluster needs it and it is down, and waits until it listens. */
   void start(Progress progress, long timeoutMillis) {
     ClusterState state = cluster.state();
-    if (state.program().isEmpty() || state.program().get().isRunning()) {
+    if (state.program().isEmpty() || state.host().runsProxies(state.program().get())) {
       return;
     }
     ClusterFolder folder = cluster.folder();

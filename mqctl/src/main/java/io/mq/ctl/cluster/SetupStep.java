@@ -2,7 +2,6 @@ package io.mq.ctl.cluster;
 
 import io.mq.ctl.proxy.ProxyConfig;
 import io.mq.shared.config.OtherProgram;
-import io.mq.shared.config.OtherSystem;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -28,11 +27,7 @@ final class SetupStep {
   static void run(Cluster cluster, Progress progress, long timeoutMillis) {
     ClusterState state = cluster.state();
     List<String> words =
-        state
-            .program()
-            .flatMap(each -> each.program().system())
-            .map(OtherSystem::setup)
-            .orElse(List.of());
+        state.kind() instanceof NodeKind.WithClient other ? other.system().setup() : List.of();
     Path done = cluster.folder().path().resolve("setup.done");
     if (words.isEmpty() || Files.exists(done)) {
       return;
@@ -41,12 +36,12 @@ final class SetupStep {
       if (!Threads.await(
           POLL_MILLIS,
           timeoutMillis,
-          () -> !node.isRunning() || FreePorts.isListening(node.ip(), node.port()))) {
+          () -> !state.host().isAlive(node) || FreePorts.isListening(node.ip(), node.port()))) {
         throw ClusterException.unreachable(
             "setup cannot run: %s did not listen on {port}, %s, within %s ms.%s"
                 .formatted(node.id(), node.port(), timeoutMillis, tail(cluster.log(node.id()))));
       }
-      if (!node.isRunning()) {
+      if (!state.host().isAlive(node)) {
         return;
       }
     }

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.Host.RunState;
 import io.mq.shared.config.ClusterFile;
 import io.mq.shared.config.ClusterFile.NodeOverrides;
 import io.mq.shared.config.InitialState;
@@ -79,12 +80,14 @@ public record UpPlan(
               .filter(node -> node.condition().isToBeStarted())
               .flatMap(node -> portInUse(state.node(node.id())).stream())
               .findFirst();
-      boolean needsProxies = state.program().filter(other -> !other.isRunning()).isPresent();
+      boolean needsProxies =
+          state.program().filter(other -> !state.host().runsProxies(other)).isPresent();
       return new UpPlan(state.name(), settings.isPresent(), needsProxies, nodes, trouble);
     }
 
     private Node node(NodeRecord node, Optional<ClusterFile> settings, boolean fromBackup) {
-      Optional<ProcessIdentity> process = node.runningProcess();
+      RunState runState = state.host().state(node);
+      Optional<ProcessIdentity> process = node.process().filter(_ -> runState != RunState.DOWN);
       Optional<InitialState> initial =
           settings.isPresent()
               ? settings.get().nodes().get(state.indexOf(node.id())).initial()
@@ -96,7 +99,7 @@ public record UpPlan(
         restoreOptions = List.of("--initial", folder.initialFile(node.id()).toString());
       }
       NodeOverrides own = node.overrides();
-      Condition condition = condition(process, settings.isPresent());
+      Condition condition = condition(runState, settings.isPresent());
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("node", node.id().toString());
       fields.put("state", condition.name().toLowerCase(Locale.ROOT));
@@ -128,11 +131,12 @@ public record UpPlan(
               .toList();
     }
 
-    private static Condition condition(Optional<ProcessIdentity> process, boolean isNew) {
-      if (process.isEmpty()) {
-        return isNew ? Condition.NEW : Condition.DOWN;
-      }
-      return process.get().isPaused() ? Condition.PAUSED : Condition.RUNNING;
+    private static Condition condition(RunState runState, boolean isNew) {
+      return switch (runState) {
+        case DOWN -> isNew ? Condition.NEW : Condition.DOWN;
+        case PAUSED -> Condition.PAUSED;
+        case RUNNING -> Condition.RUNNING;
+      };
     }
 
     private Optional<InitialState> savedInitialState(NodeRecord node) {
@@ -165,7 +169,7 @@ public record UpPlan(
           .flatMap(Optional::stream)
           .filter(port -> !FreePorts.isFree(node.ip(), port))
           .findFirst()
-          .map(port -> NodeProcesses.portInUse(node.id(), port));
+          .map(port -> LocalHost.portInUse(node.id(), port));
     }
   }
 }

@@ -4,6 +4,8 @@ import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.ClusterFolder;
 import io.mq.ctl.cluster.ClusterState;
 import io.mq.ctl.cluster.FreePorts;
+import io.mq.ctl.cluster.Host.RunState;
+import io.mq.ctl.cluster.LocalHost;
 import io.mq.ctl.cluster.NodeRecord;
 import io.mq.ctl.cluster.PortOwners;
 import io.mq.ctl.cluster.PortOwners.Owner;
@@ -20,6 +22,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -116,7 +119,7 @@ final class ClusterChecks {
 
   private static void addPinned(ClusterState cluster, List<Pinned> pinned) {
     for (NodeRecord node : cluster.nodes()) {
-      if (!node.isRunning()) {
+      if (!cluster.host().isAlive(node)) {
         String part = node.id().toString();
         pinned.add(new Pinned(cluster.name(), part, node.ip(), node.port()));
         pinned.add(new Pinned(cluster.name(), part, node.ip(), node.internalPort()));
@@ -124,7 +127,7 @@ final class ClusterChecks {
     }
     cluster
         .program()
-        .filter(program -> !program.isRunning())
+        .filter(program -> !cluster.host().runsProxies(program))
         .ifPresent(
             program -> {
               pinned.add(
@@ -185,7 +188,7 @@ final class ClusterChecks {
 
   private static void addCrashed(
       String cluster, String part, Optional<ProcessIdentity> saved, List<CheckResult> failures) {
-    if (saved.isPresent() && !saved.get().isAlive()) {
+    if (saved.isPresent() && LocalHost.stateOf(saved) == RunState.DOWN) {
       failures.add(crashed(cluster, part, saved.get().pid()));
     }
   }
@@ -215,7 +218,8 @@ final class ClusterChecks {
   static List<CheckResult> leftovers(StateHome home) {
     List<CheckResult> failures = new ArrayList<>();
     for (ClusterFolder folder : home.entries()) {
-      List<ProcessIdentity> processes = folder.isBeingChanged() ? List.of() : folder.leftovers();
+      List<ProcessIdentity> processes =
+          folder.isBeingChanged() ? List.of() : LocalHost.leftovers(folder);
       if (!processes.isEmpty()) {
         failures.add(
             CheckResult.problem(
@@ -247,10 +251,12 @@ final class ClusterChecks {
     listed
         .succeeded()
         .forEach((node, faults) -> faults.forEach(each -> failures.add(active(name, node, each))));
+    Map<NodeId, RunState> states = cluster.host().states(cluster.nodes());
     for (NodeRecord node : cluster.nodes()) {
-      if (node.isPaused()) {
+      if (states.get(node.id()) == RunState.PAUSED) {
         failures.add(paused(name, node.id()));
-      } else if (node.isRunning() && listed.failed().containsKey(node.id())) {
+      } else if (states.get(node.id()) == RunState.RUNNING
+          && listed.failed().containsKey(node.id())) {
         failures.add(silent(name, node.id(), listed.failed().get(node.id())));
       }
     }

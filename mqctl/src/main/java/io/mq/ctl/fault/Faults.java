@@ -33,7 +33,7 @@ public final class Faults implements AutoCloseable {
   /** Uses a cluster whose nodes may change between calls. */
   public Faults(Supplier<ClusterState> cluster) {
     this.cluster = cluster;
-    this.admin = new AdminClient(cluster.get().adminToken());
+    this.admin = new AdminClient(cluster.get());
   }
 
   /**

@@ -2,6 +2,9 @@ package io.mq.ctl.systems;
 
 import io.mq.ctl.chaos.FaultKind;
 import io.mq.ctl.chaos.FaultKinds;
+import io.mq.ctl.chaos.SystemUnderTest.Client;
+import io.mq.ctl.chaos.SystemUnderTest.Selectable;
+import io.mq.ctl.chaos.SystemUnderTest.Traits;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.proxy.ClientProgram;
 import io.mq.ctl.proxy.ProxyConfig;
@@ -18,11 +21,11 @@ final class AnySystem extends ClusterSystem {
 
   private final OtherSystem system;
 
-  AnySystem(Cluster cluster, Traits traits) {
+  AnySystem(Cluster cluster, OtherSystem system, Traits traits) {
     super(cluster);
     this.traits = traits;
 
-    this.system = cluster.state().program().orElseThrow().program().system().orElseThrow();
+    this.system = system;
   }
 
   static Traits traits(int nodes, OtherProgram program) {

@@ -40,7 +40,7 @@ abstract class ClusterSystem implements SystemUnderTest {
 
   ClusterSystem(Cluster cluster) {
     this.cluster = cluster;
-    this.admin = new AdminClient(cluster.state().adminToken());
+    this.admin = new AdminClient(cluster.state());
     this.faults = new Faults(cluster::state);
     this.leasedFaults = new LeasedFaults(faults);
     nodes().forEach(node -> logSizes.put(node, cluster.log(node).size()));

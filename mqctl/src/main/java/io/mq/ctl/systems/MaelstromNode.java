@@ -1,5 +1,6 @@
 package io.mq.ctl.systems;
 
+import io.mq.ctl.cluster.LocalHost;
 import io.mq.ctl.cluster.NodeLog;
 import io.mq.ctl.cluster.ProcessIdentity;
 import io.mq.ctl.cluster.ProcessIdentity.Signal;
@@ -151,13 +152,13 @@ final class MaelstromNode {
 
   /** Pauses or resumes the process and returns true if it ran. */
   boolean signal(Signal signal) {
-    return process().filter(running -> running.signal(signal)).isPresent();
+    return LocalHost.signal(process(), signal);
   }
 
   /** Returns the process, if it runs. */
   Optional<ProcessIdentity> process() {
     return Optional.ofNullable(process)
         .filter(Process::isAlive)
-        .flatMap(running -> ProcessIdentity.of(running.toHandle()));
+        .flatMap(running -> LocalHost.identify(running.toHandle()));
   }
 }

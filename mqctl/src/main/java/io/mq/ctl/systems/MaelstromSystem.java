@@ -3,12 +3,18 @@ package io.mq.ctl.systems;
 import io.mq.ctl.chaos.FaultKind;
 import io.mq.ctl.chaos.FaultKinds;
 import io.mq.ctl.chaos.SystemUnderTest;
+import io.mq.ctl.chaos.SystemUnderTest.Client;
+import io.mq.ctl.chaos.SystemUnderTest.Injection;
+import io.mq.ctl.chaos.SystemUnderTest.Selectable;
+import io.mq.ctl.chaos.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.WorkloadPlan;
 import io.mq.ctl.chaos.workload.Call;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.cluster.ClusterException;
+import io.mq.ctl.cluster.Host.RunState;
+import io.mq.ctl.cluster.LocalHost;
 import io.mq.ctl.cluster.NodeHealth.Condition;
 import io.mq.ctl.cluster.NodeStatus;
 import io.mq.ctl.cluster.ProcessIdentity;
@@ -142,7 +148,7 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   private NodeStatus status(NodeId node) {
     Optional<ProcessIdentity> process = nodes.get(node).process();
-    if (process.isEmpty() || process.get().isPaused()) {
+    if (process.isEmpty() || LocalHost.stateOf(process) == RunState.PAUSED) {
       return new NodeStatus(
           node, process.isEmpty() ? Condition.DOWN : Condition.PAUSED, Optional.empty());
     }

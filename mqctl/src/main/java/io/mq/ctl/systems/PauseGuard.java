@@ -1,14 +1,13 @@
 package io.mq.ctl.systems;
 
 import io.mq.ctl.cluster.ClusterException;
+import io.mq.ctl.cluster.LocalHost;
 import io.mq.ctl.cluster.ProcessIdentity;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +34,8 @@ final class PauseGuard implements AutoCloseable {
         process = start();
       }
       OutputStream in = process.getOutputStream();
-      for (ProcessHandle each : running.get().tree()) {
-        in.write((each.pid() + "\n").getBytes(StandardCharsets.US_ASCII));
+      for (long pid : LocalHost.pids(running.get())) {
+        in.write((pid + "\n").getBytes(StandardCharsets.US_ASCII));
       }
       in.flush();
     } catch (IOException e) {
@@ -46,10 +45,7 @@ final class PauseGuard implements AutoCloseable {
 
   /** Uses a separate session, so that signals to this program's process group do not reach it. */
   private static Process start() throws IOException {
-    List<String> command = new ArrayList<>();
-    if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
-      command.add("/usr/bin/setsid");
-    }
+    List<String> command = new ArrayList<>(LocalHost.newSession());
     command.addAll(List.of("/bin/sh", "-c", SCRIPT));
     return new ProcessBuilder(command)
         .redirectOutput(Redirect.DISCARD)

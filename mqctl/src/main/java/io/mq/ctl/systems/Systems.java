@@ -8,7 +8,7 @@ import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.ProgramState;
+import io.mq.ctl.cluster.NodeKind;
 import io.mq.shared.config.OtherProgram;
 import io.mq.shared.config.OtherSystem;
 import java.util.List;
@@ -25,22 +25,24 @@ public final class Systems {
    * @throws ClusterException if it does not support the workload
    */
   public static Traits traits(int nodes, Optional<OtherProgram> program, Workload workload) {
-    if (program.flatMap(OtherProgram::system).isPresent()) {
-      return AnySystem.traits(nodes, program.get());
-    }
-    if (!workload.isOfQueues() || (workload.equals(QueueWorkload.SQS) && program.isPresent())) {
-      throw ClusterException.usage(
-          "the workload "
-              + workload.name()
-              + " needs a cluster file with a client; mqnode and RRMQ programs have only queues.");
-    }
-    return program
-        .map(other -> RrmqProgram.traits(nodes, other))
-        .orElseGet(
-            () ->
-                workload.equals(QueueWorkload.SQS)
-                    ? MqnodeSqs.traits(nodes)
-                    : Mqnode.traits(nodes));
+    return traits(nodes, NodeKind.of(program), workload);
+  }
+
+  private static Traits traits(int nodes, NodeKind kind, Workload workload) {
+    boolean isSqs = workload.equals(QueueWorkload.SQS);
+    return switch (kind) {
+      case NodeKind.WithClient other -> AnySystem.traits(nodes, other.program());
+      case NodeKind.Rrmq other when workload.isOfQueues() && !isSqs ->
+          RrmqProgram.traits(nodes, other.program());
+      case NodeKind.Mqnode _ when workload.isOfQueues() ->
+          isSqs ? MqnodeSqs.traits(nodes) : Mqnode.traits(nodes);
+      case NodeKind.Rrmq _, NodeKind.Mqnode _ ->
+          throw ClusterException.usage(
+              "the workload "
+                  + workload.name()
+                  + " needs a cluster file with a client; mqnode and RRMQ programs have only"
+                  + " queues.");
+    };
   }
 
   /**
@@ -64,14 +66,14 @@ public final class Systems {
 
   /** Opens a running cluster. */
   public static SystemUnderTest open(Cluster cluster, Workload workload) {
-    Optional<OtherProgram> program = cluster.state().program().map(ProgramState::program);
-    Traits traits = traits(cluster.state().nodes().size(), program, workload);
-    if (program.isEmpty()) {
-      return workload.equals(QueueWorkload.SQS) ? MqnodeSqs.open(cluster) : new Mqnode(cluster);
-    }
-    return program.get().system().isPresent()
-        ? new AnySystem(cluster, traits)
-        : new RrmqProgram(cluster);
+    NodeKind kind = cluster.state().kind();
+    Traits traits = traits(cluster.state().nodes().size(), kind, workload);
+    return switch (kind) {
+      case NodeKind.Mqnode _ ->
+          workload.equals(QueueWorkload.SQS) ? MqnodeSqs.open(cluster) : new Mqnode(cluster);
+      case NodeKind.Rrmq _ -> new RrmqProgram(cluster);
+      case NodeKind.WithClient other -> new AnySystem(cluster, other.system(), traits);
+    };
   }
 
   /** Returns the names of all faults that some system supports. */

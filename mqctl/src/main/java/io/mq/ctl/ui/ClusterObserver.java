@@ -3,6 +3,7 @@ package io.mq.ctl.ui;
 import io.mq.ctl.cluster.AdminClient.LogExcerpt;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.ClusterState;
+import io.mq.ctl.cluster.Host.RunState;
 import io.mq.ctl.cluster.NodeHealth;
 import io.mq.ctl.cluster.NodeHealth.Condition;
 import io.mq.ctl.cluster.NodeRecord;
@@ -78,7 +79,7 @@ final class ClusterObserver implements AutoCloseable {
   ClusterObserver(Supplier<ClusterState> cluster, LiveJournal journal) {
     this.cluster = cluster;
     this.journal = journal;
-    this.logs = new LogTails(cluster.get().adminToken());
+    this.logs = new LogTails(cluster.get());
     try (EventFeed past = new EventFeed(cluster)) {
       past.recall().forEach(this::happened);
     }
@@ -117,8 +118,10 @@ final class ClusterObserver implements AutoCloseable {
   /** Notes dead processes before what followed from their end. */
   private void noteStopped(Instant at) {
     try {
-      for (NodeRecord node : cluster.get().nodes()) {
-        if (nodes.containsKey(node.id()) && !node.isRunning()) {
+      ClusterState state = cluster.get();
+      Map<NodeId, RunState> states = state.host().states(state.nodes());
+      for (NodeRecord node : state.nodes()) {
+        if (nodes.containsKey(node.id()) && states.get(node.id()) == RunState.DOWN) {
           told.put(node.id(), Instant.now());
           change(node.id(), stopped(nodes.get(node.id())), at);
         }
@@ -257,7 +260,7 @@ final class ClusterObserver implements AutoCloseable {
         "nodes",
         ids,
         "hasLogs",
-        state.program().isEmpty(),
+        state.kind().isMqnode(),
         "at",
         Duration.between(start, now).toMillis(),
         "startedAt",

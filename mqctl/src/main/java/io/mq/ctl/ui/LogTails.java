@@ -3,6 +3,7 @@ package io.mq.ctl.ui;
 import io.mq.ctl.cluster.AdminClient;
 import io.mq.ctl.cluster.AdminClient.LogExcerpt;
 import io.mq.ctl.cluster.ClusterHealth;
+import io.mq.ctl.cluster.ClusterState;
 import io.mq.ctl.cluster.NodeHealth;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.id.NodeId;
@@ -29,8 +30,8 @@ final class LogTails implements AutoCloseable {
   private final Map<NodeId, Tail> tails = new ConcurrentHashMap<>();
   private long lastOfAll = UNKNOWN;
 
-  LogTails(String adminToken) {
-    this.admin = new AdminClient(adminToken);
+  LogTails(ClusterState cluster) {
+    this.admin = new AdminClient(cluster);
   }
 
   /**

@@ -40,9 +40,9 @@ class FaultApiContractIT {
               .load()
               .orElseThrow();
       NodeRecord node = state.nodes().getFirst();
-      try (AdminClient admin = new AdminClient(state.adminToken());
+      try (AdminClient admin = new AdminClient(state);
           Faults faults = new Faults(state);
-          AdminClient stranger = new AdminClient("wrong")) {
+          AdminClient stranger = new AdminClient("wrong", state.host())) {
         FaultSpec delay = FaultSpec.network(new Delay(1, 0), LEASE_MILLIS);
         FaultSpec block = FaultSpec.network(new Block(), LEASE_MILLIS);
 

@@ -2,6 +2,8 @@ package io.mq.ctl.systems;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.cluster.Host.RunState;
+import io.mq.ctl.cluster.LocalHost;
 import io.mq.ctl.cluster.ProcessIdentity;
 import io.mq.ctl.cluster.ProcessIdentity.Signal;
 import io.mq.shared.id.NodeId;
@@ -19,17 +21,17 @@ class PauseGuardTest {
     await(() -> wrapper.children().count() == 1);
     ProcessHandle child = wrapper.children().findFirst().orElseThrow();
     try {
-      ProcessIdentity identity = ProcessIdentity.of(wrapper.toHandle()).orElseThrow();
+      ProcessIdentity identity = LocalHost.identify(wrapper.toHandle()).orElseThrow();
       PauseGuard guard = new PauseGuard();
       guard.watch(new NodeId(1), Optional.of(identity));
-      assertTrue(identity.signal(Signal.STOP));
+      assertTrue(LocalHost.signal(Optional.of(identity), Signal.STOP));
       awaitPaused(identity, true);
-      awaitPaused(ProcessIdentity.of(child).orElseThrow(), true);
+      awaitPaused(LocalHost.identify(child).orElseThrow(), true);
 
       guard.close();
 
       awaitPaused(identity, false);
-      awaitPaused(ProcessIdentity.of(child).orElseThrow(), false);
+      awaitPaused(LocalHost.identify(child).orElseThrow(), false);
     } finally {
       child.destroyForcibly();
       wrapper.destroyForcibly();
@@ -37,7 +39,7 @@ class PauseGuardTest {
   }
 
   private static void awaitPaused(ProcessIdentity process, boolean paused) throws Exception {
-    await(() -> process.isPaused() == paused);
+    await(() -> (LocalHost.stateOf(Optional.of(process)) == RunState.PAUSED) == paused);
   }
 
   private static void await(BooleanSupplier condition) throws InterruptedException {
