@@ -14,26 +14,59 @@ import java.util.function.Supplier;
  * One way to break a system.
  *
  * @param name in schedules and on the command line
+ * @param aliases other names that are accepted there
  * @param planner chooses victims, settings and duration at random
+ * @param reader turns the settings of a plan into typed values before a run begins, and throws a
+ *     {@code ClusterException} if they are invalid
  */
 public record FaultKind(
-    String name, Function<RandomFault, PlannedFault> planner, Injector injector) {
+    String name,
+    List<String> aliases,
+    Function<RandomFault, PlannedFault> planner,
+    Function<PlannedFault, Fault> reader) {
 
-  /** Injects a fault. Throws a {@code ClusterException} if it could not, and leaves no trace. */
+  /** A fault whose settings are valid. */
+  public interface Fault {
+    /** Injects it. Throws a {@code ClusterException} if it could not, and leaves no trace. */
+    Injected inject(Target target);
+  }
+
+  /** Creates a kind without settings. */
+  public FaultKind(String name, Function<RandomFault, PlannedFault> planner, Injector injector) {
+    this(name, List.of(), planner, plan -> target -> injector.inject(plan, target));
+  }
+
+  /** Returns a kind with settings. */
+  public static FaultKind withSettings(
+      String name,
+      Function<RandomFault, PlannedFault> planner,
+      Function<PlannedFault, Fault> reader) {
+    return new FaultKind(name, List.of(), planner, reader);
+  }
+
+  /** Returns this kind under a name that a user has chosen, which results then repeat. */
+  Optional<FaultKind> named(String wanted) {
+    return name.equals(wanted) || aliases.contains(wanted)
+        ? Optional.of(new FaultKind(wanted, aliases, planner, reader))
+        : Optional.empty();
+  }
+
+  /** Injects a fault that has no settings; see {@link Fault#inject}. */
   public interface Injector {
     /** Injects what was planned. */
     Injected inject(PlannedFault plan, Target target);
   }
 
   /**
-   * Returns a kind that injects an effect into nodes.
+   * Returns a kind that injects an effect into nodes, and has the name of that effect.
    *
    * @param victims selectors to choose from; an empty string stands for one node
    */
   public static FaultKind ofEffect(
-      String name, Effect.Type type, List<String> victims, Function<RandomFault, Effect> effect) {
+      Effect.Type type, List<String> victims, Function<RandomFault, Effect> effect) {
     return new FaultKind(
-        name,
+        type.toString(),
+        type.aliases(),
         random -> {
           String chosen = random.oneOf(victims);
           PlannedFault fault = random.lasting(chosen.isEmpty() ? random.leaderOrNode() : chosen);
@@ -43,22 +76,25 @@ public record FaultKind(
           }
           return parameters instanceof NetworkEffect ? random.maybeRestricted(fault) : fault;
         },
-        (plan, target) -> LinkFaults.effect(type, plan, target));
+        plan -> LinkFaults.effect(type, plan));
   }
 
   /** Returns a kind after which the victims are started again. */
   public FaultKind thenStart() {
     return new FaultKind(
         name,
+        aliases,
         planner,
-        (plan, target) -> {
-          Injected injected = injector.inject(plan, target);
-          return injected.withClear(
-              () -> {
-                injected.clear().run();
-                target.start(injected.victims());
-              });
-        });
+        reader.andThen(
+            fault ->
+                target -> {
+                  Injected injected = fault.inject(target);
+                  return injected.withClear(
+                      () -> {
+                        injected.clear().run();
+                        target.start(injected.victims());
+                      });
+                }));
   }
 
   /**

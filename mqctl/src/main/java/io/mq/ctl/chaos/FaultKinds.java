@@ -41,27 +41,24 @@ public final class FaultKinds {
               "partition",
               random -> random.lasting(random.oneOf(PARTITIONS)),
               LinkFaults::partition),
-          new FaultKind("one-way", FaultKinds::oneWay, LinkFaults::oneWay),
+          FaultKind.withSettings("one-way", FaultKinds::oneWay, LinkFaults::oneWay),
           shape("isolate", Shape.ISOLATE),
           shape("majority-ring", Shape.MAJORITY_RING),
           shape("bridge", Shape.BRIDGE),
           shape("minority-third", Shape.MINORITY_THIRD),
           shape("random-cut", Shape.RANDOM),
-          FaultKind.ofEffect("delay", Effect.Type.DELAY, LINKS, FaultKinds::delay),
+          FaultKind.ofEffect(Effect.Type.DELAY, LINKS, FaultKinds::delay),
+          FaultKind.ofEffect(Effect.Type.DROP, LINKS, random -> new Drop(random.rate(10, 40))),
           FaultKind.ofEffect(
-              "drop", Effect.Type.DROP, LINKS, random -> new Drop(random.rate(10, 40))),
-          FaultKind.ofEffect(
-              "bandwidth",
               Effect.Type.BANDWIDTH,
               LINKS,
               random -> new Bandwidth(10_000 + random.generator().nextLong(200_000))),
-          FaultKind.ofEffect(
-              "reset", Effect.Type.RESET, LINKS, random -> new Reset(random.rate(1, 10))));
+          FaultKind.ofEffect(Effect.Type.RESET, LINKS, random -> new Reset(random.rate(1, 10))));
 
   /** Faults of the clients. */
   public static final List<FaultKind> CLIENT =
       List.of(
-          new FaultKind(
+          FaultKind.withSettings(
               "load",
               random ->
                   random
@@ -70,7 +67,7 @@ public final class FaultKinds {
               ProcessFaults::load),
           new FaultKind(
               "client-pause", random -> random.lasting("all"), ProcessFaults::clientPause),
-          new FaultKind(
+          FaultKind.withSettings(
               "client-timeout",
               random ->
                   random

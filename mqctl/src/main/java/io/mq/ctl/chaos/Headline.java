@@ -21,7 +21,12 @@ import java.util.stream.Stream;
 record Headline(HistoryVerdict history, Timeline timeline, Violation worst) {
 
   String sentence() {
-    return cause() + ": " + pattern() + counts() + ".";
+    return title() + (counts().isEmpty() ? "" : " (" + counts() + ")") + ".";
+  }
+
+  /** Returns the sentence without its counts and its full stop. */
+  String title() {
+    return cause() + ": " + pattern();
   }
 
   private String cause() {
@@ -108,14 +113,15 @@ record Headline(HistoryVerdict history, Timeline timeline, Violation worst) {
         .findFirst();
   }
 
-  private String counts() {
+  /** Returns a text such as {@code 523 doubled, 477 lost}, which may be empty. */
+  String counts() {
     Accounting counts = history.report().accounting();
     List<String> parts = new ArrayList<>();
     add(parts, counts.lost(), "lost");
     add(parts, counts.duplicated(), "doubled");
     add(parts, counts.phantoms(), "invented");
     add(parts, counts.reordered(), "out of order");
-    return parts.isEmpty() ? "" : " (" + String.join(", ", parts) + ")";
+    return String.join(", ", parts);
   }
 
   private static void add(List<String> parts, long count, String what) {

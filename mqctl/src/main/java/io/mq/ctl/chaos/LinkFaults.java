@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos;
 
+import io.mq.ctl.chaos.FaultKind.Fault;
 import io.mq.ctl.chaos.FaultKind.Injected;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.fault.FaultPlan;
@@ -47,22 +48,22 @@ final class LinkFaults {
   }
 
   /** A node can send but not receive, or receive but not send (lesson 8). */
-  static Injected oneWay(PlannedFault plan, Target target) {
-    boolean in = plan.settings().getOrDefault("direction", "in").equals("in");
+  static Fault oneWay(PlannedFault plan) {
+    boolean in = plan.choice("direction", "in", "out").equals("in");
     List<MessageType> types = messages(plan);
     FaultSpec block =
         FaultSpec.network(new Block(), LEASE_MILLIS)
             .with(in ? Direction.IN : Direction.OUT)
             .only(types);
     String lost = types.isEmpty() ? "nothing" : "no " + plan.settings().get(MESSAGES);
-    return inject(block, plan, target, (in ? "receives " : "sends ") + lost);
+    return target -> inject(block, plan, target, (in ? "receives " : "sends ") + lost);
   }
 
   /**
-   * Injects any effect. The settings of the fault are the effect's parameters as in JSON, and for
+   * Reads any effect. The settings of the fault are the effect's parameters as in JSON, and for
    * network effects {@code direction}, {@code peers} and {@code messages}.
    */
-  static Injected effect(Effect.Type type, PlannedFault plan, Target target) {
+  static Fault effect(Effect.Type type, PlannedFault plan) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("effect", type.toString());
     plan.settings().forEach((name, value) -> fields.put(name, jsonValue(name, value)));
@@ -73,8 +74,10 @@ final class LinkFaults {
     } catch (IllegalArgumentException e) {
       throw ClusterException.usage(plan.describe() + ": " + e.getMessage() + ".");
     }
-    FaultSpec seeded = spec.effect().isRandom() ? spec.seeded(target.random().nextLong()) : spec;
-    return inject(seeded, plan, target, spec.effect().describe());
+    return target -> {
+      FaultSpec seeded = spec.effect().isRandom() ? spec.seeded(target.random().nextLong()) : spec;
+      return inject(seeded, plan, target, spec.effect().describe());
+    };
   }
 
   private static Injected inject(FaultSpec spec, PlannedFault plan, Target target, String detail) {

@@ -225,7 +225,7 @@ final class Nemesis {
     List<NodeId> behind = FaultKinds.stopsNodes(plan) ? target.catchUp().unconfirmed() : List.of();
     try {
       Injected injected =
-          target.system().traits().fault(plan.kind()).injector().inject(plan, target);
+          target.system().traits().fault(plan.kind()).reader().apply(plan).inject(target);
       String nodes = names(injected.victims());
       if (injected.victims().isEmpty()) {
         log.accept(plan.describe() + " had no effect");

@@ -80,6 +80,21 @@ public record PlannedFault(
         setting + " of " + kind + " must be " + min + " to " + max + "; got " + text + ".");
   }
 
+  /**
+   * Returns a setting that is one of two words.
+   *
+   * @throws ClusterException if it is another one
+   */
+  public String choice(String setting, String defaultValue, String other) {
+    String word = settings.getOrDefault(setting, defaultValue);
+    if (!word.equals(defaultValue) && !word.equals(other)) {
+      throw ClusterException.usage(
+          "%s of %s must be %s or %s; got \"%s\"."
+              .formatted(setting, kind, defaultValue, other, word));
+    }
+    return word;
+  }
+
   /** Returns a short form for people. */
   String describe() {
     return kind + " " + nodes + (settings.isEmpty() ? "" : " " + settings);

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos;
 
+import io.mq.ctl.chaos.FaultKind.Fault;
 import io.mq.ctl.chaos.FaultKind.Injected;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -32,10 +33,13 @@ final class ProcessFaults {
     return new Injected("paused", paused, () -> target.system().resume(paused));
   }
 
-  static Injected load(PlannedFault plan, Target target) {
+  static Fault load(PlannedFault plan) {
     int clients = plan.number("clients", 16, 1, WorkloadPlan.MAX_CLIENTS);
-    Runnable end = target.load().addClients(clients);
-    return new Injected("serving " + clients + " more clients", target.all(), end);
+    return target ->
+        new Injected(
+            "serving " + clients + " more clients",
+            target.all(),
+            target.load().addClients(clients));
   }
 
   static Injected clientPause(PlannedFault plan, Target target) {
@@ -43,9 +47,12 @@ final class ProcessFaults {
     return new Injected("hear nothing from half of the clients", target.all(), end);
   }
 
-  static Injected clientTimeout(PlannedFault plan, Target target) {
+  static Fault clientTimeout(PlannedFault plan) {
     int millis = plan.number("timeoutMillis", 20, 1, 60_000);
-    Runnable end = target.load().limitTimeout(millis);
-    return new Injected("clients time out after " + millis + " ms", target.all(), end);
+    return target ->
+        new Injected(
+            "clients time out after " + millis + " ms",
+            target.all(),
+            target.load().limitTimeout(millis));
   }
 }

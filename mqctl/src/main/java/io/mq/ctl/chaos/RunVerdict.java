@@ -16,24 +16,43 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The verdict on a run.
  *
  * @param reason one sentence
+ * @param summary the same in parts, for pages
  * @param evidence lines that prove a violation
  * @param hints what the messages of the nodes tell about its cause, in lines
  */
 public record RunVerdict(
     Status status,
     String reason,
+    Summary summary,
     List<String> evidence,
     List<String> hints,
     HistoryVerdict history,
     Facts facts) {
+
+  /**
+   * The verdict for a page.
+   *
+   * @param title a short sentence
+   * @param detail what stands below it; may be empty
+   */
+  public record Summary(String title, String detail) {
+
+    private static Summary of(Breach breach) {
+      String words = breach.kind().name().replace('_', ' ');
+      return new Summary(words.charAt(0) + words.substring(1).toLowerCase(Locale.ROOT) + ".", "");
+    }
+  }
 
   /** The result of a run. */
   public enum Status {
@@ -118,7 +137,7 @@ public record RunVerdict(
           .findFirst()
           .map(
               fault ->
-                  " This may be due to slow catching up: %s was stopped when %s had not shown that it had its data back."
+                  "This may be due to slow catching up: %s was stopped when %s had not shown that it had its data back."
                       .formatted(Nemesis.names(fault.victims()), Nemesis.names(fault.behind())));
     }
 
@@ -156,19 +175,28 @@ public record RunVerdict(
     List<String> hints = new ArrayList<>();
     List<Breach> breaches = new ArrayList<>(facts.breaches());
     String reason;
+    Summary summary;
     Optional<Breach> failure =
         breaches.stream().filter(breach -> breach.kind() == Kind.PROGRAM_FAILED).findFirst();
     if (failure.isPresent()) {
       // Whatever else is wrong may follow from it.
       breaches.remove(failure.get());
       reason = failure.get().describe();
+      summary = Summary.of(failure.get());
       history
           .worst()
           .ifPresent(worst -> evidence.add("also " + new Verdict.Violated(worst).reason()));
     } else if (history.worst().isPresent()) {
       Violation worst = history.worst().get();
-      reason =
-          new Headline(history, timeline, worst).sentence() + facts.slowCatchUp(worst).orElse("");
+      Headline headline = new Headline(history, timeline, worst);
+      Optional<String> caveat = facts.slowCatchUp(worst);
+      reason = headline.sentence() + caveat.map(text -> " " + text).orElse("");
+      summary =
+          new Summary(
+              headline.title() + ".",
+              Stream.concat(Stream.of(headline.counts()), caveat.stream())
+                  .filter(part -> !part.isEmpty())
+                  .collect(Collectors.joining(". ")));
       evidence.add(new Verdict.Violated(worst).reason());
       evidence.addAll(history.evidence());
       evidence.addAll(leaders(timeline, worst));
@@ -176,26 +204,30 @@ public record RunVerdict(
     } else if (!breaches.isEmpty()) {
       Breach first = breaches.removeFirst();
       reason = first.describe();
+      summary = Summary.of(first);
       timeline.leadersDuring(first.nanos(), first.nanos()).stream()
           .map(Leader::describe)
           .forEach(evidence::add);
     } else {
-      Optional<String> doubt =
-          doubt(
-              history,
-              facts,
-              timeline.nodes().size(),
-              needsNoNetwork(folder, events, facts, timeline));
-      return new RunVerdict(
-          doubt.isPresent() ? Status.UNDECIDED : Status.OK,
-          doubt.orElseGet(() -> summary(history, facts)),
-          List.of(),
-          List.of(),
-          history,
-          facts);
+      int nodes = timeline.nodes().size();
+      boolean needsNoNetwork = needsNoNetwork(folder, events, facts, timeline);
+      return withoutViolation(history, facts, doubt(history, facts, nodes, needsNoNetwork));
     }
     breaches.forEach(more -> evidence.add("also " + more.describe()));
-    return new RunVerdict(Status.VIOLATION, reason, evidence, hints, history, facts);
+    return new RunVerdict(Status.VIOLATION, reason, summary, evidence, hints, history, facts);
+  }
+
+  private static RunVerdict withoutViolation(HistoryVerdict history, Facts facts, Optional<String> doubt) {
+    if (doubt.isPresent()) {
+      Summary summary = new Summary("This run proves nothing.", doubt.get());
+      return new RunVerdict(
+          Status.UNDECIDED, doubt.get(), summary, List.of(), List.of(), history, facts);
+    }
+    // A page has the numbers of the faults in a table.
+    String checked = history.report().verdict().reason();
+    Summary summary = new Summary("No violation.", checked + remarks(history, facts));
+    String reason = checked + "; " + facts.describeFaults() + remarks(history, facts);
+    return new RunVerdict(Status.OK, reason, summary, List.of(), List.of(), history, facts);
   }
 
   /** Returns who led while the operations of the violation were running. */
@@ -270,11 +302,8 @@ public record RunVerdict(
             + recovery.problem();
   }
 
-  private static String summary(HistoryVerdict history, Facts facts) {
-    return history.report().verdict().reason()
-        + "; "
-        + facts.describeFaults()
-        + (!facts.schedule().faults().isEmpty() && history.history().doneDuringFaults() == 0
+  private static String remarks(HistoryVerdict history, Facts facts) {
+    return (!facts.schedule().faults().isEmpty() && history.history().doneDuringFaults() == 0
             ? "; nothing was acknowledged while a fault was active"
             : "")
         + facts.recovery().map(it -> "; recovered in " + it.millis() + " ms").orElse("");
@@ -339,6 +368,7 @@ public record RunVerdict(
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("verdict", status.name());
     map.put("reason", reason);
+    map.put("headline", Json.fields(summary));
     map.put("kinds", kinds());
     map.put("evidence", evidence);
     map.put("hints", hints);

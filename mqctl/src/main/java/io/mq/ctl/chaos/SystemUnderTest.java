@@ -68,7 +68,7 @@ public interface SystemUnderTest extends AutoCloseable {
      */
     FaultKind fault(String name) {
       return faults.stream()
-          .filter(kind -> kind.name().equals(name))
+          .flatMap(kind -> kind.named(name).stream())
           .findFirst()
           .orElseThrow(
               () ->
@@ -81,16 +81,17 @@ public interface SystemUnderTest extends AutoCloseable {
     }
 
     /**
-     * Checks that the system supports all faults of a schedule.
+     * Checks that the system supports all faults of a schedule, and that their settings are valid.
      *
      * @throws ClusterException if it does not
      */
     public void require(Schedule schedule) {
       for (PlannedFault fault : schedule.faults()) {
-        var _ = fault(fault.kind());
+        FaultKind kind = fault(fault.kind());
         if (fault.settings().containsKey(LinkFaults.MESSAGES)) {
           requireSelectable(fault);
         }
+        var _ = kind.reader().apply(fault);
       }
     }
 

@@ -55,7 +55,13 @@ record ReportData(String journal, String run) {
     Map<String, Object> run = new LinkedHashMap<>();
     run.put("name", folder.path().toAbsolutePath().normalize().getFileName().toString());
     run.put("verdict", verdict.text("verdict", ""));
-    run.put("reason", verdict.text("reason", "The run did not finish."));
+    // Earlier releases wrote only the reason.
+    run.put(
+        "headline",
+        verdict.has("headline")
+            ? verdict.object("headline").fields()
+            : Json.object(
+                "title", verdict.text("verdict", "The run did not finish."), "detail", verdict.text("reason", "")));
     run.put("command", verdict.has("run") ? verdict.object("run").text("command", "") : "");
     run.put("schedule", Files.exists(folder.schedule()) ? Files.readString(folder.schedule()) : "");
     run.put("counts", counts(verdict));

@@ -7,7 +7,6 @@ import io.mq.ctl.chaos.PlannedFault;
 import io.mq.ctl.chaos.RandomFault;
 import io.mq.ctl.chaos.SystemUnderTest;
 import io.mq.ctl.chaos.Target;
-import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.NodeHealth;
 import io.mq.ctl.cluster.Threads;
 import io.mq.ctl.fault.FaultPlan;
@@ -49,7 +48,8 @@ final class MqnodeFaults {
       List.of(
           own("power-loss", RandomFault::onProcesses, MqnodeFaults::powerLoss),
           own("wipe", MqnodeFaults::planWipe, MqnodeFaults::wipe),
-          own("membership", MqnodeFaults::planMembership, MqnodeFaults::membership),
+          FaultKind.withSettings(
+              "membership", MqnodeFaults::planMembership, MqnodeFaults::membership),
           own("transfer", random -> random.instant("leader"), MqnodeFaults::transfer),
           own(
               "election",
@@ -61,31 +61,24 @@ final class MqnodeFaults {
               random -> random.lasting(random.node()),
               MqnodeFaults::staleCandidate),
           FaultKind.ofEffect(
-              "duplicate",
               Effect.Type.DUPLICATE,
               FaultKinds.LINKS,
               random -> new Duplicate(random.rate(10, 50))),
           FaultKind.ofEffect(
-              "reorder",
               Effect.Type.REORDER,
               FaultKinds.LINKS,
               random -> new Reorder(random.rate(10, 50), Reorder.DEFAULT_DELAY_MILLIS)),
-          FaultKind.ofEffect("disk-slow", Effect.Type.SLOW_FORCE, NODES, MqnodeFaults::slowDisk),
-          FaultKind.ofEffect("disk-full", Effect.Type.FULL_DISK, NODES, _ -> new FullDisk()),
-          FaultKind.ofEffect("disk-fail", Effect.Type.FAIL_FORCE, NODE, _ -> new FailForce(1))
-              .thenStart(),
-          FaultKind.ofEffect("torn-tail", Effect.Type.TORN_TAIL, NODE, _ -> new TornTail())
-              .thenStart(),
-          FaultKind.ofEffect(
-                  "bit-flip", Effect.Type.BIT_FLIP, NODE, random -> new BitFlip(random.rate(1, 5)))
+          FaultKind.ofEffect(Effect.Type.SLOW_FORCE, NODES, MqnodeFaults::slowDisk),
+          FaultKind.ofEffect(Effect.Type.FULL_DISK, NODES, _ -> new FullDisk()),
+          FaultKind.ofEffect(Effect.Type.FAIL_FORCE, NODE, _ -> new FailForce(1)).thenStart(),
+          FaultKind.ofEffect(Effect.Type.TORN_TAIL, NODE, _ -> new TornTail()).thenStart(),
+          FaultKind.ofEffect(Effect.Type.BIT_FLIP, NODE, random -> new BitFlip(random.rate(1, 5)))
               .thenStart(),
           FaultKind.ofEffect(
-              "clock-drift",
               Effect.Type.CLOCK_DRIFT,
               NODES,
               random -> new ClockDrift(random.oneOf(List.of(0.25, 0.5, 2.0, 4.0)))),
           FaultKind.ofEffect(
-              "clock-jump",
               Effect.Type.CLOCK_JUMP,
               NODES,
               random -> new ClockJump(random.oneOf(List.of(-2_000L, 500L, 2_000L, 10_000L)))));
@@ -135,22 +128,17 @@ final class MqnodeFaults {
   }
 
   /** Adds a node and removes it at the end, or removes nodes and adds new ones at the end. */
-  private static Injected membership(PlannedFault plan, Target target, Mqnode system) {
-    Members members = system.members();
-    String change = plan.settings().getOrDefault("change", "remove");
-    return switch (change) {
-      case "add" -> {
+  private static FaultKind.Fault membership(PlannedFault plan) {
+    boolean adds = plan.choice("change", "remove", "add").equals("add");
+    return target -> {
+      Members members = ((Mqnode) target.system()).members();
+      if (adds) {
         NodeId added = members.add();
-        yield new Injected("added", List.of(added), () -> members.remove(added), true);
+        return new Injected("added", List.of(added), () -> members.remove(added), true);
       }
-      case "remove" -> {
-        List<NodeId> removed = target.select(plan.nodes());
-        removed.forEach(members::remove);
-        yield new Injected("removed", removed, () -> removed.forEach(members::replace), true);
-      }
-      default ->
-          throw ClusterException.usage(
-              "change of membership must be add or remove; got \"" + change + "\".");
+      List<NodeId> removed = target.select(plan.nodes());
+      removed.forEach(members::remove);
+      return new Injected("removed", removed, () -> removed.forEach(members::replace), true);
     };
   }
 

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -126,6 +127,13 @@ class RunVerdictTest {
     assertEquals(Status.VIOLATION, verdict.status());
     assertEquals(
         "After kill of n1: messages came out that were never put (1 invented).", verdict.reason());
+    assertEquals(
+        Map.of(
+            "title",
+            "After kill of n1: messages came out that were never put.",
+            "detail",
+            "1 invented"),
+        verdict.asMap().get("headline"));
     String evidence = String.join("\n", verdict.evidence());
     assertTrue(evidence.startsWith("PHANTOM in topic q: "), evidence);
     assertTrue(evidence.contains("c2 get from q on n2"), evidence);
@@ -143,6 +151,7 @@ class RunVerdictTest {
 
     assertEquals(Status.VIOLATION, verdict.status());
     assertEquals("STATE_DIVERGED at 0.00 ms: n2 differs", verdict.reason());
+    assertEquals("State diverged.", verdict.summary().title());
   }
 
   @Test

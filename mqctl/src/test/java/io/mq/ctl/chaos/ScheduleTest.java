@@ -15,6 +15,7 @@ import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.systems.Systems;
 import io.mq.ctl.trigger.Facts;
 import io.mq.shared.config.ConfigException;
+import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.NodeId;
@@ -27,9 +28,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
+
+  private static final FaultKind SLOW_DISK =
+      FaultKind.ofEffect(
+          Effect.Type.SLOW_FORCE, List.of("leader"), _ -> new Effect.SlowForce(5, 0));
 
   private static final Traits FIVE = Systems.traits(5, Optional.empty(), QueueWorkload.QUEUE);
 
@@ -151,7 +157,7 @@ class ScheduleTest {
         new Target(new FakeSystem(false), null, new Random(1), plans -> active.addAll(plans));
 
     PlannedFault fault = schedule.faults().getFirst();
-    target.system().traits().fault(fault.kind()).injector().inject(fault, target);
+    target.system().traits().fault(fault.kind()).reader().apply(fault).inject(target);
 
     List<FaultSpec> specs = active.getFirst().specs().get(new NodeId(1));
     assertTrue(
@@ -169,6 +175,39 @@ class ScheduleTest {
     assertEquals(
         List.of("leader", "minority", "n1", "n2", "n3", "n4", "n5"),
         schedule.faults().stream().map(PlannedFault::nodes).distinct().sorted().toList());
+  }
+
+  @Test
+  void invalid_settings_are_refused_before_a_run_begins() throws Exception {
+    Traits mqnode =
+        new Traits(3, Stream.concat(FaultKinds.ALL.stream(), Stream.of(SLOW_DISK)).toList(), true);
+    for (String fault :
+        List.of(
+            "one-way, direction: up",
+            "load, clients: 0",
+            "delay, delayMillis: soon",
+            "disk-slow, rate: 1")) {
+      Schedule schedule = ScheduleFile.parse("duration: 9s\nfaults: [{kind: " + fault + "}]");
+
+      ClusterException refused =
+          assertThrows(ClusterException.class, () -> mqnode.require(schedule), fault);
+      assertTrue(
+          refused.getMessage().matches(".*(direction|clients|delayMillis).*"),
+          refused.getMessage());
+    }
+  }
+
+  @Test
+  void both_names_of_a_fault_give_the_same_schedule_under_the_name_that_was_asked_for() {
+    Traits disks = new Traits(3, List.of(SLOW_DISK), true);
+
+    Schedule old = ScheduleGenerator.generate(1, List.of("disk-slow"), disks, 1_000, 9_000);
+    Schedule same = ScheduleGenerator.generate(1, List.of("slow-force"), disks, 1_000, 9_000);
+
+    disks.require(old);
+    assertEquals("disk-slow", old.faults().getFirst().kind());
+    assertEquals(
+        ScheduleFile.write(same), ScheduleFile.write(old).replace("disk-slow", "slow-force"));
   }
 
   @Test

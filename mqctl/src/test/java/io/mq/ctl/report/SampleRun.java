@@ -85,6 +85,7 @@ final class SampleRun {
     return """
     {"verdict":"VIOLATION",
      "reason":"After pause of n1: messages came out twice (1 doubled).",
+     "headline":{"title":"After pause of n1: messages came out twice.","detail":"1 doubled"},
      "violations":[{"kind":"DUPLICATE","topic":"q","explanation":"m50 came out twice","ops":[%d,%d],"sub_history":[%d,%d,%d]}],
      "findings":[{"kind":"TWO_LEADERS","explanation":"n1 and n2 led term 4","time":4600000000}],
      "run":{"command":"mqctl chaos run -n 3 --seed 5"}}

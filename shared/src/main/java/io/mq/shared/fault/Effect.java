@@ -177,6 +177,16 @@ public sealed interface Effect {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** Returns the other names of this effect, which chaos runs of earlier releases used. */
+    public List<String> aliases() {
+      return switch (this) {
+        case SLOW_FORCE -> List.of("disk-slow");
+        case FAIL_FORCE -> List.of("disk-fail");
+        case FULL_DISK -> List.of("disk-full");
+        default -> List.of();
+      };
+    }
+
     /** Returns true for effects on the messages between nodes, not on the nodes themselves. */
     public boolean affectsLinks() {
       return NetworkEffect.class.isAssignableFrom(implementation);
@@ -184,7 +194,7 @@ public sealed interface Effect {
 
     static Effect read(String name, FaultFields parameters) {
       for (Type type : values()) {
-        if (type.toString().equals(name)) {
+        if (type.toString().equals(name) || type.aliases().contains(name)) {
           return type.reader.apply(parameters);
         }
       }

@@ -34,18 +34,6 @@ const sentence = (text) => text && `${capital(inSeconds(text)).replace(/\.$/, ''
 /** Operations begin with the name of a client. */
 const told = ({kind, says}) => kind === 'operation' ? inSeconds(says) : sentence(says);
 
-/** Returns the verdict as a headline and what follows from it. */
-function headline({verdict, reason}) {
-  const [, says, counts] = /^(.*?)(?: \(([^)]*)\))?\.$/.exec(reason) || [];
-  const [, kind] = /^([A-Z_]+) (?:at|in) /.exec(reason) || [];
-  // The numbers of faults are in the record below, the explanation in the close-up.
-  if (verdict === 'OK') return ['No violation.', reason.replace(/; effective faults: [^;]*/, '')];
-  if (verdict === 'VIOLATION' && kind) return [`${capital(kind.toLowerCase().replace(/_/g, ' '))}.`, ''];
-  if (verdict === 'VIOLATION' && says) return [`${says}.`, counts || ''];
-  if (verdict === 'UNDECIDED') return ['This run proves nothing.', reason];
-  return [reason, ''];
-}
-
 class Report {
   constructor() {
     this.run = JSON.parse(byId('data').textContent);
@@ -64,7 +52,7 @@ class Report {
 
   showRecord() {
     const {run} = this;
-    const [says, why] = headline(run);
+    const {title: says, detail: why} = run.headline;
     document.title = `${says} ${run.name}`;
     byId('run').textContent = run.name;
     byId('says').textContent = says;
