@@ -217,7 +217,8 @@ public record RunVerdict(
     return new RunVerdict(Status.VIOLATION, reason, summary, evidence, hints, history, facts);
   }
 
-  private static RunVerdict withoutViolation(HistoryVerdict history, Facts facts, Optional<String> doubt) {
+  private static RunVerdict withoutViolation(
+      HistoryVerdict history, Facts facts, Optional<String> doubt) {
     if (doubt.isPresent()) {
       Summary summary = new Summary("This run proves nothing.", doubt.get());
       return new RunVerdict(

@@ -61,7 +61,10 @@ record ReportData(String journal, String run) {
         verdict.has("headline")
             ? verdict.object("headline").fields()
             : Json.object(
-                "title", verdict.text("verdict", "The run did not finish."), "detail", verdict.text("reason", "")));
+                "title",
+                verdict.text("verdict", "The run did not finish."),
+                "detail",
+                verdict.text("reason", "")));
     run.put("command", verdict.has("run") ? verdict.object("run").text("command", "") : "");
     run.put("schedule", Files.exists(folder.schedule()) ? Files.readString(folder.schedule()) : "");
     run.put("counts", counts(verdict));

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A client of a system whose followers refuse requests. It stays with a node for as long as that
- * accepts them, so that a stale leader is still found out.
+ * A client of a system whose followers refuse requests. It asks its own node first each time, so
+ * that a stale leader, or a follower that answers after all, is still found out.
  */
 final class LeaderClient implements Client {
 
@@ -20,10 +20,11 @@ final class LeaderClient implements Client {
 
   private final Function<String, Client> clients;
   private final Supplier<Optional<String>> leader;
-  private String node;
+  private final String node;
+  private Optional<String> knownLeader = Optional.empty();
 
   /**
-   * Creates a client that begins with a node.
+   * Creates a client of a node.
    *
    * @param clients returns a client of a node; all of them share one program
    */
@@ -41,12 +42,14 @@ final class LeaderClient implements Client {
     if (reply.outcome() != Operation.Outcome.FAIL || !reply.error().startsWith(UNAVAILABLE)) {
       return reply;
     }
-    String refusing = node;
-    node = leader.get().orElse(node);
+    Optional<String> other = knownLeader.or(leader).filter(each -> !each.equals(node));
     long leftMillis = timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-    return node.equals(refusing) || leftMillis <= 0
-        ? reply
-        : clients.apply(node).invoke(request, (int) leftMillis);
+    if (other.isEmpty() || leftMillis <= 0) {
+      return reply;
+    }
+    Reply second = clients.apply(other.get()).invoke(request, (int) leftMillis);
+    knownLeader = second.isOk() ? other : Optional.empty();
+    return second;
   }
 
   @Override

@@ -68,10 +68,12 @@ class SystemsIT {
     assertEquals(0, run.status(), run.toString());
     assertTrue(run.out().contains("all linearizable; effective faults: 1 isolate"), run.toString());
     History history = HistoryReader.read(folder.resolve("latest/history.jsonl"));
-    // Clients that began with a standby have moved to the primary.
+    // The last reads, which the standbys refuse, have gone to the primary.
     assertTrue(
         history.operations().stream()
-            .anyMatch(each -> each.process().startsWith("c2") && "n1".equals(each.node())));
+            .noneMatch(
+                each ->
+                    each.process().startsWith("drain") && each.outcome() != Operation.Outcome.OK));
     FaultEvent begin = history.faults().getFirst();
     assertEquals(
         List.of(),
