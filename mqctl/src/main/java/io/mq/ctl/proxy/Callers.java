@@ -61,16 +61,24 @@ final class Callers {
   /** Returns who has connected from one port to another; empty if that cannot be found out. */
   Optional<Owner> identify(int port, int to) {
     for (int i = 0; i < ATTEMPTS; i++) {
-      Optional<Owner> owner =
-          Sockets.all().stream()
-              .filter(socket -> socket.localPort() == port && socket.remotePort() == to)
-              .findFirst()
-              .flatMap(this::owner);
+      Optional<Owner> owner = socket(port, to).flatMap(this::owner);
       if (owner.isPresent()) {
         return owner;
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns true if whoever has connected from one port to another has closed its socket. */
+  static boolean hasHungUp(int port, int to) {
+    // Where no sockets can be seen at all, not even that of the proxy, nothing is known.
+    return socket(port, to).isEmpty() && socket(to, 0).isPresent();
+  }
+
+  private static Optional<Sockets.Entry> socket(int port, int to) {
+    return Sockets.all().stream()
+        .filter(socket -> socket.localPort() == port && socket.remotePort() == to)
+        .findFirst();
   }
 
   private Optional<Owner> owner(Sockets.Entry socket) {

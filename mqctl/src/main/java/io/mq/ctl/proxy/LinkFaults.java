@@ -38,6 +38,9 @@ public final class LinkFaults implements AutoCloseable {
   /** Limits the bytes that delays buffer for all connections. */
   static final int MAX_DELAYED_BYTES = 64 << 20;
 
+  /** Limits the connections in {@link #holdUntilUndisturbed}. */
+  static final int MAX_HELD = 8;
+
   /**
    * The combined effect of all faults on the next piece of a stream.
    *
@@ -73,6 +76,7 @@ public final class LinkFaults implements AutoCloseable {
   private final Map<ActiveFault, RandomGenerator> randoms = new WeakHashMap<>();
   private final boolean seesMessages;
   private volatile boolean carriedTraffic;
+  private int held;
 
   /** Creates the faults of proxies, which cannot tell messages apart. */
   public LinkFaults(Collection<NodeId> nodes, BiConsumer<NodeId, String> log) {
@@ -183,6 +187,28 @@ public final class LinkFaults implements AutoCloseable {
   /** Records that a node has exchanged data with a caller that may be any other node. */
   void doubtAll(NodeId node, String reason) {
     tables.keySet().forEach(other -> doubt(node, other, reason));
+  }
+
+  /**
+   * Holds a connection whose caller hung up before it could be identified, as a node does that is
+   * killed or times out, until no fault concerns the target. Its data then escapes none.
+   *
+   * @return false, at once, if that happens so often that holding all would be a fault of its own
+   */
+  synchronized boolean holdUntilUndisturbed(NodeId target) throws InterruptedException {
+    if (held == MAX_HELD) {
+      return false;
+    }
+    held++;
+    try {
+      while (tables.keySet().stream()
+          .anyMatch(other -> !affecting(other, target, Optional.empty()).isEmpty())) {
+        wait();
+      }
+      return true;
+    } finally {
+      held--;
+    }
   }
 
   /** Waits until some fault is active. */

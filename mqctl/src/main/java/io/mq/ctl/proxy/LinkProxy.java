@@ -95,9 +95,19 @@ final class LinkProxy implements AutoCloseable {
     if (!link.from().equals(link.to())) {
       return Optional.of(link.from());
     }
-    return callers
-        .identify(source.getPort(), source.getLocalPort())
-        .map(owner -> owner.node().orElse(link.to()));
+    Optional<Callers.Owner> owner = callers.identify(source.getPort(), source.getLocalPort());
+    if (owner.isPresent()) {
+      return Optional.of(owner.get().node().orElse(link.to()));
+    }
+    try {
+      boolean isHarmless =
+          Callers.hasHungUp(source.getPort(), source.getLocalPort())
+              && faults.holdUntilUndisturbed(link.to());
+      return isHarmless ? Optional.of(link.to()) : Optional.empty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
   }
 
   private void pauseUnlessClosed() {

@@ -20,7 +20,11 @@ import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -112,6 +116,27 @@ class LinkFaultsTest {
 
     assertTrue(passed.await(5, TimeUnit.SECONDS));
     waiting.join();
+  }
+
+  @Test
+  void a_few_callers_that_hung_up_unidentified_wait_for_the_end_of_the_fault() throws Exception {
+    faults.add(N1, List.of(FaultSpec.network(new Block(), 600_000)));
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      CompletionService<Boolean> callers = new ExecutorCompletionService<>(threads);
+      for (int i = 0; i <= LinkFaults.MAX_HELD; i++) {
+        var _ = callers.submit(() -> faults.holdUntilUndisturbed(N2));
+      }
+
+      boolean first = callers.take().get();
+      boolean areOthersHeld = callers.poll() == null;
+      faults.of(N1).clearAll();
+
+      assertFalse(first, "one too many");
+      assertTrue(areOthersHeld);
+      for (int i = 0; i < LinkFaults.MAX_HELD; i++) {
+        assertTrue(callers.take().get());
+      }
+    }
   }
 
   @Test
