@@ -70,6 +70,7 @@ final class StatusCommands {
       ClusterState saved = cluster.state();
       saved.program().ifPresent(program -> noteProxies(saved.host(), program));
       health.pendingUpgrade().ifPresent(this::note);
+      health.nodes().forEach(node -> node.diskFindings().forEach(this::note));
       if (health.leader().isEmpty()) {
         note("There is no leader.");
         return ExitCode.UNREACHABLE;

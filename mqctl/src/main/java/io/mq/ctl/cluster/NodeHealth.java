@@ -2,6 +2,8 @@ package io.mq.ctl.cluster;
 
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -49,6 +51,31 @@ public record NodeHealth(
   /** Returns true if the node has lost data, and does not vote until it is repaired. */
   public boolean isRepairing() {
     return state.filter(known -> known.damage() != null).isPresent();
+  }
+
+  /** Returns a sentence for each damage that the node has found on its disk. */
+  public List<String> diskFindings() {
+    List<String> findings = new ArrayList<>();
+    state
+        .map(AdminState::damage)
+        .ifPresent(
+            damage ->
+                findings.add(
+                    "%s has lost data and does not vote until a leader has repaired it: %s."
+                        .formatted(id(), damage)));
+    for (String damage : state.map(AdminState::damagedFiles).orElse(List.of())) {
+      findings.add(
+          "%s has a damaged file, which it repairs from its memory or from another node: %s."
+              .formatted(id(), damage));
+    }
+    state
+        .map(AdminState::repairedDamage)
+        .ifPresent(
+            damage ->
+                findings.add(
+                    "%s has repaired damage since it started, so check its disk: %s."
+                        .formatted(id(), damage)));
+    return findings;
   }
 
   /** Returns the role in lower case, {@code repairing}, or a dash if it is unknown. */

@@ -142,10 +142,8 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       NodeId id = node.id();
       if (node.isRepairing()) {
         repairing.add(id);
-        reasons.add(
-            "%s has lost data and does not vote until a leader has repaired it: %s."
-                .formatted(id, node.state().orElseThrow().damage()));
       }
+      reasons.addAll(node.diskFindings());
       long millis = node.state().map(AdminState::slowForceMillis).orElse(0L);
       if (millis > 0) {
         slow.add(id);
@@ -167,8 +165,8 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     private void addRefusal(NodeId id, String code) {
       if (code.equals(ErrorCode.DISK_FULL.name())) {
         reasons.add(
-            ("The disk of %s is nearly full: as leader it rejects puts with DISK_FULL until"
-                    + " messages are taken or you free some space.")
+            ("The disk of %s is nearly full: as leader it hands over to a node with room, or"
+                 + " rejects puts with DISK_FULL until messages are taken or you free some space.")
                 .formatted(id));
       } else if (code.equals(ErrorCode.BUSY.name())) {
         reasons.add(

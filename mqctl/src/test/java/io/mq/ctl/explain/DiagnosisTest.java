@@ -33,6 +33,8 @@ class DiagnosisTest {
   private long slowForceMillis;
   private String version = "0.1.0 (format 4)";
   private String refuses;
+  private List<String> damagedFiles = List.of();
+  private String repairedDamage;
 
   DiagnosisTest() {
     for (int number = 1; number <= NODES; number++) {
@@ -90,7 +92,9 @@ class DiagnosisTest {
             links,
             0,
             "",
-            damage);
+            damage,
+            damagedFiles,
+            repairedDamage);
     put(number, Condition.UP, Optional.of(state), "");
   }
 
@@ -193,6 +197,22 @@ class DiagnosisTest {
     assertEquals(
         "n1 has lost data and does not vote until a leader has repaired it: the log is damaged.",
         diagnosis.reasons().get(1));
+  }
+
+  @Test
+  void damaged_files_are_named_while_their_node_still_votes() {
+    damagedFiles = List.of("kept-0000000002.log at byte 0: the file is missing");
+    repairedDamage = "origin at byte 0: the file is missing";
+    up(1, "LEADER", 4, 100);
+
+    assertTrue(diagnose().serves());
+    assertEquals(
+        List.of(
+            "n1 has a damaged file, which it repairs from its memory or from another node:"
+                + " kept-0000000002.log at byte 0: the file is missing.",
+            "n1 has repaired damage since it started, so check its disk: origin at byte 0: the file"
+                + " is missing."),
+        diagnose().reasons().subList(1, 3));
   }
 
   @Test

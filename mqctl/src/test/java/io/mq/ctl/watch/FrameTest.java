@@ -65,6 +65,8 @@ class FrameTest {
         List.of(),
         faults,
         "",
+        null,
+        List.of(),
         null);
   }
 

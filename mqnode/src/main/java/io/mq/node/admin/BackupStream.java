@@ -2,12 +2,16 @@ package io.mq.node.admin;
 
 import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.DisconnectWatch;
 import io.mq.node.runtime.Backup;
+import io.mq.node.runtime.SnapshotFiles;
 import io.mq.shared.backup.BackupWriter;
+import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** Sends a backup to a client, for at most {@value #MAX_MINUTES} minutes. */
 final class BackupStream extends OutputStream {
@@ -37,16 +41,31 @@ final class BackupStream extends OutputStream {
     return Math.min(Integer.parseInt(asked), BackupWriter.NEWEST_VERSION);
   }
 
+  /**
+   * Sends a backup. If it fails after the status has gone out, the connection is aborted within a
+   * chunked body, which every HTTP client reports as an error.
+   *
+   * @throws ApiException if it fails before
+   */
   static void send(Context ctx, Backup state) throws ApiException {
     int version = version(ctx);
+    ctx.header("Transfer-Encoding", "chunked");
     ctx.contentType("application/octet-stream");
     try {
       BackupWriter backup =
           new BackupWriter(new BackupStream(ctx.res().getOutputStream()), Instant.now(), version);
-      state.writeTo(backup);
+      state.writeTo(
+          backup,
+          () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SnapshotFiles.REREAD_MILLIS)));
       backup.finish();
     } catch (IOException e) {
-      // The client is gone or too slow. Its copy lacks the last line, so it is invalid.
+      if (ctx.res().isCommitted()) {
+        DisconnectWatch.abort(ctx, e);
+        return;
+      }
+      ctx.res().reset();
+      throw new ApiException(
+          ErrorCode.INTERNAL, "the backup failed: " + e.getMessage() + "; see mqctl explain");
     }
   }
 

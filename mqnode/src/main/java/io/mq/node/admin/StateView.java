@@ -77,7 +77,13 @@ final class StateView {
         known.keySet().stream().filter(peer -> !peer.equals(info.node())).map(this::link).toList(),
         faults.list().size(),
         info.dataDirectory(),
-        raft.repairing() ? info.lost().orElse("the disk has lost data") : null);
+        raft.repairing() ? info.lost().orElse("the disk has lost data") : null,
+        status.disk().damaged(),
+        status
+            .disk()
+            .lastRepaired()
+            .or(() -> info.lost().filter(_ -> !raft.repairing()))
+            .orElse(null));
   }
 
   private AdminState.Link link(NodeId peer) {

@@ -130,8 +130,10 @@ public final class MessageCodec {
       case APPEND_ACCEPTED, APPEND_REJECTED, REPAIRING -> Optional.of(MessageType.APPEND_REPLY);
       case TIMEOUT_NOW -> Optional.of(MessageType.TIMEOUT_NOW);
       case REPAIRED -> Optional.of(MessageType.REPAIRED);
-      case SnapshotCodec.PIECE, SnapshotCodec.KEPT -> Optional.of(MessageType.SNAPSHOT);
-      case SnapshotCodec.WANTED -> Optional.of(MessageType.SNAPSHOT_REPLY);
+      case SnapshotCodec.PIECE, SnapshotCodec.KEPT, SnapshotCodec.FETCHED, SnapshotCodec.HEALTH ->
+          Optional.of(MessageType.SNAPSHOT);
+      case SnapshotCodec.WANTED, SnapshotCodec.FETCH, SnapshotCodec.HEALTH_QUERY ->
+          Optional.of(MessageType.SNAPSHOT_REPLY);
       default -> Optional.empty();
     };
   }

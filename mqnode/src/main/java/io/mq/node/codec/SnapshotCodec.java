@@ -21,6 +21,10 @@ public final class SnapshotCodec {
   static final byte PIECE = 48;
   static final byte WANTED = 49;
   static final byte KEPT = 50;
+  static final byte FETCH = 51;
+  static final byte FETCHED = 52;
+  static final byte HEALTH_QUERY = 53;
+  static final byte HEALTH = 54;
 
   private SnapshotCodec() {}
 
@@ -30,7 +34,7 @@ public final class SnapshotCodec {
       return false;
     }
     byte type = Frame.typeAt(bytes, bytes.position());
-    return type == PIECE || type == WANTED || type == KEPT;
+    return type >= PIECE && type <= HEALTH;
   }
 
   /** Encodes a message. */
@@ -59,6 +63,21 @@ public final class SnapshotCodec {
         frame.putLong(kept.value()).putLong(offset);
         yield Frame.seal(frame);
       }
+      case RepairMessage.Fetch(long after, long last) ->
+          Frame.seal(Frame.allocate(FETCH, 2 * Long.BYTES).putLong(after).putLong(last));
+      case RepairMessage.Fetched(long after, long upTo, List<Entry> entries) -> {
+        int size = entries.stream().mapToInt(Entry::sizeBytes).sum();
+        ByteBuffer frame =
+            Frame.allocate(FETCHED, 2 * Long.BYTES + size).putLong(after).putLong(upTo);
+        entries.forEach(entry -> frame.put(entry.frame()));
+        yield Frame.seal(frame);
+      }
+      case RepairMessage.HealthQuery() -> Frame.seal(Frame.allocate(HEALTH_QUERY, 0));
+      case RepairMessage.Health(boolean isIntact, boolean hasRoom) ->
+          Frame.seal(
+              Frame.allocate(HEALTH, 2)
+                  .put((byte) (isIntact ? 1 : 0))
+                  .put((byte) (hasRoom ? 1 : 0)));
     };
   }
 
@@ -88,6 +107,10 @@ public final class SnapshotCodec {
                 new LogIndex(in.getLong()),
                 new LogIndex(in.getLong()),
                 in.getLong());
+        case FETCH -> new RepairMessage.Fetch(in.getLong(), in.getLong());
+        case FETCHED -> new RepairMessage.Fetched(in.getLong(), in.getLong(), readEntries(in));
+        case HEALTH_QUERY -> new RepairMessage.HealthQuery();
+        case HEALTH -> new RepairMessage.Health(in.get() == 1, in.get() == 1);
         default -> throw new UnreadableException("unknown message type " + type);
       };
     } catch (BufferUnderflowException e) {

@@ -11,7 +11,8 @@ import java.util.List;
  * Messages of a snapshot transfer. The receiver requests one piece at a time, so that it is never
  * overloaded and an interrupted transfer can resume.
  */
-public sealed interface SnapshotMessage {
+public sealed interface SnapshotMessage
+    permits SnapshotMessage.Piece, SnapshotMessage.Kept, SnapshotMessage.Wanted, RepairMessage {
 
   /** Returns the term in which the snapshot is sent. */
   Term term();

@@ -83,7 +83,7 @@ final class DirectorySwitch {
       }
       if (Files.exists(source)) {
         for (String name : names(directory)) {
-          if (name.matches("origin|peers|(segment|snapshot|kept)-[0-9]+\\..*")) {
+          if (name.matches("(origin|peers)(-copy)?|log-end|(segment|snapshot|kept)-[0-9]+\\..*")) {
             delete(directory.resolve(name));
           }
         }

@@ -3,6 +3,7 @@ package io.mq.node.fault;
 import io.mq.node.storage.Disk;
 import io.mq.node.storage.DiskFile;
 import io.mq.node.storage.ForwardingDisk;
+import io.mq.node.storage.LogEnd;
 import io.mq.node.storage.PowerLossDisk;
 import io.mq.shared.fault.ActiveFault;
 import io.mq.shared.fault.Effect.BitFlip;
@@ -69,6 +70,12 @@ public final class FaultyDisk extends ForwardingDisk {
   @Override
   protected DiskFile wrap(DiskFile file) {
     return new FaultyFile(file);
+  }
+
+  /** Faults are meant for the data. A torn write of {@code log-end} would leave the log whole. */
+  @Override
+  public DiskFile open(String name) throws IOException {
+    return name.equals(LogEnd.FILE) ? disk.open(name) : super.open(name);
   }
 
   @Override

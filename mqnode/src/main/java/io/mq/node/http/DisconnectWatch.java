@@ -41,6 +41,11 @@ public final class DisconnectWatch implements Callback {
     return watch;
   }
 
+  /** Closes the connection of a request, so that its client sees an incomplete response. */
+  public static void abort(Context ctx, Throwable cause) {
+    endPoint(ctx).close(cause);
+  }
+
   static AbstractEndPoint endPoint(Context ctx) {
     if (ctx instanceof DirectContext direct) {
       return direct.endPoint();

@@ -62,6 +62,7 @@ record DataDirectory(
       directory = FileDisk.open(path);
       Disk disk = wrapper.apply(directory);
       boolean isNew = !SegmentedLog.isCreated(disk);
+
       if (isNew) {
         create(disk, identity, initial);
         log.accept("storage created in " + path);
@@ -72,6 +73,8 @@ record DataDirectory(
       DiskRecovery.Opened opened =
           new DiskRecovery(disk, identity, settings, origin.initial(), storage)
               .open(new SecureRandom().nextLong());
+      opened.snapshots().scrubber().watch(origin.on(disk));
+      opened.snapshots().scrubber().watch(peers);
       opened
           .snapshots()
           .newest()
@@ -105,8 +108,8 @@ record DataDirectory(
     return new StartFailedException(
         "the file "
             + Origin.FILE
-            + " of the data directory is missing or damaged; restore the original file, or let the"
-            + " node rejoin under a new name with mqctl node rejoin "
+            + " of the data directory is missing or damaged, and so is its copy; restore the"
+            + " original file, or let the node rejoin under a new name with mqctl node rejoin "
             + node);
   }
 
@@ -127,15 +130,9 @@ record DataDirectory(
     if (Files.exists(path) && !Files.isDirectory(path)) {
       throw new StartFailedException("data directory " + path + " is a file");
     }
-    boolean ours = Files.exists(path.resolve("identity"));
+    boolean ours = Files.exists(path) && isCreated(path);
     if (mustExist && !ours) {
-      throw new StartFailedException(
-          "data directory "
-              + path
-              + " has no data, and a node that has run before must not start without it; restore"
-              + " the original directory, not an older copy, or let the node rejoin under a new"
-              + " name with mqctl node rejoin "
-              + node);
+      throw noData(path, node);
     }
     if (!ours && Files.exists(path)) {
       Optional<String> foreign = firstForeignFile(path);
@@ -149,12 +146,30 @@ record DataDirectory(
     }
   }
 
+  private static boolean isCreated(Path path) throws IOException {
+    try (FileDisk disk = FileDisk.openReadOnly(path)) {
+      return SegmentedLog.isCreated(disk);
+    }
+  }
+
+  private static StartFailedException noData(Path path, NodeId node) {
+    return new StartFailedException(
+        "data directory "
+            + path
+            + " has no data, and a node that has run before must not start without it; restore"
+            + " the original directory, not an older copy, or let the node rejoin under a new"
+            + " name with mqctl node rejoin "
+            + node);
+  }
+
   /** Ignores a file "log", which may contain the output of the node. */
   private static Optional<String> firstForeignFile(Path path) throws IOException {
     try (Stream<Path> files = Files.list(path)) {
       return files
           .map(file -> file.getFileName().toString())
-          .filter(name -> !name.matches("log|lock|origin|peers|.*\\.tmp|segment-[0-9]+\\.log"))
+          .filter(
+              name ->
+                  !name.matches("log|lock|(origin|peers)(-copy)?|.*\\.tmp|segment-[0-9]+\\.log"))
           .sorted()
           .findFirst();
     }

@@ -26,7 +26,7 @@ import picocli.CommandLine.TypeConversionException;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Show the contents of a data directory and any damage, without changing it.",
+      "Verify every file of a data directory and show its contents, without changing it.",
       "While the node runs, the end of the log may look incomplete."
     },
     footer = {"", "Exit codes: 0 intact, 1 failed, 2 wrong usage, 4 damaged."})

@@ -196,7 +196,7 @@ final class Node {
         settings,
         data.opened().restored(),
         data.opened().queues(),
-        parts.log(new StorageLog(data.opened().log(), data.disk())),
+        parts.log(new StorageLog(data.opened().log())),
         data.opened().snapshots(),
         new SecureRandom(),
         this::onReplicaEvent,

@@ -54,12 +54,11 @@ final class KeptMessages {
       int start = offset;
       long last;
       do {
-        last = Entry.indexAt(bytes, offset).value();
+        last = Entry.indexAt(bytes, offset);
         offset += Frame.sizeAt(bytes, offset);
       } while (offset - start < BLOCK_BYTES && isEntryAt(bytes, offset));
       blocks.putIfAbsent(
-          Entry.indexAt(bytes, start).value(),
-          new Block(remains, file, start, offset - start, last));
+          Entry.indexAt(bytes, start), new Block(remains, file, start, offset - start, last));
     }
     return blocks;
   }

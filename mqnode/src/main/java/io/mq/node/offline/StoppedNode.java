@@ -69,7 +69,7 @@ public record StoppedNode(
 
   /** What is lost with these files shows when it is needed. */
   private static boolean isOutsideOfLog(Damage damage) {
-    return damage.file().matches("(snapshot|kept)-.*|identity|origin|peers");
+    return damage.file().matches("(snapshot|kept)-.*|identity|log-end|(origin|peers)(-copy)?");
   }
 
   /** Returns the node that wrote the directory; empty if no file says so. */

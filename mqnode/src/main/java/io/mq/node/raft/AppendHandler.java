@@ -51,6 +51,9 @@ final class AppendHandler {
         state.log.commit(index);
       } else {
         state.restart(snapshot);
+        // The reply waits for this write, and so until the log on disk names the snapshot. Before
+        // that, the loss of the snapshot's file could not be detected.
+        state.out.hardStateChanged();
       }
     }
     Message accepted = state.repair.mark(new Message.AppendAccepted(state.term(), index, 0));

@@ -99,8 +99,8 @@ public final class Entry {
   }
 
   /** Returns the index of the entry at {@code offset} without verifying it. */
-  public static LogIndex indexAt(ByteBuffer buffer, int offset) {
-    return new LogIndex(buffer.getLong(offset + INDEX_AT));
+  public static long indexAt(ByteBuffer buffer, int offset) {
+    return buffer.getLong(offset + INDEX_AT);
   }
 
   /** Returns the size of an entry with a payload of {@code payloadBytes}. */

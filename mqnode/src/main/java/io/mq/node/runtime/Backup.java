@@ -2,6 +2,8 @@ package io.mq.node.runtime;
 
 import io.mq.node.queue.BodyRef;
 import io.mq.node.queue.FrozenState;
+import io.mq.node.queue.StoredMessage;
+import io.mq.node.storage.KeptDamagedException;
 import io.mq.shared.backup.BackupContent;
 import java.io.Closeable;
 import java.io.IOException;
@@ -20,9 +22,25 @@ public final class Backup implements Closeable {
     this.onClose = onClose;
   }
 
-  /** Writes all topics and messages. Blocks on the disk. */
-  public void writeTo(BackupContent<IOException> content) throws IOException {
-    state.writeTo(content, bodies);
+  /**
+   * Writes all topics and messages. Blocks on the disk.
+   *
+   * @param pause called between two attempts to read from a damaged file, which is being repaired
+   * @throws KeptDamagedException if the repair takes too long
+   */
+  public void writeTo(BackupContent<IOException> content, Runnable pause) throws IOException {
+    state.writeTo(content, body -> read(body, pause));
+  }
+
+  private StoredMessage read(BodyRef body, Runnable pause) throws IOException {
+    for (int attempt = 1; attempt < SnapshotFiles.MAX_READS; attempt++) {
+      try {
+        return bodies.read(body);
+      } catch (KeptDamagedException e) {
+        pause.run();
+      }
+    }
+    return bodies.read(body);
   }
 
   @Override

@@ -2,9 +2,10 @@ package io.mq.node.runtime;
 
 import io.mq.node.queue.BodyRef;
 import io.mq.node.queue.StoredMessage;
+import io.mq.node.storage.KeptDamagedException;
 import io.mq.node.storage.KeptEntries;
-import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -17,19 +18,13 @@ import java.util.function.Consumer;
 final class BodyReader {
 
   private final KeptEntries entries;
-  private final Consumer<IOException> onFailure;
   private final ExecutorService thread;
   private volatile Thread.UncaughtExceptionHandler onThreadDeath;
   private volatile boolean isClosed;
 
-  /**
-   * Creates the reader. Its thread starts with the first read.
-   *
-   * @param onFailure receives a disk error, after which the node must stop
-   */
-  BodyReader(String name, KeptEntries entries, Consumer<IOException> onFailure) {
+  /** Creates the reader. Its thread starts with the first read. */
+  BodyReader(String name, KeptEntries entries) {
     this.entries = entries;
-    this.onFailure = onFailure;
     this.thread =
         Executors.newSingleThreadExecutor(
             job -> {
@@ -43,19 +38,39 @@ final class BodyReader {
     onThreadDeath = handler;
   }
 
-  /** Reads bodies whose entries are kept now. Calls {@code whenRead} on the reader's thread. */
+  /**
+   * Reads bodies whose entries are kept now. Waits for the repair of a damaged file.
+   *
+   * @param whenRead called on the reader's thread; with an empty list if the repair takes too long
+   */
   void read(List<BodyRef> bodies, Consumer<List<StoredMessage>> whenRead) {
     KeptEntries.View kept = entries.view();
-    thread.execute(
-        () -> {
-          try (kept) {
-            if (!isClosed) {
-              whenRead.accept(SnapshotFiles.readMessages(kept, bodies));
-            }
-          } catch (IOException e) {
-            onFailure.accept(e);
-          }
-        });
+    thread.execute(() -> read(kept, bodies, whenRead, 1));
+  }
+
+  private void read(
+      KeptEntries.View kept,
+      List<BodyRef> bodies,
+      Consumer<List<StoredMessage>> whenRead,
+      int attempt) {
+    if (isClosed) {
+      kept.close();
+      return;
+    }
+    List<StoredMessage> read = List.of();
+    try {
+      read = SnapshotFiles.readMessages(kept, bodies);
+    } catch (KeptDamagedException e) {
+      if (attempt < SnapshotFiles.MAX_READS) {
+        // Other reads go on meanwhile.
+        CompletableFuture.delayedExecutor(
+                SnapshotFiles.REREAD_MILLIS, TimeUnit.MILLISECONDS, thread)
+            .execute(() -> read(kept, bodies, whenRead, attempt + 1));
+        return;
+      }
+    }
+    kept.close();
+    whenRead.accept(read);
   }
 
   /** Finishes the current read and drops the others. */

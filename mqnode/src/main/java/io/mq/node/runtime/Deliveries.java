@@ -17,6 +17,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -24,6 +25,13 @@ import java.util.function.Consumer;
  * log in memory; others are read from the disk, and their clients wait.
  */
 final class Deliveries {
+
+  private static final Answer UNREADABLE =
+      new Answer.Failed(
+          ErrorCode.OUTCOME_UNKNOWN,
+          Optional.empty(),
+          "a message is in a damaged file, and no other node has sent it in time; see mqctl"
+              + " explain");
 
   private final RaftCore core;
   private final ReplicaEnvironment environment;
@@ -78,7 +86,7 @@ final class Deliveries {
         read -> {
           Consumer<Answer> still = waiting.remove(id);
           if (still != null) {
-            still.accept(done(messages, stored, read));
+            still.accept(read.isEmpty() ? UNREADABLE : done(messages, stored, read));
           }
         });
   }

@@ -4,17 +4,19 @@ import io.mq.node.queue.CommandCodec;
 import io.mq.node.queue.QueueState;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
-import io.mq.node.raft.HardState;
 import io.mq.node.raft.Restored;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.storage.Damage;
 import io.mq.node.storage.Disk;
 import io.mq.node.storage.Identity;
+import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.LogRefusedException;
 import io.mq.node.storage.LogRefusedException.Reason;
 import io.mq.node.storage.LogSalvage;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.Recovered;
 import io.mq.node.storage.RepairMarker;
+import io.mq.node.storage.Scrubber;
 import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.SnapshotDamagedException;
 import io.mq.node.storage.SnapshotStore;
@@ -80,10 +82,11 @@ public final class DiskRecovery {
    *
    * @param repairId unique to this start of the node
    * @throws LogRefusedException with a message for the user, if the directory belongs to another
-   *     node, lacks files, or is damaged and no other node could repair it
+   *     node, or is damaged and no other node could repair it
    */
   public Opened open(long repairId) throws IOException {
     lost = RepairMarker.read(disk);
+    List<Damage> minor = Scrubber.findMinorDamage(disk);
     Recovered.Intact log = openLog();
     if (lost.isEmpty()) {
       RepairMarker.deleteSetAside(disk);
@@ -95,36 +98,27 @@ public final class DiskRecovery {
               + "; this node does not vote or count towards the quorum until a leader has repaired"
               + " it");
     }
-    return withSnapshots(log, repairId);
+    Opened opened = withSnapshots(log, repairId);
+    minor.removeIf(damage -> damage.isInLog() && lost.isPresent());
+    opened.snapshots().scrubber().watch(opened.log(), minor);
+    return opened;
   }
 
   private Recovered.Intact openLog() throws IOException {
-    try {
-      return switch (SegmentedLog.open(disk, identity, settings)) {
-        case Recovered.Intact intact -> intact;
-        case Recovered.Damaged damaged -> salvage(damaged);
-      };
-    } catch (LogRefusedException e) {
-      return salvageNothing(e);
-    }
+    return switch (SegmentedLog.open(disk, identity, settings)) {
+      case Recovered.Intact intact -> intact;
+      case Recovered.Damaged damaged -> salvage(damaged);
+    };
   }
 
   private Recovered.Intact salvage(Recovered.Damaged damaged) throws IOException {
     if (LogSalvage.isOnlyIdentity(damaged)) {
       LogSalvage.rewriteIdentity(disk, identity);
-      findings.accept(damaged.damages().getFirst().describe() + "; replaced");
+
       return openLog();
     }
-    noteLoss(damaged.describe(), damaged.mark());
+    noteLoss(damaged.describe(), damaged.mark(), damaged.before());
     return LogSalvage.restart(disk, identity, settings, damaged);
-  }
-
-  /** Restarts an empty log if files are missing because a crash interrupted an earlier repair. */
-  private Recovered.Intact salvageNothing(LogRefusedException refusal) throws IOException {
-    if (lost.isEmpty() || refusal.reason() != Reason.MISSING_FILES) {
-      throw refusal;
-    }
-    return LogSalvage.restart(disk, identity, settings, HardState.INITIAL);
   }
 
   private Opened withSnapshots(Recovered.Intact found, long repairId) throws IOException {
@@ -132,6 +126,7 @@ public final class DiskRecovery {
     try {
       while (true) {
         try {
+          SnapshotStore.require(disk, log.mark());
           SnapshotStore snapshots = SnapshotStore.open(disk, identity, settings);
           QueueState queues = SnapshotFiles.loadNewest(snapshots);
           Recovered.Intact aligned = snapshots.align(log);
@@ -144,13 +139,11 @@ public final class DiskRecovery {
               queues,
               lost);
         } catch (SnapshotDamagedException e) {
-          noteLoss("the snapshot is damaged in " + e.damage().describe(), log.mark());
+          noteLoss(
+              "the snapshot is damaged in " + e.damage().describe(), log.mark(), log.entries());
           log.log().close();
           log = LogSalvage.restart(disk, identity, settings, log.hardState());
           SnapshotStore.setAside(disk, e);
-        } catch (LogRefusedException e) {
-          log.log().close();
-          log = salvageNothing(e);
         }
       }
     } catch (IOException e) {
@@ -170,9 +163,16 @@ public final class DiskRecovery {
     }
   }
 
-  private void noteLoss(String what, Optional<SnapshotPoint> mark) throws IOException {
+  private void noteLoss(String what, Optional<SnapshotPoint> mark, List<Entry> entries)
+      throws IOException {
     Configuration members = mark.map(SnapshotPoint::configuration).orElse(initial);
-    if (members.members().size() == 1) {
+    for (Entry entry : entries) {
+      if (entry.kind() == Entry.Kind.CONFIGURATION) {
+        members = Configuration.decode(entry.payload());
+      }
+    }
+    // The entries that added other members may be among those that are lost.
+    if (members.members().size() == 1 && !KnownPeers.open(disk).hasJoinedAfter(members)) {
       throw new LogRefusedException(
           Reason.DAMAGED,
           what
@@ -180,9 +180,7 @@ public final class DiskRecovery {
               + " --from), or start with an empty directory and lose what this one held");
     }
     findings.accept("DAMAGED: " + what);
-    if (lost.isEmpty()) {
-      RepairMarker.write(disk, what);
-      lost = Optional.of(what);
-    }
+    lost = Optional.of(lost.orElse(what));
+    RepairMarker.write(disk, lost.get());
   }
 }

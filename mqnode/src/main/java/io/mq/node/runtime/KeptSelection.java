@@ -2,6 +2,7 @@ package io.mq.node.runtime;
 
 import io.mq.node.queue.FrozenState;
 import io.mq.node.raft.Entry;
+import io.mq.node.storage.KeptDamagedException;
 import io.mq.node.storage.KeptEntries;
 import io.mq.node.storage.KeptFile;
 import io.mq.node.storage.KeptWriter;
@@ -15,7 +16,8 @@ import java.util.List;
 /**
  * Selects the log entries that a snapshot refers to. Those that the log still has are written to a
  * new file. Files without such entries are dropped. Sparse files, and many small ones in a row, are
- * rewritten: for each snapshot, less than twice the size of the largest file.
+ * rewritten: for each snapshot, less than twice the size of the largest file. A damaged file is
+ * rewritten as soon as all that is needed of it can be read, from it or from a peer's copy.
  */
 final class KeptSelection {
 
@@ -31,6 +33,7 @@ final class KeptSelection {
   private static final int READ_BYTES = 256 << 10;
 
   private final FrozenState state;
+  private final KeptEntries kept;
   private final KeptEntries.View view;
   private final KeptWriter writer;
   private final int maxFileBytes;
@@ -52,7 +55,12 @@ final class KeptSelection {
   private boolean leavesSparse;
 
   private KeptSelection(
-      FrozenState state, KeptEntries.View view, KeptWriter writer, int maxFileBytes) {
+      FrozenState state,
+      KeptEntries kept,
+      KeptEntries.View view,
+      KeptWriter writer,
+      int maxFileBytes) {
+    this.kept = kept;
     this.state = state;
     this.view = view;
     this.writer = writer;
@@ -79,7 +87,7 @@ final class KeptSelection {
       throws IOException {
     try (KeptEntries.View view = store.kept().view()) {
       LogIndex covered = store.newest().map(newest -> newest.point().index()).orElse(LogIndex.ZERO);
-      return new KeptSelection(state, view, writer, store.maxFileBytes())
+      return new KeptSelection(state, store.kept(), view, writer, store.maxFileBytes())
           .select(covered.value(), entries);
     }
   }
@@ -88,9 +96,13 @@ final class KeptSelection {
     List<KeptFile> files = view.files();
     weigh(covered);
     boolean[] rewritten = chooseSparse();
+    boolean[] damaged = new boolean[files.size()];
+    for (int i = 0; i < files.size(); i++) {
+      damaged[i] = kept.isDamaged(files.get(i));
+    }
     state.forEachBody(
         (index, _, size) -> {
-          if (index <= covered && rewritten[fileWith(index)]) {
+          if (index <= covered && (rewritten[fileWith(index)] || damaged[fileWith(index)])) {
             need(index, size);
           }
         });
@@ -98,10 +110,12 @@ final class KeptSelection {
     List<KeptFile> selected = new ArrayList<>();
     for (int i = 0; i < files.size(); i++) {
       // Entries may be much larger than what is needed of them.
-      if (weights[i] > 0 && rewritten[i] && copiedBytes < maxFileBytes) {
+      if (weights[i] > 0 && rewritten[i] && !damaged[i] && copiedBytes < maxFileBytes) {
         copy(files.get(i));
+      } else if (damaged[i] && canReadNeeded(files.get(i))) {
+        copyNeeded(files.get(i));
       } else if (weights[i] > 0) {
-        leavesSparse |= rewritten[i];
+        leavesSparse |= rewritten[i] && !damaged[i];
         selected.addAll(writer.finish());
         selected.add(files.get(i));
         skipNeededUpTo(files.get(i).last());
@@ -208,12 +222,27 @@ final class KeptSelection {
   private void copy(KeptFile file) throws IOException {
     long after = file.first() - 1;
     while (after < file.last()) {
-      for (Entry entry : view.entriesAfter(after, READ_BYTES)) {
+      for (Entry entry : view.entriesBetween(after, file.last(), READ_BYTES)) {
         after = entry.index().value();
-        if (after <= file.last()) {
-          keepIfNeeded(entry);
-        }
+        keepIfNeeded(entry);
       }
+    }
+  }
+
+  private boolean canReadNeeded(KeptFile file) {
+    try {
+      for (int at = neededAt; at < neededCount && file.covers(needed[at] >>> WEIGHT_BITS); at++) {
+        var _ = view.read(needed[at] >>> WEIGHT_BITS);
+      }
+      return true;
+    } catch (KeptDamagedException e) {
+      return false;
+    }
+  }
+
+  private void copyNeeded(KeptFile file) throws IOException {
+    while (neededAt < neededCount && file.covers(needed[neededAt] >>> WEIGHT_BITS)) {
+      keepIfNeeded(view.read(needed[neededAt] >>> WEIGHT_BITS));
     }
   }
 

@@ -16,6 +16,9 @@ public sealed interface LogTask {
   /** Deletes the log up to a durable snapshot. */
   record StartAfter(SnapshotPoint point, boolean keepsSuffix) implements LogTask {}
 
+  /** Writes a damaged log again from the entries in memory. */
+  record Rewrite(List<Entry> entries) implements LogTask {}
+
   /** Records that the disk is repaired. */
   record Repaired() implements LogTask {}
 
@@ -37,6 +40,8 @@ public sealed interface LogTask {
    * snapshot covers.
    */
   static void putSnapshotFirst(List<LogTask> waiting) {
+    // Its entries may no longer be those of the log when its turn comes. It is requested again.
+    waiting.removeIf(Rewrite.class::isInstance);
     for (int i = 0; i < waiting.size(); i++) {
       if (waiting.get(i) instanceof StartAfter(SnapshotPoint point, boolean keepsSuffix)) {
         waiting.remove(i);

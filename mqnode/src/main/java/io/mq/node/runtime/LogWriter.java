@@ -1,5 +1,6 @@
 package io.mq.node.runtime;
 
+import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.DiskFullException;
@@ -79,6 +80,11 @@ final class LogWriter implements AutoCloseable {
   /** Deletes the log up to a durable snapshot, after all earlier writes. */
   void startAfter(SnapshotPoint point, boolean keepsSuffix) {
     submit(new LogTask.StartAfter(point, keepsSuffix));
+  }
+
+  /** Writes a damaged log again, after all earlier writes. */
+  void rewrite(List<Entry> entries) {
+    submit(new LogTask.Rewrite(entries));
   }
 
   /** Records that the disk is repaired, after all earlier writes. */
@@ -178,6 +184,7 @@ final class LogWriter implements AutoCloseable {
       }
       case LogTask.StartAfter(SnapshotPoint point, boolean keepsSuffix) ->
           log.startAfter(point, keepsSuffix);
+      case LogTask.Rewrite(List<Entry> entries) -> log.rewrite(entries);
       case LogTask.Repaired() -> log.repaired();
     }
     return 1;

@@ -7,6 +7,7 @@ import io.mq.node.queue.Query;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.StoredMessage;
 import io.mq.node.raft.Configuration;
+import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
@@ -104,7 +105,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
             snapshots, currentLinks, event -> postSurely(() -> replica.handle(event)));
     this.snapshots = new SnapshotThread(self.toString(), worker, onDiskFailure);
     this.environment.snapshots = this.snapshots;
-    this.bodies = new BodyReader(self.toString(), snapshots.kept(), onDiskFailure);
+    this.bodies = new BodyReader(self.toString(), snapshots.kept());
     this.status = replica.status();
     this.thread = Thread.ofPlatform().name(self + "-loop").unstarted(this::run);
   }
@@ -415,6 +416,11 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     @Override
     public long reclaimableLogBytes() {
       return writer.reclaimableBytes();
+    }
+
+    @Override
+    public void rewriteLog(List<Entry> entries) {
+      writer.rewrite(entries);
     }
 
     @Override

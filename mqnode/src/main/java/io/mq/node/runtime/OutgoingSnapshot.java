@@ -1,5 +1,6 @@
 package io.mq.node.runtime;
 
+import io.mq.node.codec.RepairMessage;
 import io.mq.node.codec.SnapshotMessage;
 import io.mq.node.codec.SnapshotMessage.Kept;
 import io.mq.node.codec.SnapshotMessage.Piece;
@@ -77,7 +78,8 @@ final class OutgoingSnapshot implements Closeable {
               && piece.offset() == wanted.offset()
               && !lacksEntries(wanted);
       case Kept kept -> kept.after().equals(wanted.kept());
-      case Wanted _ -> throw new IllegalStateException("a request is not sent with a snapshot");
+      case Wanted _, RepairMessage _ ->
+          throw new IllegalStateException("a request is not sent with a snapshot");
     };
   }
 

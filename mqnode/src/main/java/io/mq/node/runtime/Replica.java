@@ -43,8 +43,6 @@ import java.util.random.RandomGenerator;
  */
 public final class Replica {
 
-  private static final int REPAIR_REMINDER_TICKS = 1_000;
-
   private final ReplicaSettings settings;
   private final ReplicaEnvironment environment;
   private final RaftCore core;
@@ -60,6 +58,7 @@ public final class Replica {
   private final RoleChanges roles;
   private final AdmissionControl admission;
   private final FormatUpgrade upgrade;
+  private final DiskHealth disk;
   private final List<Request> batch = new ArrayList<>();
   private final Checkpoints checkpoints = new Checkpoints();
   private Optional<SnapshotEvent.Received> installing = Optional.empty();
@@ -101,6 +100,7 @@ public final class Replica {
         new RequestRouting(core, settings.maxHeldRequests(), waiting, electionTicks, this::isBusy);
     this.admission = new AdmissionControl(environment, settings, core, this::appliedIndex);
     this.roles = new RoleChanges(core, environment, proposals, compaction, electionTicks);
+    this.disk = new DiskHealth(core, environment, compaction);
     this.members = new MemberChanges(core, environment::observe);
     this.upgrade = new FormatUpgrade(self, settings.build(), core);
   }
@@ -111,9 +111,6 @@ public final class Replica {
     step(new Input.Tick());
     routing.tick(tick);
     waiting.tick(tick, core.logTimeMillis(), () -> !isBusy());
-    if (core.isRepairing() && core.leader().isEmpty() && tick % REPAIR_REMINDER_TICKS == 0) {
-      environment.observe(new ReplicaEvent.RepairStalled());
-    }
     tidyUp();
     if (delaysAcks) {
       persisted(forcedSequence);
@@ -138,6 +135,7 @@ public final class Replica {
   private void tidyUp() {
     admission.tick(queues);
     compactLog();
+    disk.tick(tick).ifPresent(successor -> transfer(Optional.of(successor), _ -> {}));
     if (routing.serves()) {
       admission
           .dueRemoval(queues, tick, core.logTimeMillis())
@@ -166,6 +164,7 @@ public final class Replica {
   /** See {@link LinkEvents#supports}. */
   public void supports(NodeId peer, int newestFormat) {
     upgrade.supports(peer, newestFormat);
+    disk.supports(peer, newestFormat);
   }
 
   /** Reports an established connection to {@code peer}. */
@@ -342,10 +341,7 @@ public final class Replica {
         environment.observe(new ReplicaEvent.SnapshotNotTaken());
       }
       case SnapshotEvent.Postponed() -> compaction.postponed(tick);
-      case SnapshotEvent.Damaged(String what) -> {
-        environment.observe(new ReplicaEvent.SnapshotDamaged(what));
-        compaction.want();
-      }
+      case SnapshotEvent.OfDisk ofDisk -> disk.handle(ofDisk, tick);
       case SnapshotEvent.Sending(NodeId to, LogIndex index) -> compaction.sendingBegun(to, index);
       case SnapshotEvent.Sent(NodeId to, LogIndex index, boolean complete) -> {
         environment.observe(new ReplicaEvent.SnapshotSent(to, index, complete));
@@ -430,7 +426,8 @@ public final class Replica {
         queues.putCount(),
         queues.memoryBytes(),
         new Formats(queues.format(), settings.build().newestFormat()),
-        admission.refusal(queues.memoryBytes(), isLogFull()));
+        admission.refusal(queues.memoryBytes(), isLogFull()),
+        disk.status());
   }
 
   /** Returns the index of the last applied entry. */
@@ -455,7 +452,8 @@ public final class Replica {
   private void propose(Command command, AnswerMemory memory, Consumer<Answer> client) {
     // The first commands of a new cluster may come before its leader's next tick.
     upgrade.due(queues.format(), tick).ifPresent(change -> addToBatch(change, _ -> {}));
-    Optional<Answer> rejection = upgrade.rejection(command, queues.format());
+    Optional<Answer> rejection =
+        upgrade.rejection(command, queues.format()).or(() -> disk.rejection(command, queues));
     if (rejection.isPresent()) {
       client.accept(rejection.get());
     } else {

@@ -2,6 +2,7 @@ package io.mq.node.runtime;
 
 import io.mq.node.queue.BodyRef;
 import io.mq.node.queue.StoredMessage;
+import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.KeptEntries;
@@ -38,6 +39,9 @@ public interface ReplicaEnvironment {
     return 0;
   }
 
+  /** Writes a damaged log again, after all earlier writes, from all entries that are in memory. */
+  default void rewriteLog(List<Entry> entries) {}
+
   /** Records that the disk is repaired, after all earlier writes. */
   default void repaired() {}
 
@@ -49,7 +53,8 @@ public interface ReplicaEnvironment {
   /**
    * Reads the bodies of messages whose log entries are no longer in memory.
    *
-   * @param whenRead called on the replica's thread later, never during the call
+   * @param whenRead called on the replica's thread later, never during the call; with an empty list
+   *     if a damaged file was not repaired in time
    */
   default void readMessages(List<BodyRef> bodies, Consumer<List<StoredMessage>> whenRead) {
     throw new IllegalStateException("this replica keeps its whole log");

@@ -3,6 +3,7 @@ package io.mq.node.runtime;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.storage.Damage;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
@@ -65,11 +66,30 @@ public sealed interface ReplicaEvent {
     }
   }
 
-  /** The newest snapshot is damaged and will be replaced. */
-  record SnapshotDamaged(String what) implements ReplicaEvent {
+  /** Damage was found in a file. */
+  record FileDamaged(Damage damage) implements ReplicaEvent {
     @Override
     public String describe() {
-      return "DAMAGED: " + what + "; taking a new snapshot to replace it";
+      return "DAMAGED: " + damage.describe();
+    }
+  }
+
+  /** A damaged file was written again, or is no longer needed. */
+  record FileRepaired(String file) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "replaced the damaged file " + file;
+    }
+  }
+
+  /** This leader transfers leadership because its disk is damaged, or else nearly full. */
+  record HandingOver(NodeId to, boolean isDamaged) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "handing over to "
+          + to
+          + ", because this disk "
+          + (isDamaged ? "has shown damage" : "is nearly full");
     }
   }
 

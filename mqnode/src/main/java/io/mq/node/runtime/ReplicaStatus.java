@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param queueBytes approximate heap size of the queues
  * @param formats the format of the queues, and the newest that this node supports
  * @param refuses why this node, as leader, would reject new messages; empty if it accepts them
+ * @param disk the damage found in its files
  */
 public record ReplicaStatus(
     RaftStatus raft,
@@ -30,4 +31,5 @@ public record ReplicaStatus(
     long messagesPut,
     long queueBytes,
     Formats formats,
-    Optional<ErrorCode> refuses) {}
+    Optional<ErrorCode> refuses,
+    DiskStatus disk) {}

@@ -1,10 +1,13 @@
 package io.mq.node.runtime;
 
+import io.mq.node.codec.RepairMessage;
 import io.mq.node.queue.QueueState;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.storage.Damage;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
+import java.util.List;
 
 /** A result of the work that a {@link SnapshotPort} does in the background. */
 public sealed interface SnapshotEvent {
@@ -21,12 +24,22 @@ public sealed interface SnapshotEvent {
 
   /**
    * A newer snapshot was received, and the replica has not caught up with it. Try again later: its
-   * present state may need entries that the newer one does not.
+   * present state may need entries that the newer one does not. Also reported if the snapshot has
+   * come across damage, which the next one takes into account.
    */
   record Postponed() implements SnapshotEvent {}
 
-  /** The newest snapshot is damaged. A new one is needed. */
-  record Damaged(String what) implements SnapshotEvent {}
+  /** An event about damage and its repair. */
+  sealed interface OfDisk extends SnapshotEvent {}
+
+  /** These files are damaged now. Reported with every change; empty when all are repaired. */
+  record Damaged(List<Damage> files) implements OfDisk {}
+
+  /** A peer has sent entries for a damaged file, which a new snapshot can now replace. */
+  record Fetched() implements OfDisk {}
+
+  /** A peer has sent a message that only the replica can handle. */
+  record Forwarded(NodeId from, RepairMessage message) implements OfDisk {}
 
   /** A snapshot up to {@code index} replaces the one that was being sent. */
   record Sending(NodeId to, LogIndex index) implements SnapshotEvent {}

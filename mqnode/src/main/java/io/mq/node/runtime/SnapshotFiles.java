@@ -9,6 +9,7 @@ import io.mq.node.queue.StoredMessage;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.Damage;
+import io.mq.node.storage.KeptDamagedException;
 import io.mq.node.storage.KeptEntries;
 import io.mq.node.storage.KeptFile;
 import io.mq.node.storage.KeptWriter;
@@ -28,6 +29,12 @@ import java.util.Optional;
 
 /** Reads and writes queue states as snapshot files. Blocks on the disk. */
 public final class SnapshotFiles {
+
+  /** Time between two attempts to read a message from a damaged file, which is being repaired. */
+  public static final int REREAD_MILLIS = 100;
+
+  /** Number of such attempts. */
+  public static final int MAX_READS = 100;
 
   private static final int PIECE_BYTES = 64 << 10;
 
@@ -107,7 +114,7 @@ public final class SnapshotFiles {
 
   /** Reads messages. */
   public static List<StoredMessage> readMessages(KeptEntries.View kept, List<BodyRef> refs)
-      throws IOException {
+      throws KeptDamagedException {
     List<StoredMessage> read = new ArrayList<>(refs.size());
     for (BodyRef ref : refs) {
       read.add(messageIn(kept.read(ref.index()), ref));

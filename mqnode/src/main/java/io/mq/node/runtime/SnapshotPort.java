@@ -1,5 +1,6 @@
 package io.mq.node.runtime;
 
+import io.mq.node.codec.RepairMessage;
 import io.mq.node.queue.FrozenState;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.SnapshotPoint;
@@ -49,4 +50,10 @@ public interface SnapshotPort {
 
   /** Handles a snapshot message. Reports {@code Received} when a snapshot is complete. */
   void received(NodeId from, ByteBuffer message);
+
+  /** Sends or drops a message about disks. */
+  default void tell(NodeId to, RepairMessage message) {}
+
+  /** Sets the peers that can send the entries of damaged files. */
+  default void repairFrom(List<NodeId> peers) {}
 }

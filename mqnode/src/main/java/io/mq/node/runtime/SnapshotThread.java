@@ -1,6 +1,7 @@
 package io.mq.node.runtime;
 
 import io.mq.node.codec.MessageCodec.UnreadableException;
+import io.mq.node.codec.RepairMessage;
 import io.mq.node.queue.FrozenState;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.SnapshotPoint;
@@ -83,6 +84,18 @@ final class SnapshotThread implements SnapshotPort {
     if (mailbox.remainingCapacity() > RESERVED_FOR_JOBS) {
       mailbox.add(() -> readMessage(from, message));
     }
+  }
+
+  @Override
+  public void tell(NodeId to, RepairMessage message) {
+    if (mailbox.remainingCapacity() > RESERVED_FOR_JOBS) {
+      mailbox.add(() -> worker.tell(to, message));
+    }
+  }
+
+  @Override
+  public void repairFrom(List<NodeId> peers) {
+    worker.repairFrom(peers);
   }
 
   private void readMessage(NodeId from, ByteBuffer message) throws IOException {

@@ -1,6 +1,7 @@
 package io.mq.node.runtime;
 
 import io.mq.node.codec.MessageCodec.UnreadableException;
+import io.mq.node.codec.RepairMessage;
 import io.mq.node.codec.SnapshotCodec;
 import io.mq.node.codec.SnapshotMessage;
 import io.mq.node.codec.SnapshotMessage.Kept;
@@ -10,7 +11,9 @@ import io.mq.node.queue.FrozenState;
 import io.mq.node.queue.QueueState;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.storage.Damage;
 import io.mq.node.storage.DiskFullException;
+import io.mq.node.storage.KeptDamagedException;
 import io.mq.node.storage.KeptFile;
 import io.mq.node.storage.LogRefusedException;
 import io.mq.node.storage.SnapshotDamagedException;
@@ -28,6 +31,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Takes, sends and receives snapshots. Has no thread of its own, so that production and the
@@ -40,6 +44,8 @@ import java.util.function.Consumer;
  * message after half a second without a reply (later on slow links), and gives up after ten
  * seconds. The receiver keeps an incomplete snapshot for a minute, so that the next attempt can
  * resume it.
+ *
+ * <p>The worker also runs the {@link Scrubber} and the {@link KeptRepair}, and reports damage.
  *
  * <p>Not thread-safe. An {@link IOException} is a disk error, after which the node must stop
  * (lesson 14). A full disk is reported as an event instead.
@@ -61,6 +67,8 @@ public final class SnapshotWorker implements Closeable {
   private Optional<IncomingEntries> receivingEntries = Optional.empty();
   private Optional<IncomingSnapshot> receiving = Optional.empty();
   private int ticksSinceReceived;
+  private final KeptRepair repair;
+  private List<Damage> reported = List.of();
   private Optional<Piece> announced = Optional.empty();
 
   /** The last piece of an unreadable snapshot, kept to ignore repetitions. */
@@ -78,6 +86,7 @@ public final class SnapshotWorker implements Closeable {
     this.pieceBytes = pieceBytes;
     this.links = links;
     this.events = events;
+    this.repair = new KeptRepair(store, links.pieces(), events, pieceBytes);
   }
 
   /**
@@ -101,7 +110,10 @@ public final class SnapshotWorker implements Closeable {
       events.accept(new SnapshotEvent.Taken(point.index(), leavesSparse));
     } catch (DiskFullException e) {
       events.accept(new SnapshotEvent.NotTaken());
+    } catch (KeptDamagedException e) {
+      events.accept(new SnapshotEvent.Postponed());
     }
+    reportDamage(List.of());
   }
 
   /** Starts to send the newest snapshot. Replaces an earlier transfer to the same node. */
@@ -140,7 +152,20 @@ public final class SnapshotWorker implements Closeable {
       case Piece piece -> takePiece(from, piece);
       case Kept kept -> takeEntries(from, kept);
       case Wanted wanted -> givePiece(from, wanted);
+      case RepairMessage.Fetch fetch -> repair.received(from, fetch);
+      case RepairMessage.Fetched fetched -> repair.received(from, fetched);
+      case RepairMessage other -> events.accept(new SnapshotEvent.Forwarded(from, other));
     }
+  }
+
+  /** See {@link SnapshotPort#tell}. */
+  public void tell(NodeId to, RepairMessage message) {
+    repair.send(to, message);
+  }
+
+  /** See {@link SnapshotPort#repairFrom}. Thread-safe. */
+  public void repairFrom(List<NodeId> peers) {
+    repair.peers(peers);
   }
 
   /** Repeats messages and ends timed-out transfers. Call this every {@link #TICK_MILLIS}. */
@@ -161,12 +186,28 @@ public final class SnapshotWorker implements Closeable {
       dropUnfinished();
     }
     store.kept().deleteUnused();
+    reportDamage(store.scrubber().step());
+    repair.tick();
+  }
+
+  /** Reports the damaged files if they have changed. Small ones were {@code restored} already. */
+  private void reportDamage(List<Damage> restored) {
+    List<Damage> now = store.scrubber().damages();
+    if (!restored.isEmpty()) {
+      reported = Stream.concat(now.stream(), restored.stream()).toList();
+      events.accept(new SnapshotEvent.Damaged(reported));
+    }
+    if (!now.equals(reported)) {
+      reported = now;
+      events.accept(new SnapshotEvent.Damaged(now));
+    }
   }
 
   /** Aborts all transfers. */
   @Override
   public void close() throws IOException {
     stopSending();
+    repair.close();
     dropUnfinished();
   }
 
@@ -186,6 +227,8 @@ public final class SnapshotWorker implements Closeable {
     } catch (SnapshotDamagedException e) {
       damaged(e);
       end(from, false);
+    } catch (KeptDamagedException e) {
+      end(from, false);
     }
   }
 
@@ -204,7 +247,8 @@ public final class SnapshotWorker implements Closeable {
 
   /** The state is still in memory, so a new snapshot can replace the damaged one. */
   private void damaged(SnapshotDamagedException e) {
-    events.accept(new SnapshotEvent.Damaged(e.getMessage()));
+    store.noteDamage(e.damage());
+    reportDamage(List.of());
   }
 
   private void end(NodeId to, boolean complete) throws IOException {
@@ -217,9 +261,15 @@ public final class SnapshotWorker implements Closeable {
     if (isFromFormerLeader(piece)) {
       return;
     }
-    if (isCovered(piece.point().index())) {
-      announceNewest(from, piece);
-      answer(from, piece, piece.point().index(), piece.totalBytes());
+    // The same snapshot is received again if this node's own is damaged.
+    LogIndex index = piece.point().index();
+    if (isCovered(store.damage().isPresent() ? index.next() : index)) {
+      try {
+        announceNewest(from, piece);
+        answer(from, piece, piece.point().index(), piece.totalBytes());
+      } catch (SnapshotDamagedException e) {
+        damaged(e); // Without a reply, the sender repeats its offer.
+      }
       return;
     }
     if (unusable.filter(piece::equals).isPresent()) {
@@ -228,7 +278,6 @@ public final class SnapshotWorker implements Closeable {
     unusable = Optional.empty();
     ticksSinceReceived = 0;
     try {
-      LogIndex index = piece.point().index();
       IncomingEntries entries = entriesFor(index);
       if (!entries.isCompleteFor(index)) {
         answer(from, piece, entries.upTo(), 0);
@@ -312,11 +361,10 @@ public final class SnapshotWorker implements Closeable {
             .filter(before -> before.point().equals(piece.point()))
             .isPresent();
     if (!reported) {
-      announced = Optional.of(piece);
       SnapshotFile newest = store.newest().orElseThrow();
-      events.accept(
-          new SnapshotEvent.Received(
-              from, piece.term(), newest.point(), SnapshotFiles.load(store, newest)));
+      QueueState state = SnapshotFiles.load(store, newest);
+      announced = Optional.of(piece);
+      events.accept(new SnapshotEvent.Received(from, piece.term(), newest.point(), state));
     }
   }
 

@@ -1,9 +1,8 @@
 package io.mq.node.runtime;
 
+import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.storage.Disk;
-import io.mq.node.storage.RepairMarker;
 import io.mq.node.storage.SegmentedLog;
 import java.io.IOException;
 import java.util.List;
@@ -12,12 +11,10 @@ import java.util.List;
 public final class StorageLog implements WriteAheadLog {
 
   private final SegmentedLog log;
-  private final Disk disk;
 
   /** Takes ownership of an open log. */
-  public StorageLog(SegmentedLog log, Disk disk) {
+  public StorageLog(SegmentedLog log) {
     this.log = log;
-    this.disk = disk;
   }
 
   @Override
@@ -47,7 +44,12 @@ public final class StorageLog implements WriteAheadLog {
 
   @Override
   public void repaired() throws IOException {
-    RepairMarker.remove(disk);
+    log.repaired();
+  }
+
+  @Override
+  public void rewrite(List<Entry> entries) throws IOException {
+    log.rewrite(entries);
   }
 
   @Override

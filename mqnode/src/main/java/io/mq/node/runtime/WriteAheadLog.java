@@ -1,5 +1,6 @@
 package io.mq.node.runtime;
 
+import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
 import java.io.IOException;
@@ -35,6 +36,13 @@ public interface WriteAheadLog extends AutoCloseable {
   default long reclaimableBytes() throws IOException {
     return 0;
   }
+
+  /**
+   * Replaces damaged files with new ones, if there is room. Called when all writes are durable.
+   *
+   * @param entries all entries in memory
+   */
+  default void rewrite(List<Entry> entries) throws IOException {}
 
   /** Records that the disk is repaired. Called when all restored data is durable. */
   default void repaired() throws IOException {}

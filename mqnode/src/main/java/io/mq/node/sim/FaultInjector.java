@@ -19,11 +19,13 @@ final class FaultInjector {
   private final Map<FaultKind, RandomGenerator> generators = new EnumMap<>(FaultKind.class);
   private final RandomGenerator snapshotResets;
   private final SimOperator operator;
+  private final DiskDamage damage;
   private boolean stopped;
 
   FaultInjector(Simulation sim) {
     this.sim = sim;
     this.operator = new SimOperator(sim);
+    this.damage = new DiskDamage(sim);
     this.snapshotResets = sim.seeds.of("snapshot resets");
     for (FaultKind kind : FaultKind.values()) {
       generators.put(kind, sim.seeds.of("fault " + kind.describe()));
@@ -72,7 +74,7 @@ final class FaultInjector {
       case MEMBER_CHANGE -> mean / 2;
       case UPGRADE -> mean / 4;
       case HUNG_DISK, FAILING_FORCE, FULL_DISK, STALL, DELAY -> 2 * mean;
-      case RESTART_SEVERAL, BIT_ROT -> 5 * mean;
+      case RESTART_SEVERAL, BIT_ROT, CUT_FILE, DELETED_FILE -> 5 * mean;
     };
   }
 
@@ -115,7 +117,7 @@ final class FaultInjector {
             yield victim.isUp();
           }
           case RESTART_SEVERAL -> restart(random);
-          case BIT_ROT -> rot(victim);
+          case BIT_ROT, CUT_FILE, DELETED_FILE -> damage.inject(kind, victim, random);
           case HUNG_DISK -> {
             victim.times().hangUntil(sim.scheduler.nowNanos() + nanos);
             yield true;
@@ -181,17 +183,6 @@ final class FaultInjector {
       }
     }
     return injected;
-  }
-
-  /** Damages only so many disks at a time that a majority stays intact. */
-  private boolean rot(SimNode victim) {
-    long others =
-        sim.nodes.stream()
-            .filter(node -> node != victim && (node.disk().hasRot() || node.isDamaged()))
-            .count();
-    // With membership changes there may be only three voters.
-    int voters = sim.options.has(FaultKind.MEMBER_CHANGE) ? 3 : sim.firstMembers.voters().size();
-    return others < (voters - 1) / 2 && victim.disk().rot();
   }
 
   private boolean partition(RandomGenerator random, long nanos) {

@@ -26,8 +26,12 @@ public enum FaultKind {
   CRASH_IN_DISK_OPERATION,
   /** Several nodes, often all, crash at once (lesson 11). */
   RESTART_SEVERAL,
-  /** A bit on a disk flips (lesson 16). */
+  /** A bit flips in any file, whether or not it is ever read again (lesson 16). */
   BIT_ROT,
+  /** A file is cut at any offset (lesson 17). */
+  CUT_FILE,
+  /** A file is deleted (lesson 25). */
+  DELETED_FILE,
   /** Forces take up to hundreds of milliseconds. */
   SLOW_DISK,
   /** A disk stalls for seconds (lesson 9). */

@@ -388,6 +388,8 @@ final class Narrator {
           case HUNG_DISK -> "The disk of " + node + " hangs.";
           case FAILING_FORCE -> "The disk of " + node + " fails to write.";
           case FULL_DISK -> "The disk of " + node + " is full.";
+          case CUT_FILE -> "A file on the disk of " + node + " is cut short.";
+          case DELETED_FILE -> "A file vanishes from the disk of " + node + ".";
           case BIT_ROT -> "A bit flips on the disk of " + node + ".";
           case STALL -> node + " stands still.";
           case TRANSFER -> "The leader is asked to hand over.";

@@ -53,6 +53,8 @@ public enum Profile {
       case DISK ->
           EnumSet.of(
               FaultKind.BIT_ROT,
+              FaultKind.CUT_FILE,
+              FaultKind.DELETED_FILE,
               FaultKind.SLOW_DISK,
               FaultKind.HUNG_DISK,
               FaultKind.FAILING_FORCE,

@@ -2,6 +2,7 @@ package io.mq.node.sim;
 
 import io.mq.node.codec.MessageCodec;
 import io.mq.node.codec.MessageCodec.UnreadableException;
+import io.mq.node.codec.RepairMessage;
 import io.mq.node.codec.SnapshotCodec;
 import io.mq.node.codec.SnapshotMessage;
 import io.mq.node.queue.BodyRef;
@@ -192,7 +193,7 @@ final class Recorder {
             scheduler.cause(),
             from.toString(),
             Recorder::noLine,
-            Narrator.snapshot(from, to, isPiece),
+            message instanceof RepairMessage ? Sentence.NONE : Narrator.snapshot(from, to, isPiece),
             detail);
       }
       Message message = MessageCodec.decode(bytes);

@@ -63,6 +63,7 @@ final class SimDisk implements Disk {
 
   private boolean failsForces;
   private boolean isFull;
+  private boolean wasHarmed;
   private long capacityBytes = LARGE_BYTES;
 
   SimDisk(RandomGenerator random) {
@@ -90,9 +91,39 @@ final class SimDisk implements Disk {
     isFull = full;
   }
 
-  /** Returns true if an existing file has a flipped bit. */
-  boolean hasRot() {
-    return names.values().stream().anyMatch(Content::isRotten);
+  /** Returns true if a file was ever flipped, cut or deleted by a fault. */
+  boolean wasHarmed() {
+    return wasHarmed;
+  }
+
+  /** Returns the files whose names are durable, except temporary ones. */
+  List<String> settledFiles() {
+    return names.keySet().stream()
+        .filter(name -> !name.endsWith(".tmp") && names.get(name).equals(durableNames.get(name)))
+        .filter(name -> unforced.stream().noneMatch(change -> change.to().equals(name)))
+        .toList();
+  }
+
+  boolean isOpen(String name) {
+    return names.get(name).openCount > 0;
+  }
+
+  /** Cuts a file that is not open, mostly within the bytes that were written. */
+  void cut(String name) {
+    Content content = names.get(name);
+    int used = content.size;
+    while (used > 0 && content.bytes[used - 1] == 0) {
+      used--;
+    }
+    content.cut(random.nextInt(Math.max(1, random.nextInt(8) == 0 ? content.size : used)));
+    wasHarmed = true;
+  }
+
+  /** Deletes a file durably. A process that has it open does not notice. */
+  void lose(String name) {
+    names.remove(name);
+    durableNames.remove(name);
+    wasHarmed = true;
   }
 
   /** Closes all files of a killed process; written data is kept. */
@@ -118,22 +149,25 @@ final class SimDisk implements Disk {
   }
 
   /**
-   * Flips a bit in data that was forced a while ago, if there is any. The last batch is spared,
-   * since damage there looks like a torn write.
+   * Flips a bit in data that was forced a while ago, if there is any. The last batch of a segment
+   * is spared, since damage there can look like a torn write after a power loss.
    */
   boolean rot() {
-    List<Content> candidates = new ArrayList<>();
-    for (Map.Entry<String, Content> file : names.entrySet()) {
-      if (file.getValue().oldBytes() > 0) {
-        candidates.add(file.getValue());
-      }
-    }
+    List<String> candidates = names.keySet().stream().filter(name -> oldBytes(name) > 0).toList();
     if (candidates.isEmpty()) {
       return false;
     }
-    Content content = candidates.get(random.nextInt(candidates.size()));
-    content.flip(random.nextInt(content.oldBytes()), random.nextInt(8));
+    String name = candidates.get(random.nextInt(candidates.size()));
+    names.get(name).flip(random.nextInt(oldBytes(name)), random.nextInt(8));
+    wasHarmed = true;
     return true;
+  }
+
+  private int oldBytes(String name) {
+    Content content = names.get(name);
+    return name.contains("segment-")
+        ? content.oldBytes()
+        : Math.min(content.size, content.durableSize);
   }
 
   /**
@@ -242,7 +276,6 @@ final class SimDisk implements Disk {
     private int firstUnforcedByte = Integer.MAX_VALUE;
     private int lastForcedStart;
     private int oldBytes;
-    private boolean rotten;
 
     /** Versions of the sectors written since the last force, the durable one first. */
     private final Map<Integer, List<byte[]>> unforced = new TreeMap<>();
@@ -265,11 +298,14 @@ final class SimDisk implements Disk {
 
     void flip(int at, int bit) {
       bytes[at] ^= (byte) (1 << bit);
-      rotten = true;
     }
 
-    boolean isRotten() {
-      return rotten;
+    void cut(int newSize) {
+      resize(newSize);
+      durableSize = Math.min(durableSize, newSize);
+      // A power loss must not bring back what was cut.
+      unforced.keySet().removeIf(sector -> (sector + 1) * SECTOR_BYTES > newSize);
+      abandoned.keySet().removeIf(sector -> (sector + 1) * SECTOR_BYTES > newSize);
     }
 
     void write(int position, List<ByteBuffer> buffers) {

@@ -213,13 +213,13 @@ final class SimNode implements SimLinks.Receiver {
   }
 
   private void damaged(String what) {
-    checkBitRot(what);
+    checkHarmed(what);
     damaged = true;
   }
 
-  /** Only flipped bits may damage data. */
-  void checkBitRot(String what) {
-    if (!disk.hasRot()) {
+  /** Only a fault that flips, cuts or deletes may damage data. */
+  void checkHarmed(String what) {
+    if (!disk.wasHarmed()) {
       throw new InvariantViolation("crashes do not damage durable data", id + ": " + what);
     }
   }

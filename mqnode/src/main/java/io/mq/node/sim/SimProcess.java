@@ -6,6 +6,7 @@ import io.mq.node.queue.Query;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.StoredMessage;
 import io.mq.node.raft.Configuration;
+import io.mq.node.raft.Entry;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.RaftStatus.RoleName;
@@ -20,7 +21,9 @@ import io.mq.node.runtime.ReplicaEnvironment;
 import io.mq.node.runtime.ReplicaEvent;
 import io.mq.node.runtime.SnapshotEvent;
 import io.mq.node.runtime.SnapshotPort;
+import io.mq.node.storage.Damage;
 import io.mq.node.storage.KeptEntries;
+import io.mq.node.storage.LogEnd;
 import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.SnapshotStore;
 import io.mq.shared.id.NodeId;
@@ -79,7 +82,7 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
     Restored restored =
         new Restored(
             hardState, found.snapshot(), sim.assembly.restored(found.entries()), found.repair());
-    writer = new SimWriter(sim.scheduler, log, node.disk(), node.times(), this);
+    writer = new SimWriter(sim.scheduler, log, node.times(), this);
     snapshotting =
         new SimSnapshots(
             sim.scheduler,
@@ -352,6 +355,11 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
   }
 
   @Override
+  public void rewriteLog(List<Entry> entries) {
+    writer.rewrite(entries);
+  }
+
+  @Override
   public void isRepaired() {
     node.repaired();
   }
@@ -390,10 +398,16 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
   private void handle(SnapshotEvent event) {
     switch (event) {
       case SnapshotEvent.Taken _ -> sim.counters.snapshots++;
-      case SnapshotEvent.Damaged(String what) -> node.checkBitRot(what);
-      case SnapshotEvent.Unusable(NodeId _, String what) -> node.checkBitRot(what);
+      // A crash during the creation of a directory may leave it without log-end.
+      case SnapshotEvent.Damaged(List<Damage> files) ->
+          files.stream()
+              .filter(damage -> !damage.file().equals(LogEnd.FILE))
+              .forEach(damage -> node.checkHarmed(damage.describe()));
+      case SnapshotEvent.Unusable(NodeId _, String what) -> node.checkHarmed(what);
       case SnapshotEvent.NotTaken _,
           SnapshotEvent.Postponed _,
+          SnapshotEvent.Fetched _,
+          SnapshotEvent.Forwarded _,
           SnapshotEvent.Sending _,
           SnapshotEvent.Sent _,
           SnapshotEvent.Received _ -> {}

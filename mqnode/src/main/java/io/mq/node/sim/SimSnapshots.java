@@ -1,6 +1,7 @@
 package io.mq.node.sim;
 
 import io.mq.node.codec.MessageCodec.UnreadableException;
+import io.mq.node.codec.RepairMessage;
 import io.mq.node.queue.BodyRef;
 import io.mq.node.queue.FrozenState;
 import io.mq.node.queue.StoredMessage;
@@ -12,6 +13,7 @@ import io.mq.node.runtime.SnapshotFiles;
 import io.mq.node.runtime.SnapshotLinks;
 import io.mq.node.runtime.SnapshotPort;
 import io.mq.node.runtime.SnapshotWorker;
+import io.mq.node.storage.KeptDamagedException;
 import io.mq.node.storage.KeptEntries;
 import io.mq.node.storage.SnapshotStore;
 import io.mq.shared.id.NodeId;
@@ -111,6 +113,16 @@ final class SimSnapshots implements SnapshotPort {
         });
   }
 
+  @Override
+  public void tell(NodeId to, RepairMessage message) {
+    after(0, () -> worker.tell(to, message));
+  }
+
+  @Override
+  public void repairFrom(List<NodeId> peers) {
+    worker.repairFrom(peers);
+  }
+
   KeptEntries.View keptEntries() {
     return kept.view();
   }
@@ -121,15 +133,28 @@ final class SimSnapshots implements SnapshotPort {
     boolean isSlow = random.nextInt(50) == 0;
     scheduler.after(
         random.nextLong(isSlow ? MAX_SLOW_READ_NANOS : MAX_READ_NANOS),
-        () ->
-            owner.run(
-                () ->
-                    carryOut(
-                        () -> {
-                          try (view) {
-                            whenRead.accept(SnapshotFiles.readMessages(view, bodies));
-                          }
-                        })));
+        () -> owner.run(() -> read(view, bodies, whenRead, 1)));
+  }
+
+  /** Waits for the repair of a damaged file, as {@code BodyReader} does. */
+  private void read(
+      KeptEntries.View view,
+      List<BodyRef> bodies,
+      Consumer<List<StoredMessage>> whenRead,
+      int attempt) {
+    List<StoredMessage> read = List.of();
+    try {
+      read = SnapshotFiles.readMessages(view, bodies);
+    } catch (KeptDamagedException e) {
+      if (attempt < SnapshotFiles.MAX_READS) {
+        scheduler.after(
+            SnapshotFiles.REREAD_MILLIS * Scheduler.MILLIS,
+            () -> owner.run(() -> read(view, bodies, whenRead, attempt + 1)));
+        return;
+      }
+    }
+    view.close();
+    whenRead.accept(read);
   }
 
   /** Runs a job after all earlier ones and an additional delay. */

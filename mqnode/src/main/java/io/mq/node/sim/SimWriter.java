@@ -1,11 +1,10 @@
 package io.mq.node.sim;
 
+import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.runtime.LogTask;
-import io.mq.node.storage.Disk;
 import io.mq.node.storage.DiskFullException;
-import io.mq.node.storage.RepairMarker;
 import io.mq.node.storage.SegmentedLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,7 +38,7 @@ final class SimWriter {
 
   private final Scheduler scheduler;
   private final SegmentedLog log;
-  private final Disk disk;
+
   private final DiskTimes times;
   private final Owner owner;
   private final List<LogTask> waiting = new ArrayList<>();
@@ -48,10 +47,10 @@ final class SimWriter {
   private boolean idleTimerRuns;
   private long batches;
 
-  SimWriter(Scheduler scheduler, SegmentedLog log, Disk disk, DiskTimes times, Owner owner) {
+  SimWriter(Scheduler scheduler, SegmentedLog log, DiskTimes times, Owner owner) {
     this.scheduler = scheduler;
     this.log = log;
-    this.disk = disk;
+
     this.times = times;
     this.owner = owner;
   }
@@ -62,6 +61,10 @@ final class SimWriter {
 
   void startAfter(SnapshotPoint point, boolean keepsSuffix) {
     submit(new LogTask.StartAfter(point, keepsSuffix));
+  }
+
+  void rewrite(List<Entry> entries) {
+    submit(new LogTask.Rewrite(entries));
   }
 
   void repaired() {
@@ -141,9 +144,10 @@ final class SimWriter {
           owner.startsAfter(point, keepsSuffix);
         }
         case LogTask.Repaired() -> {
-          RepairMarker.remove(disk);
+          log.repaired();
           owner.isRepaired();
         }
+        case LogTask.Rewrite(List<Entry> entries) -> log.rewrite(entries);
         case LogTask.Append _ -> throw new IllegalStateException("writes are taken before");
       }
     } catch (DiskFullException e) {

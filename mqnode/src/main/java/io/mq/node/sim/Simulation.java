@@ -247,7 +247,7 @@ public final class Simulation {
         links.state());
     healed = true;
     healedNanos = scheduler.nowNanos();
-    if (options.has(FaultKind.BIT_ROT)) {
+    if (DiskDamage.occursIn(options)) {
       // A node keeps damaged files during its repair, for which a small disk may have no room.
       nodes.forEach(node -> node.disk().capacityBytes(2 * SMALL_DISK_BYTES));
     }
@@ -265,10 +265,20 @@ public final class Simulation {
         CONVERGE_NANOS,
         () -> hasConverged() && clients.stream().allMatch(SimClient::isIdle),
         "without faults the cluster converges");
+    // Before the queues are drained, which would read or delete what is damaged.
+    await(CONVERGE_NANOS, this::hasIntactDisks, "damage is repaired although nothing reads it");
     if (options.has(FaultKind.UPGRADE) && nodes.stream().noneMatch(SimNode::isUnusable)) {
       await(
           CONVERGE_NANOS, this::usesNewFormat, "after an upgrade the cluster uses the new format");
     }
+  }
+
+  private boolean hasIntactDisks() {
+    return hasConverged()
+        && nodes.stream()
+            .filter(
+                node -> leader().orElseThrow().replica().core().configuration().isMember(node.id()))
+            .allMatch(node -> node.isUnusable() || DiskDamage.isIntact(node));
   }
 
   private boolean usesNewFormat() {

@@ -1,6 +1,7 @@
 package io.mq.node.storage;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 
 /**
@@ -36,6 +37,15 @@ public interface Disk {
 
   /** Deletes a file; durable after {@link #forceDirectory()}. */
   void delete(String name) throws IOException;
+
+  /** Deletes a file unless it is gone already, as a damaged one may be. */
+  default void deleteIfExists(String name) throws IOException {
+    try {
+      delete(name);
+    } catch (NoSuchFileException e) {
+      // Nothing is left to do.
+    }
+  }
 
   /** Makes creations, renames and deletions durable. */
   void forceDirectory() throws IOException;

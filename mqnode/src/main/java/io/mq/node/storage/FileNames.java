@@ -57,6 +57,8 @@ final class FileNames {
       return false;
     }
     String target = name.substring(0, name.length() - TEMPORARY.length());
-    return target.equals(IDENTITY) || segmentNumber(target).isPresent();
+    return target.equals(IDENTITY)
+        || target.equals(LogEnd.FILE)
+        || segmentNumber(target).isPresent();
   }
 }

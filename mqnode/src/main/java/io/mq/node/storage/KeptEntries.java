@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -24,6 +25,10 @@ import java.util.Set;
  * crash, files that it does not name are deleted. The files are in the order of their entries and
  * do not overlap. Each ends with an index, from which blocks of about {@value #BLOCK_BYTES} bytes
  * are found.
+ *
+ * <p>Damage in these files costs a node nothing that Raft relies on, because their entries are
+ * committed. The file stays in place, a peer's copy of its entries is stored beside it, and the
+ * next snapshot writes a new file from the two.
  *
  * <p>Thread rule: safe for use by several threads, except that one thread at a time replaces files.
  */
@@ -45,6 +50,12 @@ public final class KeptEntries {
       firsts = new long[blocks];
       offsets = new int[blocks + 1];
     }
+
+    /** Returns the block in which an entry would be, or -1 if it is before the first. */
+    int blockWith(long index) {
+      int found = Arrays.binarySearch(firsts, index);
+      return found >= 0 ? found : -found - 2;
+    }
   }
 
   private record BlockId(long file, int number) {}
@@ -60,6 +71,12 @@ public final class KeptEntries {
   /** Files that no view has any more and that are not deleted yet. */
   private final ArrayDeque<KeptFile> unused = new ArrayDeque<>();
 
+  /** The files in which damage was found, until they are deleted. */
+  private final Map<KeptFile, Damage> damaged = new LinkedHashMap<>();
+
+  /** For damaged files, the entries that a peer has sent. No snapshot names these files. */
+  private final Map<KeptFile, List<KeptFile>> copies = new HashMap<>();
+
   private long lastNumber;
 
   private KeptEntries(Disk disk, List<KeptFile> files) {
@@ -67,20 +84,16 @@ public final class KeptEntries {
     views.add(new View(files));
   }
 
-  /**
-   * Opens the files that belong to the newest snapshot and deletes all others.
-   *
-   * @param snapshot name of the newest snapshot, if there is one
-   * @throws SnapshotDamagedException if one is missing or has another size; nothing was changed
-   */
-  static KeptEntries open(Disk disk, String snapshot, List<KeptFile> files) throws IOException {
+  /** Opens the files that belong to the newest snapshot and deletes all others. */
+  static KeptEntries open(Disk disk, List<KeptFile> files) throws IOException {
     KeptEntries kept = new KeptEntries(disk, files);
     List<String> names = disk.list();
     Set<String> needed = new HashSet<>();
     for (KeptFile file : files) {
-      if (!names.contains(file.name()) || size(disk, file) != file.sizeBytes()) {
-        throw new SnapshotDamagedException(
-            new Damage(snapshot, 0, "its file " + file.name() + " is missing or incomplete"));
+      if (!names.contains(file.name())) {
+        kept.damaged.put(file, Damage.missing(file.name()));
+      } else if (size(disk, file) < file.sizeBytes()) {
+        kept.damaged.put(file, Damage.cutShort(file.name(), size(disk, file)));
       }
       needed.add(file.name());
       kept.lastNumber = Math.max(kept.lastNumber, file.number());
@@ -102,6 +115,49 @@ public final class KeptEntries {
   synchronized long nextNumber() {
     lastNumber++;
     return lastNumber;
+  }
+
+  /** Notes damage in a current file. */
+  synchronized void noteDamage(Damage damage) {
+    for (KeptFile file : views.getLast().files) {
+      if (file.name().equals(damage.file())) {
+        damaged.putIfAbsent(file, damage);
+      }
+    }
+  }
+
+  /** Returns the damage of the current files. */
+  synchronized List<Damage> damages() {
+    return damaged.keySet().stream().filter(views.getLast()::has).map(damaged::get).toList();
+  }
+
+  /** Returns the damaged files that are current, or that an open view may still read. */
+  public synchronized List<KeptFile> damagedFiles() {
+    return damaged.keySet().stream().filter(this::isInUse).toList();
+  }
+
+  private boolean isInUse(KeptFile file) {
+    return views.stream().anyMatch(view -> view.has(file));
+  }
+
+  /** Returns true if damage was found in a file. */
+  public synchronized boolean isDamaged(KeptFile file) {
+    return damaged.containsKey(file);
+  }
+
+  /** Takes over files with a peer's entries for a damaged file, in place of an earlier copy. */
+  public synchronized void addCopy(KeptFile file, List<KeptFile> copy) {
+    unused.addAll(copyOf(file));
+    copies.remove(file);
+    if (isDamaged(file)) {
+      copies.put(file, copy);
+    } else {
+      unused.addAll(copy);
+    }
+  }
+
+  private synchronized List<KeptFile> copyOf(KeptFile file) {
+    return copies.getOrDefault(file, List.of());
   }
 
   /** Returns the current files, which stay readable until the view is closed. */
@@ -140,11 +196,18 @@ public final class KeptEntries {
     }
     // Outside the lock, so that readers do not wait for the disk.
     for (KeptFile file : next) {
-      disk.delete(file.name());
+      disk.deleteIfExists(file.name());
     }
   }
 
   private void forget(KeptFile file) {
+    damaged.remove(file);
+    unused.addAll(copyOf(file));
+    copies.remove(file);
+    uncache(file);
+  }
+
+  private synchronized void uncache(KeptFile file) {
     indexes.remove(file.number());
     Iterator<Map.Entry<BlockId, ByteBuffer>> all = blocks.entrySet().iterator();
     while (all.hasNext()) {
@@ -178,10 +241,9 @@ public final class KeptEntries {
     /**
      * Reads an entry.
      *
-     * @throws IOException if it cannot be read. A damaged file is set aside, so that the next start
-     *     finds the damage and another node can repair it
+     * @throws KeptDamagedException if it cannot be read now
      */
-    public Entry read(long index) throws IOException {
+    public Entry read(long index) throws KeptDamagedException {
       Entry last = lastRead;
       if (last == null || last.index().value() != index) {
         last = find(index);
@@ -190,52 +252,64 @@ public final class KeptEntries {
       return last;
     }
 
-    private Entry find(long index) throws IOException {
+    private Entry find(long index) throws KeptDamagedException {
       int at = fileWith(index);
       if (at == files.size() || !files.get(at).covers(index)) {
         throw new IllegalStateException("entry " + index + " was not kept");
       }
       KeptFile file = files.get(at);
-      BlockIndex blocks = indexOf(file);
-      int found = Arrays.binarySearch(blocks.firsts, index);
-      int number = found >= 0 ? found : -found - 2;
-      if (number >= 0) {
-        ByteBuffer block = block(file, blocks, number);
-        for (int offset = 0; offset < block.limit(); offset += frameBytes(file, block, offset)) {
-          if (Entry.indexAt(block, offset).value() == index) {
-            return entry(file, blocks.offsets[number], block, offset);
+      for (KeptFile copy : copyOf(file)) {
+        try {
+          if (copy.covers(index)) {
+            return entryIn(copy, index);
           }
+        } catch (KeptDamagedException e) {
+          // The peer lacks this entry. The file itself may still have it.
         }
       }
-      throw damaged(file, 0, "entry " + index + " cannot be found");
+      return entryIn(file, index);
     }
 
     /**
      * Returns the first entries after {@code index}: up to {@code maxBytes}, or a single larger
      * one.
+     *
+     * @throws KeptDamagedException if one of them may be missing
      */
-    public List<Entry> entriesAfter(long index, int maxBytes) throws IOException {
-      List<Entry> entries = new ArrayList<>();
-      long bytes = 0;
-      for (int at = fileWith(index + 1); at < files.size(); at++) {
-        KeptFile file = files.get(at);
-        BlockIndex blocks = indexOf(file);
-        int found = Arrays.binarySearch(blocks.firsts, index + 1);
-        for (int i = Math.max(0, found >= 0 ? found : -found - 2); i < blocks.firsts.length; i++) {
-          ByteBuffer block = block(file, blocks, i);
-          for (int offset = 0; offset < block.limit(); offset += frameBytes(file, block, offset)) {
-            if (Entry.indexAt(block, offset).value() > index) {
-              Entry entry = entry(file, blocks.offsets[i], block, offset);
-              bytes += entry.sizeBytes();
-              if (bytes > maxBytes && !entries.isEmpty()) {
-                return entries;
-              }
-              entries.add(entry);
-            }
-          }
+    public List<Entry> entriesAfter(long index, int maxBytes) throws KeptDamagedException {
+      return entriesBetween(index, Long.MAX_VALUE, maxBytes);
+    }
+
+    /** Like {@link #entriesAfter}, but reads no further than the entry {@code last}. */
+    public List<Entry> entriesBetween(long index, long last, int maxBytes)
+        throws KeptDamagedException {
+      Excerpt excerpt = new Excerpt(index, last, maxBytes);
+      for (int at = fileWith(index + 1);
+          at < files.size() && excerpt.wants(files.get(at).first());
+          at++) {
+        excerpt.addFrom(files.get(at), false);
+      }
+      return excerpt.entries;
+    }
+
+    /** Like {@link #entriesBetween}, but leaves out what is damaged. */
+    public List<Entry> readableBetween(long index, long last, int maxBytes) {
+      Excerpt excerpt = new Excerpt(index, last, maxBytes);
+      for (int at = fileWith(index + 1);
+          at < files.size() && excerpt.wants(files.get(at).first());
+          at++) {
+        try {
+          excerpt.addFrom(files.get(at), true);
+        } catch (KeptDamagedException e) {
+          // Without its index, nothing in this file can be found.
         }
       }
-      return entries;
+      return excerpt.entries;
+    }
+
+    private boolean has(KeptFile file) {
+      int at = fileWith(file.first());
+      return at < files.size() && files.get(at).equals(file);
     }
 
     /** Returns the position of the first file that ends at {@code index} or later. */
@@ -262,27 +336,95 @@ public final class KeptEntries {
     }
   }
 
-  private Entry entry(KeptFile file, int blockOffset, ByteBuffer block, int offset)
-      throws IOException {
-    frameBytes(file, block, offset);
-    try {
-      return Entry.read(block, offset);
-    } catch (IllegalArgumentException e) {
-      throw damaged(file, blockOffset + offset, e.getMessage());
+  /** Consecutive entries up to an index and a size. */
+  private final class Excerpt {
+    private final List<Entry> entries = new ArrayList<>();
+    private final long after;
+    private final long last;
+    private long roomBytes;
+
+    Excerpt(long after, long last, int maxBytes) {
+      this.after = after;
+      this.last = last;
+      this.roomBytes = maxBytes;
+    }
+
+    boolean wants(long index) {
+      return roomBytes >= 0 && index <= last;
+    }
+
+    void addFrom(KeptFile file, boolean skipsDamage) throws KeptDamagedException {
+      BlockIndex index = indexOf(file);
+      for (int i = Math.max(0, index.blockWith(after + 1));
+          i < index.firsts.length && wants(index.firsts[i]);
+          i++) {
+        try {
+          addFrom(file, index, i, skipsDamage);
+        } catch (KeptDamagedException e) {
+          if (!skipsDamage) {
+            throw e;
+          }
+        }
+      }
+    }
+
+    /** Verifies also the entries that it passes over, whose index might be what is damaged. */
+    private void addFrom(KeptFile file, BlockIndex index, int number, boolean skipsDamage)
+        throws KeptDamagedException {
+      ByteBuffer block = block(file, index, number);
+      int offset = 0;
+      for (; hasEntryAt(block, offset); offset += Frame.sizeAt(block, offset)) {
+        if (Frame.isValidAt(block, offset)) {
+          add(block, offset);
+        } else if (!skipsDamage) {
+          break;
+        }
+      }
+      if (offset < index.offsets[number + 1] - index.offsets[number]) {
+        throw damaged(
+            file,
+            new Damage(file.name(), index.offsets[number] + offset, "an entry cannot be read"));
+      }
+    }
+
+    private void add(ByteBuffer block, int offset) {
+      long index = Entry.indexAt(block, offset);
+      if (index > after && wants(index)) {
+        roomBytes -= Frame.sizeAt(block, offset);
+        if (roomBytes >= 0 || entries.isEmpty()) {
+          entries.add(Entry.read(block, offset));
+        }
+      }
     }
   }
 
-  /** Returns the size of an entry, behind which the block ends or has room for another one. */
-  private int frameBytes(KeptFile file, ByteBuffer block, int offset) throws IOException {
-    int size = Frame.sizeAt(block, offset);
+  private Entry entryIn(KeptFile file, long wanted) throws KeptDamagedException {
+    BlockIndex index = indexOf(file);
+    int number = Math.max(0, index.blockWith(wanted));
+    ByteBuffer block = block(file, index, number);
+    for (int offset = 0; hasEntryAt(block, offset); offset += Frame.sizeAt(block, offset)) {
+      if (Entry.indexAt(block, offset) == wanted) {
+        try {
+          return Entry.read(block, offset);
+        } catch (IllegalArgumentException e) {
+          // Its index may be what is damaged, and the wanted entry may still follow.
+        }
+      }
+    }
+    throw damaged(
+        file,
+        new Damage(file.name(), index.offsets[number], "entry " + wanted + " cannot be read"));
+  }
+
+  /** Returns true if the length at {@code offset} is that of an entry within the block. */
+  private static boolean hasEntryAt(ByteBuffer block, int offset) {
     int left = block.limit() - offset;
-    if (size < Entry.sizeBytes(0) || (size != left && size > left - Entry.sizeBytes(0))) {
-      throw damaged(file, 0, "an entry of " + size + " bytes is too small or too large");
-    }
-    return size;
+    return left >= Entry.sizeBytes(0)
+        && Frame.sizeAt(block, offset) >= Entry.sizeBytes(0)
+        && Frame.sizeAt(block, offset) <= left;
   }
 
-  private BlockIndex indexOf(KeptFile file) throws IOException {
+  private BlockIndex indexOf(KeptFile file) throws KeptDamagedException {
     synchronized (this) {
       BlockIndex known = indexes.get(file.number());
       if (known != null) {
@@ -291,7 +433,7 @@ public final class KeptEntries {
     }
     ByteBuffer frame = read(file, file.entryBytes(), file.sizeBytes() - file.entryBytes());
     if (!Frame.isValidAt(frame, 0)) {
-      throw damaged(file, file.entryBytes(), "the index cannot be read");
+      throw damaged(file, new Damage(file.name(), file.entryBytes(), "the index cannot be read"));
     }
     ByteBuffer payload = Frame.payloadAt(frame, 0);
     int count = payload.remaining() / KeptWriter.BLOCK_INDEX_BYTES;
@@ -310,7 +452,8 @@ public final class KeptEntries {
     return index;
   }
 
-  private ByteBuffer block(KeptFile file, BlockIndex index, int number) throws IOException {
+  private ByteBuffer block(KeptFile file, BlockIndex index, int number)
+      throws KeptDamagedException {
     BlockId id = new BlockId(file.number(), number);
     synchronized (this) {
       ByteBuffer known = blocks.get(id);
@@ -333,18 +476,22 @@ public final class KeptEntries {
     return block;
   }
 
-  private ByteBuffer read(KeptFile file, int offset, int size) throws IOException {
+  private ByteBuffer read(KeptFile file, int offset, int size) throws KeptDamagedException {
     ByteBuffer bytes = ByteBuffer.allocate(size);
     try (DiskFile open = disk.open(file.name())) {
       open.read(offset, bytes);
+    } catch (IOException e) {
+      throw damaged(file, Damage.unreadable(file.name(), offset, e));
     }
     return bytes.flip();
   }
 
-  private IOException damaged(KeptFile file, long offset, String what) throws IOException {
-    Damage damage = new Damage(file.name(), offset, what);
-    RepairMarker.write(disk, "the log is damaged in " + damage.describe());
-    RepairMarker.setAside(disk, file.name());
-    return new IOException(damage.describe() + "; restart this node, and the others repair it");
+  /** Notes the damage. The next read goes to the disk again, which may fail only at times. */
+  private synchronized KeptDamagedException damaged(KeptFile file, Damage damage) {
+    uncache(file);
+    if (isInUse(file)) {
+      damaged.putIfAbsent(file, damage);
+    }
+    return new KeptDamagedException(damage);
   }
 }

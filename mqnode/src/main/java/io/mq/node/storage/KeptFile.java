@@ -38,6 +38,10 @@ public record KeptFile(
     return FileNames.kept(number);
   }
 
+  StoredFile stored() {
+    return new StoredFile(name(), sizeBytes, sizeBytes);
+  }
+
   static int encodedBytes(List<KeptFile> files) {
     return Integer.BYTES + files.size() * ENCODED_BYTES;
   }

@@ -149,11 +149,11 @@ public final class KeptWriter implements Closeable {
   public void close() throws IOException {
     if (file.isPresent()) {
       file.get().close();
-      store.disk().delete(FileNames.kept(number));
+      store.disk().deleteIfExists(FileNames.kept(number));
     }
     if (!needed) {
       for (KeptFile each : files) {
-        store.disk().delete(each.name());
+        store.disk().deleteIfExists(each.name());
       }
     }
   }

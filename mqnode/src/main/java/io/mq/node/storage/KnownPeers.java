@@ -1,10 +1,12 @@
 package io.mq.node.storage;
 
+import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Frame;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,9 +16,9 @@ import java.util.TreeMap;
  * returns with the same id but another directory has lost its votes and entries, and must not be
  * treated as the same member (lesson 26). Thread-safe.
  */
-public final class KnownPeers {
+public final class KnownPeers implements Restorable {
 
-  private static final String FILE = "peers";
+  static final String FILE = "peers";
   private static final byte PEERS = 12;
 
   private final Disk disk;
@@ -26,10 +28,10 @@ public final class KnownPeers {
     this.disk = disk;
   }
 
-  /** Reads the known peers. A damaged file counts as empty. */
+  /** Reads the known peers. There are none if both the file and its copy are damaged. */
   public static KnownPeers open(Disk disk) throws IOException {
     KnownPeers known = new KnownPeers(disk);
-    Optional<ByteBuffer> payload = SmallFile.read(disk, FILE, PEERS);
+    Optional<ByteBuffer> payload = MirroredFile.read(disk, FILE, PEERS);
     try {
       if (payload.isPresent()) {
         ByteBuffer in = payload.get();
@@ -55,18 +57,28 @@ public final class KnownPeers {
     String before = incarnations.get(peer);
     if (before == null) {
       incarnations.put(peer, incarnation);
-      save();
+      MirroredFile.replace(disk, FILE, encode());
       return true;
     }
     return before.equals(incarnation);
   }
 
-  private void save() throws IOException {
+  /** Returns true if a peer has connected that became a member after {@code members}. */
+  public synchronized boolean hasJoinedAfter(Configuration members) {
+    return incarnations.keySet().stream().anyMatch(peer -> peer.number() > members.lastNumber());
+  }
+
+  @Override
+  public synchronized List<Damage> restore() throws IOException {
+    return incarnations.isEmpty() ? List.of() : MirroredFile.restore(disk, FILE, encode());
+  }
+
+  private ByteBuffer encode() {
     ByteBuffer frame = Frame.allocate(PEERS, 4 + incarnations.size() * (4 + 8));
     frame.putInt(incarnations.size());
     incarnations.forEach(
         (node, incarnation) ->
             frame.putInt(node.number()).putLong(Long.parseUnsignedLong(incarnation, 16)));
-    SmallFile.replace(disk, FILE, Frame.seal(frame));
+    return Frame.seal(frame);
   }
 }

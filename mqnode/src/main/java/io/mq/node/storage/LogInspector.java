@@ -71,7 +71,7 @@ public final class LogInspector {
    *
    * @param everyRecord whether to print each record, or only a summary of each file
    * @return true if nothing is damaged or missing
-   * @throws LogRefusedException if it is not a data directory, or files are missing
+   * @throws LogRefusedException if it is not a data directory
    */
   public static boolean inspect(Disk disk, boolean everyRecord, PrintWriter out)
       throws IOException {
@@ -85,7 +85,7 @@ public final class LogInspector {
   /**
    * Reads a directory.
    *
-   * @throws LogRefusedException if it is not a data directory, or files are missing
+   * @throws LogRefusedException if it is not a data directory
    */
   public static Report report(Disk disk) throws IOException {
     return report(disk, LogReader.NO_LISTENER);
@@ -95,17 +95,26 @@ public final class LogInspector {
     LogReader.Result read = LogReader.inspect(disk, listener);
     LogContents contents = read.contents();
     List<Damage> damages = new ArrayList<>(contents.damages);
+    List<Damage> others = Scrubber.findMinorDamage(disk);
+    others.removeIf(other -> damages.stream().anyMatch(known -> known.file().equals(other.file())));
     Optional<SnapshotFile> snapshot = Optional.empty();
     try {
+      SnapshotStore.require(disk, contents.markIfAny());
       snapshot = SnapshotStore.newest(disk, read.owner().identity());
       if (snapshot.isPresent()) {
-        SnapshotReader.verify(disk, snapshot.get());
+        try {
+          // First, because a running node soon replaces its snapshot.
+          SnapshotReader.verify(disk, snapshot.get());
+        } finally {
+          others.addAll(verifyKept(disk, snapshot.get(), read.owner().identity()));
+        }
       }
     } catch (SnapshotDamagedException e) {
       snapshot = Optional.empty();
-      damages.add(e.damage());
-      listener.damage(e.damage());
+      others.add(e.damage());
     }
+    others.forEach(listener::damage);
+    damages.addAll(others);
     return new Report(
         read.owner().identity(),
         contents.segments.stream().map(LogInspector::segment).toList(),
@@ -118,6 +127,19 @@ public final class LogInspector {
         List.copyOf(damages),
         RepairMarker.read(disk),
         disk.list().stream().filter(RepairMarker::isSetAside).toList());
+  }
+
+  private static List<Damage> verifyKept(Disk disk, SnapshotFile snapshot, Identity identity)
+      throws IOException {
+    List<Damage> damages = new ArrayList<>();
+    snapshot.kept().forEach(file -> FrameCheck.verify(disk, file.stored()).ifPresent(damages::add));
+    if (!damages.isEmpty()) {
+      // A running node deletes the files that its newer snapshots do not need.
+      List<KeptFile> needed = SnapshotStore.newest(disk, identity).orElse(snapshot).kept();
+      damages.removeIf(
+          damage -> needed.stream().noneMatch(file -> file.name().equals(damage.file())));
+    }
+    return damages;
   }
 
   private static Report.Segment segment(LogContents.Segment segment) {
@@ -150,7 +172,7 @@ public final class LogInspector {
                 + report.entries().getFirst().describe()
                 + " to "
                 + report.entries().getLast().describe());
-    if (!report.damages().isEmpty()) {
+    if (report.damages().stream().anyMatch(Damage::isInLog)) {
       out.println(
           "behind the damage: " + report.readableBehindDamage() + " entries can still be read");
     }

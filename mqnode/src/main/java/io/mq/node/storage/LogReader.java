@@ -9,7 +9,44 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Reads the log of a directory without changing it. Verifies the owner on all headers first. */
+/**
+ * Reads the log of a directory without changing it. Verifies the owner on all headers first. {@link
+ * SegmentedLog#open} then cleans up.
+ *
+ * <h2>Recovery after a crash</h2>
+ *
+ * <ol>
+ *   <li>The last batch is torn, all zeros, or has holes because sectors reached the disk out of
+ *       order. Nothing follows it, so its force never returned. The whole batch is overwritten with
+ *       zeros and forced before anything else is written, so that no part of it can reappear.
+ *   <li>The last batch is complete, but its force may not have returned. It is kept, but written
+ *       again (a failed force may leave dirty pages marked clean) and forced before anything
+ *       depends on it.
+ *   <li>A torn seal: treated like 1. It names only batches that were forced, so nothing is lost.
+ *   <li>A {@code .tmp} file: deleted.
+ *   <li>A segment that contains only its header: valid. Its rename may not be durable yet, so the
+ *       directory is forced.
+ *   <li>A new segment whose predecessor lacks the "continued" seal: valid. The header of the new
+ *       segment names the last batch of the old one.
+ *   <li>Zeros after the end, or an unexpected file size that leaves room for a seal: valid.
+ *   <li>A first segment without batches and no {@code identity}: creation was interrupted. {@link
+ *       SegmentedLog#isCreated} returns false, and {@link SegmentedLog#create} starts over.
+ *   <li>Old segments that should have been deleted: still consistent. The next {@link
+ *       SegmentedLog#deletePrefix} deletes them. Segments are deleted one at a time, oldest first,
+ *       with a force after each, so no gap can appear.
+ *   <li>Segments before one where the log restarts after damage ({@link LogSalvage}): set aside,
+ *       even if they are readable this time. A failing disk may return wrong data once and correct
+ *       data later.
+ * </ol>
+ *
+ * <p>Anything else is damage or a refusal. If an unreadable batch is followed by a later batch, a
+ * seal that names it, or a later segment, or if {@code log-end} names it, it had been forced: the
+ * result is {@link Recovered.Damaged}, and nothing is changed (lessons 16 and 17). The same holds
+ * for a missing segment (lesson 25), and for one that ends within a batch or without room for a
+ * seal. Files of another node or cluster, and a newer format, cause a {@link LogRefusedException}.
+ * One case cannot be detected: the last batches are overwritten, and a power loss has also taken
+ * their seal and the last updates of {@code log-end}.
+ */
 final class LogReader {
 
   /** Receives every record and damage as it is read. */
@@ -38,6 +75,7 @@ final class LogReader {
   private ByteBuffer buffer = ByteBuffer.allocate(0);
   private Optional<LogRecord.Owner> owner = Optional.empty();
   private boolean identityReadable;
+  private Optional<LogEnd.Position> end = Optional.empty();
 
   private LogReader(Disk disk, Optional<Identity> expected, Listener listener) {
     this.disk = disk;
@@ -50,7 +88,7 @@ final class LogReader {
   /**
    * Reads the log of {@code identity}.
    *
-   * @throws LogRefusedException if the directory belongs to another node, or files are missing
+   * @throws LogRefusedException if the directory belongs to another node, or has no log
    */
   static Result read(Disk disk, Identity identity) throws IOException {
     return new LogReader(disk, Optional.of(identity), NO_LISTENER).read();
@@ -82,6 +120,8 @@ final class LogReader {
   private Result read() throws IOException {
     List<String> names = disk.list();
     readOwner(names);
+    // Before the segments, which a running node may extend meanwhile.
+    end = LogEnd.read(disk);
     // Headers first, so that a directory of another node is refused and not reported as damaged.
     for (long number : FileNames.segments(names)) {
       Optional<LogRecord.Header> header = peekHeader(number);
@@ -93,14 +133,7 @@ final class LogReader {
       headers.put(number, header);
     }
     List<Long> numbers = List.copyOf(headers.keySet());
-    if (numbers.isEmpty()) {
-      throw missing("all of its log segments");
-    }
-    for (int i = 1; i < numbers.size(); i++) {
-      if (numbers.get(i) != numbers.get(i - 1) + 1) {
-        throw missing(FileNames.segment(numbers.get(i - 1) + 1));
-      }
-    }
+
     for (long number : numbers) {
       if (headers.get(number).isPresent()) {
         checkOwner(FileNames.segment(number), headers.get(number).get());
@@ -112,10 +145,14 @@ final class LogReader {
               FileNames.IDENTITY, 0, "neither this file nor any segment header can be read"));
       return new Result(contents, new LogRecord.Owner(0, UNKNOWN));
     }
+    end = end.filter(position -> position.salt() == owner.orElseThrow().salt());
     readSegments(numbers);
     if (!identityReadable) {
       // Reported last, because the log is complete without it: the headers repeat the identity.
-      Damage damage = new Damage(FileNames.IDENTITY, 0, "the file cannot be read");
+      Damage damage =
+          names.contains(FileNames.IDENTITY)
+              ? new Damage(FileNames.IDENTITY, 0, "the file cannot be read")
+              : Damage.missing(FileNames.IDENTITY);
       contents.damages.add(damage);
       listener.damage(damage);
     }
@@ -130,7 +167,7 @@ final class LogReader {
             "the directory holds no data of a node; it has to be created as a data directory"
                 + " first");
       }
-      throw missing("the file '" + FileNames.IDENTITY + "'");
+      return;
     }
     Optional<LogRecord> record = readFirstRecord(FileNames.IDENTITY);
     if (record.isPresent() && record.get() instanceof LogRecord.Owner found) {
@@ -189,32 +226,57 @@ final class LogReader {
             + "; choose the right directory");
   }
 
-  private static LogRefusedException missing(String what) {
-    return new LogRefusedException(
-        Reason.MISSING_FILES,
-        "the data directory lacks "
-            + what
-            + "; put the original files back, or remove this node from the cluster and let it join"
-            + " again");
-  }
-
   private void readSegments(List<Long> numbers) throws IOException {
     long lastBatch = 0;
-    for (int i = 0; i < numbers.size(); i++) {
-      boolean isLast = i == numbers.size() - 1;
-      long proven =
-          isLast
-              ? 0
-              : headers.get(numbers.get(i + 1)).map(LogRecord.Header::previousBatch).orElse(0L);
-      SegmentScanner.Tail tail = readSegment(numbers.get(i), lastBatch, proven, isLast);
-      lastBatch = tail.lastBatch();
-      if (isLast && tail.continued()) {
-        throw missing(FileNames.segment(numbers.get(i) + 1));
+    long next = numbers.isEmpty() ? 1 : numbers.getFirst();
+    boolean continued = numbers.isEmpty();
+    for (long number : numbers) {
+      if (number != next) {
+        damage(Damage.missing(FileNames.segment(next)));
       }
+      next = number + 1;
+      long proven =
+          headers
+              .getOrDefault(next, Optional.empty())
+              .map(LogRecord.Header::previousBatch)
+              .orElse(0L);
+      SegmentScanner.Tail tail =
+          readSegment(number, lastBatch, proven, number == numbers.getLast());
+      lastBatch = tail.lastBatch();
+      continued = tail.continued();
     }
-    if (contents.damages.isEmpty() && contents.hasGapAfterMark()) {
-      throw missing("the segments with the entries up to " + contents.base());
+    long lastKnown = end.map(LogEnd.Position::segment).orElse(0L);
+    if (continued || lastKnown >= next) {
+      damage(Damage.missing(FileNames.segment(Math.max(next, lastKnown))));
+    } else if (contents.damages.isEmpty() && contents.hasGapAfterMark()) {
+      damage(Damage.missing(FileNames.segment(numbers.getFirst() - 1)));
     }
+  }
+
+  /** Returns the damage of a last segment that looks like the result of a crash, but is shorter. */
+  private Optional<Damage> lostEnd(long number, ByteBuffer bytes, SegmentScanner.Tail tail) {
+    String name = FileNames.segment(number);
+    int left = bytes.limit() - tail.end() - RecordCodec.FENCE_BYTES;
+    boolean endsInBatch =
+        RecordCodec.fenceAt(bytes, tail.end(), owner.orElseThrow().salt()).orElse(null)
+                instanceof LogRecord.Batch batch
+            && batch.bodyBytes() > left;
+    // Releases without log-end did not force a segment that they had extended. A power loss could
+    // take it back to its earlier size, within a batch that was never acknowledged.
+    boolean mayBeUnextended =
+        end.isEmpty()
+            && (bytes.limit() == Segment.NEW_LOG_BYTES
+                || bytes.limit() % LogSettings.DEFAULT.growBytes() == 0);
+    if (left < 0 || (endsInBatch && !mayBeUnextended)) {
+      return Optional.of(Damage.cutShort(name, bytes.limit()));
+    }
+    return end.filter(known -> known.segment() == number && known.batch() > tail.lastBatch())
+        .map(
+            known ->
+                new Damage(
+                    name,
+                    tail.end(),
+                    "the log ends before batch " + known.batch() + ", which was durable"));
   }
 
   private SegmentScanner.Tail readSegment(long number, long lastBatch, long proven, boolean isLast)
@@ -226,7 +288,8 @@ final class LogReader {
                 bytes, owner.orElseThrow().salt(), lastBatch, proven, new Replay(name, number))
             .scan();
     contents.endSegment(number, bytes.limit(), tail);
-    if (isLast) {
+    if (isLast && contents.damages.isEmpty()) {
+      lostEnd(number, bytes, tail).ifPresent(this::damage);
       contents.usedBytes = Math.max(tail.end(), tail.contentEnd());
       int size = tail.end() - tail.lastBatchStart();
       contents.lastBatchBytes =

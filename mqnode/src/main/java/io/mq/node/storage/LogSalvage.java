@@ -46,9 +46,11 @@ public final class LogSalvage {
       Optional<SnapshotPoint> mark,
       List<Entry> entries)
       throws IOException {
-    SegmentedLog.deleteLeftovers(disk); // An earlier attempt may have crashed.
+    deleteLeftovers(disk); // An earlier attempt may have crashed.
     List<Long> old = FileNames.segments(disk.list());
-    long number = old.isEmpty() ? 1 : old.getLast() + 1;
+    // Also after the segments that are missing, so that the new log is not taken for their rest.
+    long known = LogEnd.read(disk).map(LogEnd.Position::segment).orElse(0L);
+    long number = Math.max(known, old.isEmpty() ? 0 : old.getLast()) + 1;
     SnapshotPoint start = mark.orElse(RecordCodec.NO_MARK);
     LogRecord.Header header =
         new LogRecord.Header(
@@ -93,5 +95,23 @@ public final class LogSalvage {
             + FileNames.IDENTITY
             + "' nor the header of any log segment can be read; put the original files back, or"
             + " remove this node from the cluster and let it join again");
+  }
+
+  /** Sets aside the segments before the one where the log restarts after damage. */
+  static void setAsideBefore(Disk disk, long first) throws IOException {
+    for (long number : FileNames.segments(disk.list())) {
+      if (number < first) {
+        RepairMarker.setAside(disk, FileNames.segment(number));
+      }
+    }
+  }
+
+  /** Deletes temporary files left by a crash. */
+  static void deleteLeftovers(Disk disk) throws IOException {
+    for (String name : disk.list()) {
+      if (FileNames.isLeftover(name)) {
+        disk.delete(name);
+      }
+    }
   }
 }

@@ -22,17 +22,25 @@ public record Origin(long incarnation, Configuration initial) {
 
   private static final byte ORIGIN = 11;
 
-  /** Writes the file durably, replacing one left by an interrupted creation. */
+  /** Writes the file and its copy durably, replacing those left by an interrupted creation. */
   public void create(Disk disk) throws IOException {
-    ByteBuffer configuration = initial.encode();
-    ByteBuffer frame = Frame.allocate(ORIGIN, 8 + configuration.remaining());
-    frame.putLong(incarnation).put(configuration);
-    SmallFile.replace(disk, FILE, Frame.seal(frame));
+    MirroredFile.replace(disk, FILE, encode());
   }
 
-  /** Reads the file. Returns empty if it is missing or damaged. */
+  /** Returns what keeps the file and its copy intact. */
+  public Restorable on(Disk disk) {
+    return () -> MirroredFile.restore(disk, FILE, encode());
+  }
+
+  private ByteBuffer encode() {
+    ByteBuffer configuration = initial.encode();
+    ByteBuffer frame = Frame.allocate(ORIGIN, 8 + configuration.remaining());
+    return Frame.seal(frame.putLong(incarnation).put(configuration));
+  }
+
+  /** Reads the file. Returns empty if both it and its copy are missing or damaged. */
   public static Optional<Origin> read(Disk disk) throws IOException {
-    Optional<ByteBuffer> frame = SmallFile.read(disk, FILE, ORIGIN);
+    Optional<ByteBuffer> frame = MirroredFile.read(disk, FILE, ORIGIN);
     if (frame.isEmpty()) {
       return Optional.empty();
     }

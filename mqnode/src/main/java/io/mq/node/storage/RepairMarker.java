@@ -26,7 +26,9 @@ public final class RepairMarker {
   /** Returns what was lost, in one sentence. Returns empty for an undamaged disk. */
   public static Optional<String> read(Disk disk) throws IOException {
     if (!disk.list().contains(NAME)) {
-      return Optional.empty();
+      return LogEnd.read(disk)
+          .filter(LogEnd.Position::isUnderRepair)
+          .map(_ -> "an earlier repair has not finished");
     }
     try (DiskFile file = disk.open(NAME)) {
       ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), MAX_BYTES));
@@ -42,7 +44,7 @@ public final class RepairMarker {
   }
 
   /** Deletes the marker and the files that were set aside, after the repair. */
-  public static void remove(Disk disk) throws IOException {
+  static void remove(Disk disk) throws IOException {
     if (disk.list().contains(NAME)) {
       disk.delete(NAME);
       disk.forceDirectory();
@@ -61,8 +63,10 @@ public final class RepairMarker {
 
   /** Renames a damaged file so that it is no longer read. */
   static void setAside(Disk disk, String name) throws IOException {
-    disk.rename(name, ASIDE + name);
-    disk.forceDirectory();
+    if (disk.list().contains(name)) {
+      disk.rename(name, ASIDE + name);
+      disk.forceDirectory();
+    }
   }
 
   static boolean isSetAside(String name) {

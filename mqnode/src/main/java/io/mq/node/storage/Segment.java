@@ -17,7 +17,7 @@ final class Segment implements Closeable {
   private static final int ZERO_CHUNK_BYTES = 64 << 10;
 
   /** A new log starts small, because opening it reads the whole file into memory. */
-  private static final int NEW_LOG_BYTES = 64 << 10;
+  static final int NEW_LOG_BYTES = 64 << 10;
 
   private final long number;
   private final Disk disk;
@@ -65,7 +65,7 @@ final class Segment implements Closeable {
             : settings.growBytes();
     checkRoom(disk, settings.reserveBytes(), Math.max(size, settings.growBytes()));
     try (DiskFile file = disk.create(temporary)) {
-      grow(disk, file, 0, Math.max(size, step));
+      grow(disk, file, 0, Math.max(size + RecordCodec.FENCE_BYTES, step));
       file.write(0, List.of(head));
       file.force();
     } catch (DiskFullException e) {
@@ -104,6 +104,11 @@ final class Segment implements Closeable {
     return sizeBytes;
   }
 
+  /** Returns what must be on the disk once everything is forced. */
+  StoredFile stored() {
+    return new StoredFile(FileNames.segment(number), endOffset, sizeBytes);
+  }
+
   /** Returns true if it contains only its header. */
   boolean isEmpty() {
     return endOffset == firstBatchOffset;
@@ -130,6 +135,9 @@ final class Segment implements Closeable {
         Math.max(needed, Math.min((needed + step - 1) / step * step, settings.segmentBytes()));
     checkRoom(disk, reserveBytes, target - sizeBytes);
     grow(disk, file, sizeBytes, target);
+    // The size is durable before anything is written there, so no crash leaves a file that ends
+    // within a batch or right after one. Such a file was cut.
+    file.force();
     sizeBytes = target;
   }
 
@@ -176,12 +184,33 @@ final class Segment implements Closeable {
     }
   }
 
-  void rewrite(long offset, ByteBuffer bytes) throws IOException {
+  /**
+   * Restores the state that this, the last segment, had after its last successful force. Returns
+   * the number of bytes removed.
+   */
+  long repairTail(LogContents contents) throws IOException {
+    SegmentScanner.Tail tail = contents.segments.getLast().tail();
+    boolean isSealed = tail.sealedBatch() == tail.lastBatch() && tail.sealedBatch() > 0;
+    boolean onlySeal = isSealed && contents.usedBytes <= tail.end() + RecordCodec.FENCE_BYTES;
+    long cut = onlySeal ? 0 : contents.usedBytes - tail.end();
+    if (cut > 0) {
+      zeroUpTo(contents.usedBytes);
+    }
+    if (!isSealed && contents.lastBatchBytes.hasRemaining()) {
+      rewrite(tail.lastBatchStart(), contents.lastBatchBytes);
+    }
+    force();
+    disk.forceDirectory();
+
+    return cut;
+  }
+
+  private void rewrite(long offset, ByteBuffer bytes) throws IOException {
     file.write(offset, List.of(bytes));
   }
 
   /** Overwrites everything from the end to {@code to} with zeros. */
-  void zeroUpTo(long to) throws IOException {
+  private void zeroUpTo(long to) throws IOException {
     for (long at = endOffset; at < to; at += ZERO_CHUNK_BYTES) {
       int size = (int) Math.min(ZERO_CHUNK_BYTES, to - at);
       file.write(at, List.of(ByteBuffer.allocate(size)));

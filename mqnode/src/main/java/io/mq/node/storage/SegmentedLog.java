@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Optional;
 
 /**
  * The durable log of a node: entries, term and vote, and the mark where the log starts.
@@ -23,6 +23,7 @@ import java.util.TreeMap;
  *       directory is created, and never changed.
  *   <li>{@code segment-0000000001.log}, {@code ...2.log}, and so on without gaps: the log. Only the
  *       last segment is written to. Segments are preallocated with zeros.
+ *   <li>{@code log-end}: the last batch that was forced (see {@link LogEnd}).
  *   <li>{@code *.tmp}: an incomplete version of one of the above.
  * </ul>
  *
@@ -36,44 +37,12 @@ import java.util.TreeMap;
  * next batch will start and is overwritten by it. It is written without a force when the log is
  * idle, with one on a clean close, and marked "continued" in a segment that has a successor.
  *
- * <h2>Recovery after a crash</h2>
- *
- * <ol>
- *   <li>The last batch is torn, truncated, all zeros, or has holes because sectors reached the disk
- *       out of order. Nothing follows it, so its force never returned. The whole batch is
- *       overwritten with zeros and forced before anything else is written, so that no part of it
- *       can reappear.
- *   <li>The last batch is complete, but its force may not have returned. It is kept, but written
- *       again (a failed force may leave dirty pages marked clean) and forced before anything
- *       depends on it.
- *   <li>A torn seal: treated like 1. It names only batches that were forced, so nothing is lost.
- *   <li>A {@code .tmp} file: deleted.
- *   <li>A segment that contains only its header: valid. Its rename may not be durable yet, so the
- *       directory is forced.
- *   <li>A new segment whose predecessor lacks the "continued" seal: valid. The header of the new
- *       segment names the last batch of the old one.
- *   <li>Zeros or nothing after the end, or an unexpected file size: valid.
- *   <li>A first segment without batches and no {@code identity}: creation was interrupted. {@link
- *       #isCreated} returns false, and {@link #create} starts over.
- *   <li>Old segments that should have been deleted: still consistent. The next {@link
- *       #deletePrefix} deletes them. Segments are deleted one at a time, oldest first, with a force
- *       after each, so no gap can appear.
- *   <li>Segments before one where the log restarts after damage ({@link LogSalvage}): set aside,
- *       even if they are readable this time. A failing disk may return wrong data once and correct
- *       data later.
- * </ol>
- *
- * <p>Anything else is damage or a refusal. If an unreadable batch is followed by a later batch, a
- * seal that names it, or a later segment, it had been forced: the result is {@link
- * Recovered.Damaged}, and nothing is changed (lessons 16 and 17). Missing segments, a missing
- * identity, files of another node or cluster, and a newer format cause a {@link
- * LogRefusedException} (lesson 25). One case cannot be detected: corruption of the very last batch,
- * while no seal follows it, looks like a torn batch.
+ * <p>{@link LogReader} lists what a crash can leave of these files, and what counts as damage.
  *
  * <p>After the first failed write or force, the log rejects all operations (lesson 14). Only {@link
  * DiskFullException} is harmless, because it is thrown before anything is written.
  *
- * <p>Thread rule: used by one thread at a time, the writer.
+ * <p>Thread rule: used by one thread at a time, the writer. The {@link Scrubber} may run beside it.
  */
 public final class SegmentedLog implements Closeable {
 
@@ -88,8 +57,9 @@ public final class SegmentedLog implements Closeable {
   private final LogSettings settings;
   private final LogRecord.Owner owner;
 
-  /** The highest index ever written to each segment, including the current one. */
-  private final TreeMap<Long, LogIndex> highestIndexes = new TreeMap<>();
+  private final SegmentList segments;
+  private final LogEnd end;
+  private final long cutBytes;
 
   private Segment segment;
   private LogIndex last;
@@ -107,7 +77,7 @@ public final class SegmentedLog implements Closeable {
     this.disk = disk;
     this.settings = settings;
     this.owner = owner;
-    contents.segments.forEach(s -> highestIndexes.put(s.number(), s.last()));
+    segments = new SegmentList(disk, contents.segments);
     LogContents.Segment current = contents.segments.getLast();
     last = contents.last();
     hardState = contents.hardState;
@@ -115,28 +85,35 @@ public final class SegmentedLog implements Closeable {
     forcedBatch = current.tail().lastBatch();
     nextBatch = contents.highestBatch() + 1;
     segment = Segment.open(disk, settings, current.number(), current.tail().end());
+    try {
+      cutBytes = segment.repairTail(contents);
+      sealIdle();
+      end =
+          new LogEnd(
+              disk,
+              new LogEnd.Position(
+                  owner.salt(),
+                  segment.number(),
+                  segment.sizeBytes(),
+                  forcedBatch,
+                  RepairMarker.read(disk).isPresent()));
+    } catch (IOException e) {
+      segment.close();
+      throw e;
+    }
   }
 
   /**
-   * Returns true if the directory is initialized. An interrupted initialization does not count.
-   *
-   * @throws LogRefusedException if some of its files are missing (lesson 25)
+   * Returns true if the directory is initialized, even if it has lost files since (lesson 25). An
+   * interrupted initialization does not count.
    */
   public static boolean isCreated(Disk disk) throws IOException {
     List<String> names = disk.list();
-    if (names.contains(FileNames.IDENTITY)) {
+    if (names.contains(FileNames.IDENTITY) || names.contains(LogEnd.FILE)) {
       return true;
     }
     List<Long> segments = FileNames.segments(names);
-    if (segments.isEmpty() || (segments.equals(List.of(1L)) && Segment.isFirstEmpty(disk))) {
-      return false;
-    }
-    throw new LogRefusedException(
-        Reason.MISSING_FILES,
-        "the data directory has log segments and lacks the file '"
-            + FileNames.IDENTITY
-            + "'; put the original back, or remove this node from the cluster and let it join"
-            + " again");
+    return !segments.isEmpty() && !(segments.equals(List.of(1L)) && Segment.isFirstEmpty(disk));
   }
 
   /**
@@ -164,6 +141,7 @@ public final class SegmentedLog implements Closeable {
             salt, identity, 1, 0, LogIndex.ZERO, HardState.INITIAL, RecordCodec.NO_MARK);
     Segment.create(disk, settings, header).close();
     writeIdentity(disk, new LogRecord.Owner(salt, identity));
+    new LogEnd(disk, new LogEnd.Position(salt, 1, 0, 0, false)).close();
   }
 
   /** Writes or replaces the identity file. */
@@ -175,8 +153,7 @@ public final class SegmentedLog implements Closeable {
    * Reads the log and prepares it for writing. Changes nothing if it returns {@link
    * Recovered.Damaged} or throws.
    *
-   * @throws LogRefusedException if the directory does not belong to {@code identity}, or files are
-   *     missing
+   * @throws LogRefusedException if the directory does not belong to {@code identity}
    */
   public static Recovered open(Disk disk, Identity identity, LogSettings settings)
       throws IOException {
@@ -185,56 +162,11 @@ public final class SegmentedLog implements Closeable {
     if (!contents.damages.isEmpty()) {
       return contents.damaged();
     }
-    deleteLeftovers(disk);
-    setAsideBefore(disk, contents.segments.getFirst().number());
+    LogSalvage.deleteLeftovers(disk);
+    LogSalvage.setAsideBefore(disk, contents.segments.getFirst().number());
     SegmentedLog log = new SegmentedLog(disk, settings, read.owner(), contents);
-    try {
-      long cut = log.repairTail(contents);
-      return new Recovered.Intact(
-          log, log.hardState, contents.markIfAny(), contents.entries(), cut);
-    } catch (IOException e) {
-      log.segment.close();
-      throw e;
-    }
-  }
-
-  /** Sets aside the segments before the one where the log restarts after damage. */
-  private static void setAsideBefore(Disk disk, long first) throws IOException {
-    for (long number : FileNames.segments(disk.list())) {
-      if (number < first) {
-        RepairMarker.setAside(disk, FileNames.segment(number));
-      }
-    }
-  }
-
-  /** Deletes temporary files left by a crash. */
-  static void deleteLeftovers(Disk disk) throws IOException {
-    for (String name : disk.list()) {
-      if (FileNames.isLeftover(name)) {
-        disk.delete(name);
-      }
-    }
-  }
-
-  /**
-   * Restores the state that the last segment had after its last successful force. Returns the
-   * number of bytes removed.
-   */
-  private long repairTail(LogContents contents) throws IOException {
-    SegmentScanner.Tail tail = contents.segments.getLast().tail();
-    boolean isSealed = tail.sealedBatch() == tail.lastBatch() && tail.sealedBatch() > 0;
-    boolean onlySeal = isSealed && contents.usedBytes <= tail.end() + RecordCodec.FENCE_BYTES;
-    long cut = onlySeal ? 0 : contents.usedBytes - tail.end();
-    if (cut > 0) {
-      segment.zeroUpTo(contents.usedBytes);
-    }
-    if (!isSealed && contents.lastBatchBytes.hasRemaining()) {
-      segment.rewrite(tail.lastBatchStart(), contents.lastBatchBytes);
-    }
-    segment.force();
-    disk.forceDirectory();
-    sealIdle();
-    return cut;
+    return new Recovered.Intact(
+        log, log.hardState, contents.markIfAny(), contents.entries(), log.cutBytes);
   }
 
   /**
@@ -246,14 +178,20 @@ public final class SegmentedLog implements Closeable {
   }
 
   /** Returns how much disk space would become free if the whole log were deleted. */
-  public long reclaimableBytes() throws IOException {
-    long bytes = segment.sizeBytes();
-    for (long number : highestIndexes.headMap(segment.number()).keySet()) {
-      try (DiskFile file = disk.open(FileNames.segment(number))) {
-        bytes += file.size();
-      }
-    }
+  public long reclaimableBytes() {
+    long bytes = segments.files().stream().mapToLong(StoredFile::sizeBytes).sum();
     return Math.max(0, bytes - settings.growBytes());
+  }
+
+  /** Returns the durable part of all segments. Thread-safe. */
+  List<StoredFile> storedFiles() {
+    return segments.files();
+  }
+
+  /** Returns the small files of the log. */
+  List<Restorable> smallFiles() {
+    return List.of(
+        () -> SmallFile.restore(disk, FileNames.IDENTITY, RecordCodec.encode(owner)), end);
   }
 
   /** Returns the index of the last entry. */
@@ -316,7 +254,7 @@ public final class SegmentedLog implements Closeable {
       writeBatch(frames, settings);
       last = newLast;
       hardState = newHardState;
-      highestIndexes.merge(segment.number(), highest, LogIndex::max);
+      segments.written(segment, highest);
     }
   }
 
@@ -368,19 +306,19 @@ public final class SegmentedLog implements Closeable {
   }
 
   private void checkContiguous(List<Output.Write> writes) {
-    LogIndex end = last;
+    LogIndex previous = last;
     for (Output.Write write : writes) {
       for (Entry entry : write.entries()) {
-        if (entry.index().isAfter(end.next()) || !entry.index().isAfter(mark.index())) {
+        if (entry.index().isAfter(previous.next()) || !entry.index().isAfter(mark.index())) {
           throw new IllegalArgumentException(
               "entry "
                   + entry.describe()
                   + " does not continue a log from "
                   + mark.index().next()
                   + " to "
-                  + end);
+                  + previous);
         }
-        end = entry.index();
+        previous = entry.index();
       }
     }
   }
@@ -431,11 +369,79 @@ public final class SegmentedLog implements Closeable {
     Segment next = Segment.create(disk, settings, header);
     Segment old = segment;
     segment = next;
-    highestIndexes.put(next.number(), LogIndex.ZERO);
+
     LogRecord.Seal seal = new LogRecord.Seal(owner.salt(), forcedBatch, true);
     old.writeAfterEnd(RecordCodec.encode(seal));
     old.force();
     old.close();
+    noteDurable();
+  }
+
+  /** Records that everything in the current segment has been forced. */
+  private void noteDurable() throws IOException {
+    segments.forced(segment);
+    end.advance(segment.number(), segment.sizeBytes(), forcedBatch);
+  }
+
+  /**
+   * Replaces all segments, because some are damaged, with new ones that hold the same log. If the
+   * node stops meanwhile, it starts under repair. Does nothing if the disk has no room, or if the
+   * log has moved past {@code known}; the caller tries again later.
+   *
+   * @param known the entries in memory after all writes so far, which must have been forced
+   */
+  public void rewrite(List<Entry> known) throws IOException {
+    checkUsable();
+    if (unforced) {
+      throw new IllegalStateException("the last batch has not been forced");
+    }
+    List<Output.Write> writes = new ArrayList<>();
+    long bytes = settings.reserveBytes() + 2L * settings.growBytes();
+    for (Entry entry : known) {
+      if (entry.index().equals(mark.index().plus(writes.size() + 1))) {
+        writes.add(new Output.Write(0, Optional.empty(), List.of(entry)));
+        bytes += entry.sizeBytes();
+      }
+    }
+    if (!mark.index().plus(writes.size()).equals(last) || disk.usableBytes() < bytes) {
+      return;
+    }
+    try {
+      replaceSegments(writes);
+    } catch (LogFailedException e) {
+      throw e;
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  private void replaceSegments(List<Output.Write> writes) throws IOException {
+    if (!end.isUnderRepair()) {
+      RepairMarker.write(disk, "the node stopped while it replaced its damaged log");
+    }
+    long first = segment.number() + 1;
+    LogRecord.Header header =
+        new LogRecord.Header(
+            owner.salt(), owner.identity(), first, 0, mark.index(), hardState, mark);
+    segment.close();
+    segment = Segment.create(disk, settings, header);
+
+    last = mark.index();
+    forcedBatch = 0;
+    noteDurable();
+    write(writes);
+    force();
+    sealIdle();
+    segments.deleteBefore(first);
+    if (!end.isUnderRepair()) {
+      RepairMarker.remove(disk);
+    }
+  }
+
+  /** Durably records that the log has everything again that it had lost. */
+  public void repaired() throws IOException {
+    end.repaired();
+    RepairMarker.remove(disk);
   }
 
   /**
@@ -451,11 +457,12 @@ public final class SegmentedLog implements Closeable {
     }
     try {
       segment.force();
+      unforced = false;
+      forcedBatch = nextBatch - 1;
+      noteDurable();
     } catch (IOException e) {
       throw failed(e);
     }
-    unforced = false;
-    forcedBatch = nextBatch - 1;
   }
 
   /**
@@ -493,11 +500,7 @@ public final class SegmentedLog implements Closeable {
           "the log can be deleted up to a forced mark; it is at " + mark.index() + ", not " + upTo);
     }
     try {
-      while (highestIndexes.size() > 1 && !highestIndexes.firstEntry().getValue().isAfter(upTo)) {
-        disk.delete(FileNames.segment(highestIndexes.firstKey()));
-        disk.forceDirectory();
-        highestIndexes.pollFirstEntry();
-      }
+      segments.deleteUpTo(upTo);
     } catch (IOException e) {
       throw failed(e);
     }
@@ -528,10 +531,12 @@ public final class SegmentedLog implements Closeable {
         force();
         sealIdle();
         segment.force();
+        end.force();
       }
     } finally {
       closed = true;
       segment.close();
+      end.close();
     }
   }
 }

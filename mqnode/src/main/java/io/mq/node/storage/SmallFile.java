@@ -3,6 +3,7 @@ package io.mq.node.storage;
 import io.mq.node.raft.Frame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,5 +47,49 @@ final class SmallFile {
           ? Optional.of(Frame.payloadAt(frame, 0))
           : Optional.empty();
     }
+  }
+
+  /** Returns the damage of a file that must consist of one frame. */
+  static Optional<Damage> verify(Disk disk, String name) {
+    try (DiskFile file = disk.open(name)) {
+      ByteBuffer frame = ByteBuffer.allocate((int) Math.min(file.size(), MAX_BYTES));
+      file.read(0, frame);
+      return Frame.isValidAt(frame.flip(), 0)
+          ? Optional.empty()
+          : Optional.of(new Damage(name, 0, "the file cannot be read"));
+    } catch (IOException e) {
+      return Optional.of(Damage.unreadable(name, 0, e));
+    }
+  }
+
+  /** Replaces a file if it is damaged, and returns the damage. */
+  static List<Damage> restore(Disk disk, String name, ByteBuffer contents) throws IOException {
+    Optional<Damage> damage = verify(disk, name);
+    if (damage.isPresent()) {
+      replace(disk, name, contents);
+    }
+    return damage.stream().toList();
+  }
+
+  /** Returns the damage of all small files in a directory. */
+  static List<Damage> verifyAll(Disk disk) throws IOException {
+    List<String> names = disk.list();
+    List<String> added =
+        List.of(
+            LogEnd.FILE, MirroredFile.copyOf(Origin.FILE), MirroredFile.copyOf(KnownPeers.FILE));
+    // Earlier releases wrote none of these.
+    boolean hasAdded = added.stream().anyMatch(names::contains);
+    List<String> expected = new ArrayList<>(List.of(FileNames.IDENTITY));
+    if (hasAdded) {
+      expected.add(LogEnd.FILE);
+    }
+    for (String name : List.of(Origin.FILE, KnownPeers.FILE)) {
+      String copy = MirroredFile.copyOf(name);
+      // A node that has met a peer has an origin.
+      if (names.contains(name) || names.contains(copy) || names.contains(KnownPeers.FILE)) {
+        expected.addAll(hasAdded ? List.of(name, copy) : List.of(name));
+      }
+    }
+    return expected.stream().flatMap(name -> verify(disk, name).stream()).toList();
   }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -50,7 +51,13 @@ public final class SnapshotReader extends InputStream {
   /** Opens a snapshot. Calls {@code onClose} when it is closed or cannot be opened. */
   static SnapshotReader open(Disk disk, SnapshotFile snapshot, long offset, Closeable onClose)
       throws IOException {
-    DiskFile file = disk.open(snapshot.name());
+    DiskFile file;
+    try {
+      file = disk.open(snapshot.name());
+    } catch (NoSuchFileException e) {
+      onClose.close();
+      throw new SnapshotDamagedException(Damage.missing(snapshot.name()));
+    }
     try {
       return new SnapshotReader(snapshot, file, offset, onClose);
     } catch (IOException e) {

@@ -49,6 +49,11 @@ public final class SnapshotStore {
   private Optional<SnapshotFile> newest;
   private final KeptEntries kept;
 
+  /** Set if the newest snapshot was found damaged. */
+  private Optional<Damage> damage = Optional.empty();
+
+  private final Scrubber scrubber;
+
   private SnapshotStore(
       Disk disk, Identity identity, LogSettings settings, Optional<SnapshotFile> newest)
       throws IOException {
@@ -56,11 +61,8 @@ public final class SnapshotStore {
     this.identity = identity;
     this.settings = settings;
     this.newest = newest;
-    this.kept =
-        KeptEntries.open(
-            disk,
-            newest.map(SnapshotFile::name).orElse(""),
-            newest.map(SnapshotFile::kept).orElse(List.of()));
+    this.kept = KeptEntries.open(disk, newest.map(SnapshotFile::kept).orElse(List.of()));
+    this.scrubber = new Scrubber(disk, this);
   }
 
   /**
@@ -94,6 +96,21 @@ public final class SnapshotStore {
       }
     }
     RepairMarker.setAside(disk, damaged.damage().file());
+  }
+
+  /**
+   * Verifies that the snapshot is there from which the log continues. Call this before {@link
+   * #open}, which deletes the entries that only this snapshot names.
+   *
+   * @throws SnapshotDamagedException if it is missing (lesson 25)
+   */
+  public static void require(Disk disk, Optional<SnapshotPoint> mark) throws IOException {
+    Optional<String> needed = mark.map(SnapshotStore::name);
+    if (needed.isPresent()
+        && disk.list().stream()
+            .noneMatch(name -> isSnapshot(name) && name.compareTo(needed.get()) >= 0)) {
+      throw new SnapshotDamagedException(Damage.missing(needed.get()));
+    }
   }
 
   /** Returns the newest snapshot without changing anything. */
@@ -188,6 +205,34 @@ public final class SnapshotStore {
     return kept;
   }
 
+  /** Returns the scrubber of this directory. */
+  public Scrubber scrubber() {
+    return scrubber;
+  }
+
+  /** Notes damage in a snapshot. If it is the newest, that counts until another one replaces it. */
+  public synchronized void noteDamage(Damage found) {
+    if (damage.isEmpty() && newest.filter(file -> file.name().equals(found.file())).isPresent()) {
+      damage = Optional.of(found);
+    }
+  }
+
+  /** Returns the damage that was found in the newest snapshot. */
+  public synchronized Optional<Damage> damage() {
+    return damage;
+  }
+
+  /** Returns what must be on the disk of the newest snapshot. */
+  synchronized Optional<StoredFile> storedFile() {
+    return newest.map(
+        file -> {
+          int headerBytes =
+              SnapshotFormat.encodeHeader(identity, file.point(), file.kept()).remaining();
+          long bytes = SnapshotFormat.fileBytes(headerBytes, file.payloadBytes());
+          return new StoredFile(file.name(), bytes, bytes);
+        });
+  }
+
   /** Returns the newest format of queues that this node can read. */
   public int newestFormat() {
     return settings.newestFormat();
@@ -259,6 +304,7 @@ public final class SnapshotStore {
     SnapshotFile installed =
         new SnapshotFile(name(point), point, written.kept(), written.payloadBytes());
     newest = Optional.of(installed);
+    damage = Optional.empty();
     deleteOlder();
     kept.replace(written.kept());
     return installed;

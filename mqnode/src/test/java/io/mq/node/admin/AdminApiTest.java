@@ -109,8 +109,7 @@ final class AdminApiTest {
             + "\"durableIndex\":9,\"slowForceMillis\":0,\"commitIndex\":8,\"appliedIndex\":6,"
             + "\"stateHash\":\"0000000000000abc\",\"logTimeMillis\":1234,\"pendingRequests\":0,"
             + "\"messages\":5,\"messagesPut\":7,\"queueBytes\":900,\"maxQueueBytes\":1000,"
-            + "\"refuses\":null,"
-            + "\"membership\":\"voter\",\"changingMembers\":false,"
+            + "\"refuses\":null,\"membership\":\"voter\",\"changingMembers\":false,"
             + "\"members\":[{\"node\":\"n1\",\"clientUrl\":\"http://c1\","
             + "\"peerUrl\":\"http://p1\","
             + "\"suffrage\":\"voter\"},{\"node\":\"n2\",\"clientUrl\":\"http://c2\","
@@ -122,7 +121,8 @@ final class AdminApiTest {
             + "\"repairing\":false}],"
             + "\"links\":[{\"peer\":\"n2\",\"outgoing\":true,\"incoming\":false},"
             + "{\"peer\":\"n3\",\"outgoing\":false,\"incoming\":true}],"
-            + "\"faults\":0,\"dataDirectory\":\"/data\",\"damage\":null}",
+            + "\"faults\":0,\"dataDirectory\":\"/data\",\"damage\":null,"
+            + "\"damagedFiles\":[],\"repairedDamage\":null}",
         http.answer("GET", "/admin/state", null, TOKEN));
   }
 

@@ -19,6 +19,7 @@ import io.mq.node.runtime.AdminOutcome;
 import io.mq.node.runtime.Answer;
 import io.mq.node.runtime.AnswerMemory;
 import io.mq.node.runtime.Backup;
+import io.mq.node.runtime.DiskStatus;
 import io.mq.node.runtime.LogExcerpt;
 import io.mq.node.runtime.MemberChange;
 import io.mq.node.runtime.ReplicaPort;
@@ -226,7 +227,8 @@ public final class FakeReplica implements ReplicaPort {
         7,
         900,
         new Formats(Formats.FIRST, 9),
-        Optional.empty());
+        Optional.empty(),
+        DiskStatus.INTACT);
   }
 
   private Result apply(Command command) {

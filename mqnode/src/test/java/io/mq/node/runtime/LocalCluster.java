@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.mq.node.codec.SnapshotCodec;
 import io.mq.node.raft.Configuration;
+import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.Rules;
@@ -13,6 +14,7 @@ import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.SegmentedLog;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -36,7 +38,7 @@ final class LocalCluster {
   private final List<String> events = Collections.synchronizedList(new ArrayList<>());
   private final Map<NodeId, NodeLoop> running = new ConcurrentSkipListMap<>();
   private final Map<NodeId, FileDisk> disks = new ConcurrentSkipListMap<>();
-  private volatile boolean disksAreFull;
+  private volatile List<NodeId> fullDisks = List.of();
   private volatile boolean losesSnapshots;
 
   LocalCluster(Path directory, int nodes) {
@@ -58,7 +60,12 @@ final class LocalCluster {
 
   /** Sets whether all disks are nearly full. */
   void fillDisks(boolean full) {
-    disksAreFull = full;
+    fullDisks = full ? ids : List.of();
+  }
+
+  /** Sets which disks are nearly full. */
+  void fillDisks(List<NodeId> full) {
+    fullDisks = full;
   }
 
   /** Sets whether all snapshot messages are lost. */
@@ -68,15 +75,17 @@ final class LocalCluster {
 
   /** A log whose disk can be nearly full. */
   private final class FillableLog implements WriteAheadLog {
+    private final NodeId id;
     private final WriteAheadLog log;
 
-    FillableLog(WriteAheadLog log) {
+    FillableLog(NodeId id, WriteAheadLog log) {
+      this.id = id;
       this.log = log;
     }
 
     @Override
     public boolean hasRoom() {
-      return !disksAreFull;
+      return !fullDisks.contains(id);
     }
 
     @Override
@@ -102,6 +111,11 @@ final class LocalCluster {
     @Override
     public void repaired() throws IOException {
       log.repaired();
+    }
+
+    @Override
+    public void rewrite(List<Entry> entries) throws IOException {
+      log.rewrite(entries);
     }
 
     @Override
@@ -161,7 +175,7 @@ final class LocalCluster {
             settings,
             opened.restored(),
             opened.queues(),
-            new FillableLog(new StorageLog(opened.log(), disk)),
+            new FillableLog(id, new StorageLog(opened.log())),
             opened.snapshots(),
             new SplittableRandom(id.number()),
             event -> events.add(id + " " + event.describe()),
@@ -172,6 +186,8 @@ final class LocalCluster {
     loop.start(links, SnapshotLinks.over(links));
     for (NodeId other : running.keySet()) {
       if (!other.equals(id)) {
+        loop.supports(other, Formats.NEWEST);
+        running.get(other).supports(id, Formats.NEWEST);
         loop.linkUp(other);
         running.get(other).linkUp(id);
       }

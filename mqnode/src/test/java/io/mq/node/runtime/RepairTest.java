@@ -2,6 +2,7 @@ package io.mq.node.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -13,23 +14,28 @@ import io.mq.node.raft.Configuration;
 import io.mq.node.runtime.ReplicaSettings.SnapshotSettings;
 import io.mq.node.storage.FileDisk;
 import io.mq.node.storage.Identity;
+import io.mq.node.storage.LogInspector;
 import io.mq.node.storage.LogRefusedException;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.SegmentedLog;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Replicas whose files are damaged while they are stopped. */
+/** Replicas whose files are damaged. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RepairTest {
 
@@ -139,7 +145,133 @@ class RepairTest {
     cluster.start(victim);
 
     assertFalse(cluster.node(victim).status().raft().repairing(), "nothing is lost");
-    assertTrue(reported(victim, "identity at byte 0: the file cannot be read; replaced"));
+    cluster.await(() -> reported(victim, "replaced the damaged file identity"), "it is reported");
+    assertTrue(reported(victim, "DAMAGED: identity at byte 0: the file cannot be read"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"segment-", "snapshot-", "kept-", "identity"})
+  void given_a_missing_file_then_the_node_is_repaired(String prefix) throws Exception {
+    startWithKeptMessages();
+    NodeId victim = cluster.anyFollower().status().raft().self();
+    cluster.stop(victim);
+    Files.delete(cluster.data(victim).resolve(files(victim, prefix).getFirst()));
+    assertFalse(isIntact(victim));
+
+    cluster.start(victim);
+
+    cluster.await(() -> reported(victim, "DAMAGED: "), "it is reported");
+    cluster.await(() -> isIntact(victim), "it is repaired");
+    takeAllFrom(victim);
+  }
+
+  @Test
+  void given_other_damaged_messages_on_each_node_then_they_repair_each_other() throws Exception {
+    startWithKeptMessages();
+    cluster.stopAll();
+    for (NodeId node : cluster.ids()) {
+      flipIn(node, files(node, "kept-").getFirst(), "m-" + 10 * node.number() + "-");
+    }
+
+    cluster.startAll();
+
+    cluster.await(() -> cluster.ids().stream().allMatch(this::isIntact), "all are repaired");
+    takeAllFrom(new NodeId(1));
+  }
+
+  @Test
+  void given_a_leader_that_reads_damage_then_it_delivers_a_peers_copy_and_hands_over()
+      throws Exception {
+    start(SnapshotSettings.NEVER);
+    put(0, 10);
+    NodeLoop leader = cluster.awaitLeader();
+    NodeId victim = leader.status().raft().self();
+    leader.takeSnapshot().get(); // The others have the messages only in their logs.
+    cluster.await(() -> leader.status().raft().firstIndex().value() > 10, "a compacted log");
+    flipIn(victim, files(victim, "kept-").getFirst(), "m-0-");
+
+    assertEquals("m-0-", get());
+
+    cluster.await(() -> reported(victim, "handing over to"), "it hands over");
+    cluster.await(() -> isIntact(victim), "it is repaired");
+    assertTrue(reported(victim, "DAMAGED: kept-"));
+  }
+
+  @Test
+  void given_a_message_that_no_node_can_read_then_none_is_taken_until_it_is_purged()
+      throws Exception {
+    cluster = new LocalCluster(directory, 1);
+    cluster.startAll();
+    put(0, 10);
+    NodeId alone = new NodeId(1);
+    cluster.awaitLeader().takeSnapshot().get();
+    cluster.stopAll();
+    flipIn(alone, files(alone, "kept-").getFirst(), "m-0-");
+    cluster.startAll();
+    NodeLoop leader = cluster.awaitLeader();
+    cluster.await(() -> !leader.status().disk().damaged().isEmpty(), "the damage is reported");
+
+    Answer answer = leader.execute(new Command.Get("t", 1)).get();
+
+    assertEquals(ErrorCode.BUSY, assertInstanceOf(Answer.Failed.class, answer).code());
+    assertEquals(10, leader.status().messages());
+    done(new Command.Purge("t"));
+    cluster.await(() -> leader.status().disk().damaged().isEmpty(), "the file is gone");
+  }
+
+  @Test
+  void given_a_leader_with_a_nearly_full_disk_then_it_hands_over_to_the_node_with_room()
+      throws Exception {
+    start(SnapshotSettings.NEVER);
+    put(0, 1);
+    NodeId roomy = cluster.anyFollower().status().raft().self();
+
+    cluster.fillDisks(cluster.ids().stream().filter(id -> !id.equals(roomy)).toList());
+
+    cluster.await(
+        () -> cluster.node(roomy).status().raft().leader().equals(Optional.of(roomy)), "it leads");
+    put(1, 2);
+    assertEquals(
+        List.of(),
+        cluster.events().stream()
+            .filter(event -> event.contains("handing over") && !event.contains("to " + roomy))
+            .toList());
+  }
+
+  /** Puts 150 messages, of which each node has about 100 in a kept file. */
+  private void startWithKeptMessages() throws Exception {
+    start(new SnapshotSettings(Long.MAX_VALUE, 100));
+    put(0, 150);
+    cluster.await(
+        () ->
+            cluster.ids().stream()
+                .allMatch(
+                    id -> inspect(id).filter(report -> report.mark().isPresent()).isPresent()),
+        "all nodes have a snapshot");
+  }
+
+  private void takeAllFrom(NodeId node) throws Exception {
+    while (cluster.awaitLeader() != cluster.node(node)) {
+      cluster.node(node).startElection().get();
+      TimeUnit.MILLISECONDS.sleep(200);
+    }
+    for (int i = 0; i < 150; i++) {
+      assertEquals("m-" + i + "-", get());
+    }
+  }
+
+  private boolean isIntact(NodeId node) {
+    NodeLoop running = cluster.node(node);
+    return inspect(node).filter(LogInspector.Report::isIntact).isPresent()
+        && (running == null || running.status().disk().damaged().isEmpty());
+  }
+
+  private Optional<LogInspector.Report> inspect(NodeId node) {
+    try (FileDisk disk = FileDisk.openReadOnly(cluster.data(node))) {
+      return Optional.of(LogInspector.report(disk));
+    } catch (IOException e) {
+      return Optional.empty(); // The node has just deleted a file.
+    }
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.mq.node.queue.QueueState;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.storage.Damage;
 import io.mq.node.storage.FileDisk;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.KeptEntries;
@@ -70,7 +71,10 @@ class SnapshotWorkerTest {
             case SnapshotEvent.Taken(LogIndex index, boolean _) -> "taken " + index;
             case SnapshotEvent.NotTaken() -> "not taken";
             case SnapshotEvent.Postponed() -> "postponed";
-            case SnapshotEvent.Damaged _ -> "damaged";
+            case SnapshotEvent.Damaged(List<Damage> files) ->
+                files.isEmpty() ? "repaired" : "damaged";
+            case SnapshotEvent.Fetched() -> "fetched";
+            case SnapshotEvent.Forwarded _ -> "forwarded";
             case SnapshotEvent.Sending(NodeId to, LogIndex index) ->
                 "sending " + index + " to " + to;
             case SnapshotEvent.Sent(NodeId to, LogIndex index, boolean complete) ->

@@ -101,6 +101,7 @@ class MutantTest {
   /** All that seeds are to find. */
   static List<Mutant> mutants() {
     List<Mutant> all = new ArrayList<>(DiskMutants.all());
+    all.addAll(DamageMutants.all());
     all.addAll(MessageMutants.all());
     all.addAll(RequestMutants.all());
     all.addAll(QueueMutants.all());

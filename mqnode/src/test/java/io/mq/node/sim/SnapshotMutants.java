@@ -27,7 +27,6 @@ import io.mq.node.storage.DiskFile;
 import io.mq.node.storage.ForwardingDisk;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.id.Term;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -164,36 +163,13 @@ final class SnapshotMutants {
     }
 
     @Override
+    public void rewriteLog(List<Entry> entries) {
+      environment.rewriteLog(entries);
+    }
+
+    @Override
     public void observe(ReplicaEvent event) {
       environment.observe(event);
-    }
-  }
-
-  private static class WrappedPort implements SnapshotPort {
-    final SnapshotPort port;
-
-    WrappedPort(SnapshotPort port) {
-      this.port = port;
-    }
-
-    @Override
-    public void take(SnapshotPoint point, FrozenState state, List<Entry> entries) {
-      port.take(point, state, entries);
-    }
-
-    @Override
-    public void send(NodeId to, Term term) {
-      port.send(to, term);
-    }
-
-    @Override
-    public void stopSending() {
-      port.stopSending();
-    }
-
-    @Override
-    public void received(NodeId from, ByteBuffer message) {
-      port.received(from, message);
     }
   }
 

@@ -15,6 +15,7 @@ import static io.mq.node.storage.StorageFixture.openIntact;
 import static io.mq.node.storage.StorageFixture.vote;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,7 +32,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * One test for each state that a crash can leave, in the order of the list in {@link SegmentedLog}.
+ * One test for each state that a crash can leave, in the order of the list in {@link LogReader}.
  */
 final class CrashLeftoverTest {
 
@@ -68,11 +69,17 @@ final class CrashLeftoverTest {
   }
 
   @Test
-  void givenALastBatchTruncatedByTheEndOfTheFile_whenOpened_thenTheBatchIsCut() throws IOException {
-    MemoryDisk disk = withUnforcedBatch();
-    byte[] bytes = disk.bytes(FIRST);
-    int torn = offsetOf(bytes, Entry.FRAME_TYPE, 10);
-    disk.put(FIRST, Arrays.copyOf(bytes, torn + 20));
+  void givenASegmentThatAnEarlierReleaseHadNotExtendedDurably_whenOpened_thenTheBatchIsCut()
+      throws IOException {
+    MemoryDisk disk = new MemoryDisk();
+    SegmentedLog.create(disk, N1, LogSettings.DEFAULT, SALT);
+    SegmentedLog log = ((Recovered.Intact) SegmentedLog.open(disk, N1, LogSettings.DEFAULT)).log();
+    append(log, vote(1, 2), entries(1, 1, 2));
+    log.write(List.of(entries(1, 3, 2_000)));
+    disk.killProcess();
+    disk.put(FIRST, Arrays.copyOf(disk.bytes(FIRST), Segment.NEW_LOG_BYTES));
+    assertInstanceOf(Recovered.Damaged.class, SegmentedLog.open(disk, N1, SMALL));
+    disk.remove(LogEnd.FILE);
     assertOnlyForcedEntries(disk);
   }
 
@@ -217,7 +224,7 @@ final class CrashLeftoverTest {
     disk.put(SECOND + ".tmp", new byte[700]);
     disk.put("identity.tmp", new byte[3]);
     openIntact(disk).log().close();
-    assertEquals(List.of("identity", FIRST), disk.list());
+    assertEquals(List.of("identity", "log-end", FIRST), disk.list());
   }
 
   @Test
@@ -236,7 +243,7 @@ final class CrashLeftoverTest {
     append(again, entries(1, 41, 42));
     again.close();
     assertEquals(42, openIntact(disk).entries().size());
-    assertEquals(List.of("identity", FIRST, SECOND), disk.list());
+    assertEquals(List.of("identity", "log-end", FIRST, SECOND), disk.list());
   }
 
   @Test
@@ -302,7 +309,7 @@ final class CrashLeftoverTest {
           SegmentedLog.create(disk, N1, SMALL, SALT);
         }
         assertEquals(List.of(), openIntact(disk).entries());
-        assertEquals(List.of("identity", FIRST), disk.list());
+        assertEquals(List.of("identity", "log-end", FIRST), disk.list());
       }
     }
   }

@@ -16,6 +16,7 @@ import static io.mq.node.storage.StorageFixture.vote;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,7 +32,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damage that no crash can cause: it is reported, and nothing is changed. */
 final class DamageTest {
@@ -104,7 +108,7 @@ final class DamageTest {
     Recovered.Intact begun = openIntact(disk);
     assertEquals("", describe(begun.entries()));
     assertEquals(hardState(2, 3), begun.hardState());
-    assertEquals(List.of("damaged-" + FIRST, "identity", SECOND), disk.list());
+    assertEquals(List.of("damaged-" + FIRST, "identity", "log-end", SECOND), disk.list());
     append(begun.log(), entries(3, 1, 2));
     begun.log().close();
     assertEquals("3/1 3/2", describe(openIntact(disk).entries()));
@@ -209,14 +213,98 @@ final class DamageTest {
   }
 
   @Test
-  void givenNoSealYet_whenTheLastBatchIsCorrupt_thenItLooksLikeATornOne() throws IOException {
+  void givenNoSealYet_whenTheLastBatchIsCorrupt_thenLogEndRevealsIt() throws IOException {
     MemoryDisk disk = created();
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 3));
     append(log, entries(1, 4, 4));
     disk.killProcess();
     flip(disk.bytes(FIRST), offsetOf(disk.bytes(FIRST), Entry.FRAME_TYPE, 3) + 30);
-    assertEquals("1/1 1/2 1/3", describe(openIntact(disk).entries()));
+    assertEquals("1/1 1/2 1/3", describe(openDamaged(disk).before()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenASegmentCutAtAnyOffset_whenOpened_thenItIsDamagedUnlessNothingIsLost(boolean hasLogEnd)
+      throws IOException {
+    MemoryDisk template = fourBatches();
+    if (!hasLogEnd) {
+      template.remove(LogEnd.FILE);
+    }
+    byte[] whole = template.bytes(FIRST);
+    int used = offsetOf(whole, RecordCodec.SEAL, 0) + RecordCodec.FENCE_BYTES;
+    for (int size = 0; size < whole.length; size++) {
+      MemoryDisk disk = template.copy();
+      disk.put(FIRST, Arrays.copyOf(whole, size));
+      assertEquals(
+          !hasLogEnd && size >= used, LogInspector.report(disk).isIntact(), "size " + size);
+      if (size < used) {
+        assertEquals(FIRST, openDamaged(disk).damages().getFirst().file());
+      } else {
+        assertEquals(12, openIntact(disk).entries().size());
+      }
+    }
+  }
+
+  @Test
+  void givenZerosFromAnyOffsetOn_whenOpened_thenTheLogEndsBeforeWhatWasDurable()
+      throws IOException {
+    MemoryDisk template = fourBatches();
+    int used = offsetOf(template.bytes(FIRST), RecordCodec.SEAL, 0);
+    for (int from = 0; from < used; from++) {
+      MemoryDisk disk = template.copy();
+      Arrays.fill(disk.bytes(FIRST), from, disk.bytes(FIRST).length, (byte) 0);
+      assertEquals(FIRST, openDamaged(disk).damages().getFirst().file());
+    }
+  }
+
+  @Test
+  void givenAnOlderCopyOfTheSegment_whenOpened_thenTheLostVoteIsReported() throws IOException {
+    MemoryDisk disk = fourBatches();
+    byte[] older = disk.bytes(FIRST).clone();
+    append(openIntact(disk).log(), vote(3, 2));
+    disk.killProcess();
+    disk.put(FIRST, older);
+    Recovered.Damaged found = openDamaged(disk);
+    assertEquals(
+        "the log ends before batch 5, which was durable", found.damages().getFirst().what());
+    assertFalse(found.hardStateCertain());
+  }
+
+  @Test
+  void givenALogUnderRepair_whenItsMarkerIsLost_thenItStaysUnderRepair() throws IOException {
+    MemoryDisk disk = fourBatches();
+    RepairMarker.write(disk, "lost");
+    openIntact(disk).log().close();
+    disk.remove("repair");
+    SegmentedLog log = openIntact(disk).log();
+    assertTrue(RepairMarker.read(disk).isPresent());
+    log.repaired();
+    assertEquals(Optional.empty(), RepairMarker.read(disk));
+  }
+
+  @Test
+  void givenACrashAnywhereInARewrite_whenOpened_thenTheLogIsWholeOrUnderRepair()
+      throws IOException {
+    boolean finished = false;
+    for (int operations = 0; !finished; operations++) {
+      MemoryDisk disk = created();
+      SegmentedLog log = openIntact(disk).log();
+      append(log, vote(1, 2), entries(1, 1, 40), entries(1, 41, 100));
+      disk.operationsUntilCrash = operations;
+      try {
+        log.rewrite(entries(1, 1, 100).entries());
+        finished = true;
+        assertEquals(Optional.empty(), RepairMarker.read(disk));
+        assertFalse(disk.list().contains(FIRST));
+      } catch (LogFailedException crashed) {
+        assertInstanceOf(MemoryDisk.Crashed.class, crashed.getCause());
+      }
+      disk.crash(new SplittableRandom(operations));
+      Recovered.Intact found = openIntact(disk);
+      assertEquals(hardState(1, 2), found.hardState());
+      assertTrue(found.entries().size() == 100 || RepairMarker.read(disk).isPresent());
+    }
   }
 
   @Test
@@ -294,7 +382,7 @@ final class DamageTest {
   }
 
   @Test
-  void givenAMissingSegment_whenOpened_thenItIsRefused() throws IOException {
+  void givenAMissingSegment_whenOpened_thenItIsReported() throws IOException {
     for (int missing = 1; missing <= 3; missing++) {
       MemoryDisk disk = created();
       SegmentedLog log = openIntact(disk).log();
@@ -303,8 +391,10 @@ final class DamageTest {
       append(log, entries(1, 81, 100));
       log.close();
       disk.remove(FileNames.segment(missing));
-      LogRefusedException refused = refused(disk, N1);
-      assertEquals(LogRefusedException.Reason.MISSING_FILES, refused.reason());
+      Recovered.Damaged found = openDamaged(disk);
+      assertEquals(List.of(Damage.missing(FileNames.segment(missing))), found.damages());
+      assertEquals(40 * (missing - 1), found.before().size());
+      assertEquals(found.before(), LogSalvage.restart(disk, N1, SMALL, found).entries());
     }
   }
 
@@ -312,23 +402,21 @@ final class DamageTest {
   void givenNoSegmentsAtAll_whenOpened_thenTheyAreNotCreated() throws IOException {
     MemoryDisk disk = created();
     disk.remove(FIRST);
-    LogRefusedException refused = refused(disk, N1);
-    assertEquals(LogRefusedException.Reason.MISSING_FILES, refused.reason());
-    assertEquals(
-        "the data directory lacks all of its log segments; put the original files back, or remove"
-            + " this node from the cluster and let it join again",
-        refused.getMessage());
-    assertEquals(List.of("identity"), disk.list());
+    assertEquals(List.of(Damage.missing(FIRST)), openDamaged(disk).damages());
+    assertEquals(List.of("identity", "log-end"), disk.list());
   }
 
   @Test
-  void givenDataWithoutAnIdentity_whenOpenedOrCreated_thenItIsRefused() throws IOException {
+  void givenDataWithoutAnIdentity_whenOpened_thenOnlyThatIsDamagedAndItIsNotCreatedAgain()
+      throws IOException {
     MemoryDisk disk = fourBatches();
     disk.remove("identity");
-    assertEquals(LogRefusedException.Reason.MISSING_FILES, refused(disk, N1).reason());
-    assertThrows(LogRefusedException.class, () -> SegmentedLog.isCreated(disk));
+    assertTrue(LogSalvage.isOnlyIdentity(openDamaged(disk)));
+    assertEquals(
+        LogRefusedException.Reason.OTHER_NODE,
+        refused(disk, new Identity("c-17", new NodeId(2))).reason());
     assertThrows(LogRefusedException.class, () -> SegmentedLog.create(disk, N1, SMALL, 1));
-    assertEquals(List.of(FIRST), disk.list());
+    assertEquals(List.of("log-end", FIRST), disk.list());
   }
 
   @Test

@@ -141,7 +141,7 @@ final class KeptEntriesTest {
   }
 
   @Test
-  void givenADamagedEntry_whenRead_thenTheNextStartFindsTheSnapshotDamaged() throws IOException {
+  void givenADamagedEntry_whenRead_thenItIsNotedAndAPeersCopyStandsIn() throws IOException {
     SnapshotStore store = open();
     take(store, 10, List.of(), List.of(entry(1, 3), entry(1, 4)));
     String name = disk.list().stream().filter(FileNames::isKept).findFirst().orElseThrow();
@@ -151,12 +151,19 @@ final class KeptEntriesTest {
 
     try (KeptEntries.View kept = store.kept().view()) {
       assertTrue(assertThrows(IOException.class, () -> kept.read(3)).getMessage().startsWith(name));
+      assertEquals(kept.files(), store.kept().damagedFiles());
+      assertEquals(List.of(entry(1, 4)), kept.readableBetween(0, 10, 10_000));
+      try (KeptWriter copy = store.beginKept()) {
+        copy.append(entry(1, 3));
+        store.kept().addCopy(kept.files().getFirst(), copy.finish());
+        copy.commit();
+      }
+      assertEquals(entry(1, 3), kept.read(3));
+      assertEquals(entry(1, 4), kept.read(4));
     }
-
-    disk.killProcess();
-    assertTrue(RepairMarker.read(disk).orElseThrow().contains(name));
-    SnapshotDamagedException damaged = assertThrows(SnapshotDamagedException.class, this::open);
-    assertTrue(damaged.getMessage().contains(name), damaged.getMessage());
+    take(store, 11, List.of(), List.of());
+    store.kept().deleteUnused();
+    assertEquals(0, files());
   }
 
   @Test
@@ -167,7 +174,7 @@ final class KeptEntriesTest {
       take(store, 10, List.of(), List.of(entry(1, 3), entry(1, 4)));
       String name = damaged.list().stream().filter(FileNames::isKept).findFirst().orElseThrow();
       byte[] bytes = damaged.bytes(name);
-      flip(bytes, at);
+      bytes[at] ^= (byte) (at % 2 == 0 ? 0x80 : 0x02);
       damaged.put(name, bytes);
 
       try (KeptEntries.View kept = store.kept().view()) {

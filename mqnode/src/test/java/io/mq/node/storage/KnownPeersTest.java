@@ -60,12 +60,22 @@ class KnownPeersTest {
   }
 
   @Test
-  void a_damaged_origin_reads_as_missing() throws Exception {
+  void a_damaged_origin_is_read_from_its_copy() throws Exception {
     new Origin(1, Configuration.of(List.of(N1))).create(disk);
     try (DiskFile file = disk.open(Origin.FILE)) {
       file.write(file.size() - 1, List.of(ByteBuffer.wrap(new byte[] {99})));
     }
 
+    assertEquals(1, Origin.read(disk).orElseThrow().incarnation());
+    disk.delete("origin-copy");
     assertEquals(Optional.empty(), Origin.read(disk));
+  }
+
+  @Test
+  void a_peer_with_another_directory_is_still_recognized_after_the_file_is_lost() throws Exception {
+    assertTrue(KnownPeers.open(disk).isSame(N1, "a1"));
+    disk.delete("peers");
+
+    assertFalse(KnownPeers.open(disk).isSame(N1, "b2"));
   }
 }

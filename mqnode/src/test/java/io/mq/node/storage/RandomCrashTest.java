@@ -203,7 +203,9 @@ final class RandomCrashTest {
       Model whole = history.possible.getFirst();
       for (int flip = 0; flip < 12; flip++) {
         MemoryDisk disk = history.disk.copy();
-        List<String> names = disk.list();
+        // Damage in log-end costs the log nothing.
+        List<String> names =
+            disk.list().stream().filter(file -> !file.equals(LogEnd.FILE)).toList();
         String name = names.get(history.random.nextInt(names.size()));
         byte[] bytes = disk.bytes(name);
         int at = history.random.nextInt(bytes.length);

@@ -107,6 +107,7 @@ final class SegmentedLogTest {
     assertEquals(
         List.of(
             "identity",
+            "log-end",
             "segment-0000000001.log",
             "segment-0000000002.log",
             "segment-0000000003.log"),
@@ -121,7 +122,7 @@ final class SegmentedLogTest {
     SegmentedLog log = openIntact(disk).log();
     append(log, entries(1, 1, 40), vote(2, 1), entries(2, 41, 80), entries(2, 81, 120));
     log.close();
-    assertEquals(4, disk.list().size());
+    assertEquals(3, FileNames.segments(disk.list()).size());
     Recovered.Intact found = openIntact(disk);
     assertEquals(120, found.entries().size());
     assertEquals(hardState(2, 1), found.hardState());
@@ -140,6 +141,7 @@ final class SegmentedLogTest {
     assertEquals(
         List.of(
             "identity",
+            "log-end",
             "segment-0000000005.log",
             "segment-0000000006.log",
             "segment-0000000007.log"),
@@ -169,7 +171,7 @@ final class SegmentedLogTest {
     append(log, entries(1, 26, 26));
     log.startAfter(point(1, 25), true);
 
-    assertEquals(List.of("identity", "segment-0000000002.log"), disk.list());
+    assertEquals(List.of("identity", "log-end", "segment-0000000002.log"), disk.list());
     assertEquals(0, log.reclaimableBytes());
     log.close();
     assertEquals("1/26", describe(openIntact(disk).entries()));

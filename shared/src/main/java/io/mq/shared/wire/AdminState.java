@@ -21,6 +21,9 @@ import java.util.List;
  * @param changingMembers true while a membership change is in progress
  * @param followers as seen by the leader; empty on other nodes
  * @param damage what the disk has lost; null once repaired. Until then the node does not vote
+ * @param damagedFiles damage that the running node is repairing, while it still votes; at most ten
+ *     files
+ * @param repairedDamage the last damage that the node has repaired since its start
  */
 public record AdminState(
     String node,
@@ -54,7 +57,14 @@ public record AdminState(
     List<Link> links,
     int faults,
     String dataDirectory,
-    String damage) {
+    String damage,
+    List<String> damagedFiles,
+    String repairedDamage) {
+
+  /** Nodes of earlier releases list no damaged files. */
+  public AdminState {
+    damagedFiles = damagedFiles == null ? List.of() : damagedFiles;
+  }
 
   /** Returns the role of a node in this node's configuration: voter, learner or none. */
   public String suffrage(String of) {

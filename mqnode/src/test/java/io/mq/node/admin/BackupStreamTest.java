@@ -1,0 +1,69 @@
+package io.mq.node.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.node.api.HttpCaller;
+import io.mq.node.http.HttpServer;
+import io.mq.node.http.ListeningPort;
+import io.mq.node.queue.Body;
+import io.mq.node.queue.BodyRef;
+import io.mq.node.queue.Command;
+import io.mq.node.queue.Message;
+import io.mq.node.queue.QueueState;
+import io.mq.node.queue.StoredMessage;
+import io.mq.node.runtime.Backup;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** A backup whose messages cannot be read never looks complete to an HTTP client. */
+final class BackupStreamTest {
+
+  private static final Message MESSAGE =
+      Command.Put.of("t", List.of(Body.of("a".repeat(50_000)))).messages().getFirst();
+  private static final int MESSAGES = 20;
+
+  @Test
+  void a_failure_before_the_status_is_sent_is_an_error_response() throws Exception {
+    HttpResponse<String> response = backUpFailingAt(0);
+
+    assertEquals(500, response.statusCode());
+    assertTrue(response.body().contains("the backup failed: bad sector"), response.body());
+  }
+
+  @Test
+  void a_failure_after_the_status_is_sent_aborts_the_connection() throws Exception {
+    assertEquals(200, backUpFailingAt(MESSAGES).statusCode());
+    assertThrows(IOException.class, () -> backUpFailingAt(MESSAGES - 1));
+  }
+
+  private static HttpResponse<String> backUpFailingAt(int position) throws Exception {
+    QueueState state = new QueueState();
+    state.apply(new Command.CreateTopic("t"), 1, 0);
+    state.apply(new Command.Put("t", Collections.nCopies(MESSAGES, MESSAGE)), 2, 0);
+    BodyRef.Reader<IOException> bodies =
+        body -> {
+          if (body.position() == position) {
+            throw new IOException("bad sector");
+          }
+          return new StoredMessage(MESSAGE, 0);
+        };
+    Backup backup = new Backup(state.freeze(), bodies, () -> {});
+    ListeningPort port = ListeningPort.bind("127.0.0.1", 0);
+    try (HttpServer server =
+            HttpServer.start(
+                "peer",
+                port,
+                Set.of(),
+                config -> config.routes.get("/backup", ctx -> BackupStream.send(ctx, backup)),
+                _ -> {});
+        HttpCaller http = new HttpCaller(server.port())) {
+      return http.call("GET", "/backup", null);
+    }
+  }
+}
