@@ -4,7 +4,7 @@ nodes: 3
 needs:
   /usr/lib/postgresql: run apt-get install postgresql
   psql: run apt-get install postgresql-client
-  /usr/lib/python3/dist-packages/psycopg2: run apt-get install python3-psycopg2
+  import psycopg2: run apt-get install python3-psycopg2, or pip install psycopg2-binary
 # PostgreSQL refuses to run as root.
 user: postgres
 # Standbys connect to the same port as clients.
