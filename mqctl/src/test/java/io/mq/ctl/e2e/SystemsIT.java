@@ -57,7 +57,7 @@ class SystemsIT {
   @Test
   void an_isolated_primary_of_postgresql_commits_nothing() throws Exception {
     RequiredProgram.find("psql");
-    assumeTrue(Files.exists(Path.of("/usr/lib/python3/dist-packages/psycopg2")), "no psycopg2");
+    RequiredProgram.requirePythonModule("/usr/bin/python3", "psycopg2");
 
     Ended run =
         judge(
@@ -229,10 +229,10 @@ class SystemsIT {
   }
 
   /** Returns the folder of the example, which contains the servers that {@code .ci/run} fetches. */
-  private static Path zookeeper() {
+  private static Path zookeeper() throws Exception {
     Path example = EXAMPLES.resolve("zookeeper");
     assumeTrue(Files.exists(example.resolve("lib/3.9.3")), "no ZooKeeper");
-    assumeTrue(Files.exists(Path.of("/usr/lib/python3/dist-packages/kazoo")), "no kazoo");
+    RequiredProgram.requirePythonModule("/usr/bin/python3", "kazoo");
     return example;
   }
 

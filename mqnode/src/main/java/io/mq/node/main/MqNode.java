@@ -60,7 +60,9 @@ public final class MqNode implements Callable<Integer> {
     System.exit(
         command == null
             ? commandLine(System::getenv).execute(arguments)
-            : command.setExpandAtFiles(false).execute(Arrays.copyOfRange(arguments, 1, arguments.length)));
+            : command
+                .setExpandAtFiles(false)
+                .execute(Arrays.copyOfRange(arguments, 1, arguments.length)));
   }
 
   /** Returns the command that a first argument names, or null if it is a configuration file. */
