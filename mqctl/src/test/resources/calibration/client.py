@@ -5,6 +5,7 @@ import socket
 import sys
 
 addresses = {}
+connections = {}
 
 
 def answer(node, body):
@@ -12,10 +13,12 @@ def answer(node, body):
         addresses.update(body["addresses"])
         return {}
     try:
-        with socket.create_connection(addresses[node].split(":")) as connection:
-            connection.sendall(json.dumps(body).encode() + b"\n")
-            return json.loads(connection.makefile().readline())
+        if node not in connections:
+            connections[node] = socket.create_connection(addresses[node].split(":"))
+        connections[node].sendall(json.dumps(body).encode() + b"\n")
+        return json.loads(connections[node].makefile().readline())
     except (OSError, ValueError) as e:
+        connections.pop(node, None)
         return {"type": "error", "code": 0, "text": str(e)}
 
 

@@ -201,6 +201,7 @@ def receive(src, body):
     elif kind == "topology":
         reply({})
     elif kind == "gossip":
+        assert me, "a message came before init was done"
         program.merge(body["state"])
     elif "crashes" in TRAITS and next(numbers) == 10:
         raise RuntimeError("the tenth request")
@@ -216,5 +217,8 @@ styles.adopt(TRAITS)
 program = create()
 for line in sys.stdin:
     message = json.loads(line)
+    if "late-init" in TRAITS and message["body"]["type"] == "init" and message["dest"] != "n0":
+        threading.Timer(1.5, receive, (message["src"], message["body"])).start()
+        continue
     with mutex:
         receive(message["src"], message["body"])

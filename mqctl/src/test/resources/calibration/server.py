@@ -16,6 +16,7 @@ NODE, IP, PORT, INTERNAL_PORT, N1_ADDRESS = sys.argv[1:6]
 TRAITS = set(sys.argv[6:])
 mutex = threading.Lock()
 queues = {}
+local = threading.local()
 
 
 def execute(body):
@@ -40,10 +41,12 @@ def answer(body):
     if NODE == "n1":
         return execute(body)
     try:
-        with socket.create_connection(N1_ADDRESS.split(":"), timeout=1) as connection:
-            connection.sendall(json.dumps(body).encode() + b"\n")
-            return json.loads(connection.makefile().readline())
+        if getattr(local, "n1", None) is None:
+            local.n1 = socket.create_connection(N1_ADDRESS.split(":"), timeout=2)
+        local.n1.sendall(json.dumps(body).encode() + b"\n")
+        return json.loads(local.n1.makefile().readline())
     except (OSError, ValueError):
+        local.n1 = None  # A late answer must not be taken for that of the next request.
         # This mistake shows only if a partition really separates the nodes.
         return execute(body) if "takes-over" in TRAITS else {"type": "error", "code": 0}
 

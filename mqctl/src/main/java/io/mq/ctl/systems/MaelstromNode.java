@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -28,6 +30,9 @@ final class MaelstromNode {
   private static final Pattern REASON = Pattern.compile("(?i).*(panic|error|exception).*");
 
   private static final int MAX_TRACE_LINES = 100;
+
+  /** A node may wait for others before it answers init, so their messages are not held longer. */
+  private static final long MAX_HOLD_MILLIS = 10_000;
 
   private final NodeId id;
   private final List<String> command;
@@ -75,10 +80,11 @@ final class MaelstromNode {
     unread = lines;
     printed = new OutputLines();
     process = started;
+    CountDownLatch spoke = new CountDownLatch(1);
     // Not virtual threads: one that waits for a pipe takes up one of at most 256 carriers.
     Thread writer =
-        Thread.ofPlatform().daemon().name(id + " input").start(() -> write(started, lines));
-    Thread.ofPlatform().daemon().name(id + " output").start(() -> read(started));
+        Thread.ofPlatform().daemon().name(id + " input").start(() -> write(started, lines, spoke));
+    Thread.ofPlatform().daemon().name(id + " output").start(() -> read(started, spoke));
     var _ =
         started
             .onExit()
@@ -96,11 +102,18 @@ final class MaelstromNode {
                 });
   }
 
-  private static void write(Process process, BlockingQueue<String> lines) {
+  /**
+   * Writes the first message, which is init, and the others once the node has printed something.
+   * Many programs handle each message in a thread, and would answer a quicker node before they know
+   * their own name.
+   */
+  private static void write(Process process, BlockingQueue<String> lines, CountDownLatch spoke) {
     try (OutputStream in = process.getOutputStream()) {
       while (true) {
         in.write((lines.take() + "\n").getBytes(StandardCharsets.UTF_8));
         in.flush();
+        var _ = spoke.await(MAX_HOLD_MILLIS, TimeUnit.MILLISECONDS);
+        spoke.countDown();
       }
     } catch (IOException e) {
       // The process has ended.
@@ -109,9 +122,9 @@ final class MaelstromNode {
     }
   }
 
-  private void read(Process process) {
+  private void read(Process process, CountDownLatch spoke) {
     try (InputStream in = process.getInputStream()) {
-      if (!printed.read(in, output)) {
+      if (!printed.read(in, output.andThen(_ -> spoke.countDown()))) {
         crashed.accept(
             "%s printed more than %d MiB without a newline"
                 .formatted(id, OutputLines.MAX_LINE_BYTES >> 20));

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -35,8 +36,11 @@ class CalibrationIT {
 
   private static final Path PROGRAMS = Tool.root().resolve("mqctl/src/test/resources/calibration");
 
-  /** The runs mostly wait. */
-  private static final int CONCURRENT_RUNS = 32;
+  /** The runs mostly wait. A small machine that is also busy needs fewer at once. */
+  private static final int CONCURRENT_RUNS = Integer.getInteger("calibration.runs", 28);
+
+  /** A cluster costs more: it has a JVM for its proxies, and a process for each client. */
+  private static final int CONCURRENT_CLUSTERS = Math.max(1, CONCURRENT_RUNS / 9);
 
   /** Starting many at once would starve those that run. */
   private static final long STAGGER_MILLIS = 400;
@@ -98,6 +102,7 @@ class CalibrationIT {
 
   private static final List<Case> OTHERS =
       List.of(
+          new Case("g-set late-init", CALM, OK, "no element lost"),
           new Case("g-counter seq-kv", PARTITIONED, OK, "all sums right"),
           new Case("echo shouts", CALM, VIOLATION, "WRONG_ECHO.* got back \"PLEASE"),
           new Case("echo no-echo", CALM, VIOLATION, "the field echo is missing"),
@@ -188,20 +193,26 @@ class CalibrationIT {
   private void assertRightVerdicts(List<Case> cases, int seeds) throws Exception {
     var _ = RequiredProgram.find("python3");
     List<Future<Optional<String>>> runs = new ArrayList<>();
-    try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_RUNS)) {
+    try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_RUNS);
+        ExecutorService clusters = Executors.newFixedThreadPool(CONCURRENT_CLUSTERS)) {
       for (int seed = 1; seed <= seeds; seed++) {
-        // Mixed, so that the cases that start a cluster do not all come at once.
+        // Mixed, so that the cases with many nodes do not all come at once.
         List<Case> mixed = new ArrayList<>(cases);
         Collections.shuffle(mixed, new Random(seed));
         for (Case each : mixed) {
-          runs.add(threads.submit(trial(each, seed, folder.resolve("run" + runs.size()))));
+          ExecutorService pool = each.program().startsWith("queue") ? clusters : threads;
+          runs.add(pool.submit(trial(each, seed, folder.resolve("run" + runs.size()))));
           Thread.sleep(STAGGER_MILLIS);
         }
       }
     }
     List<String> wrong = new ArrayList<>();
     for (Future<Optional<String>> run : runs) {
-      run.get().ifPresent(wrong::add);
+      try {
+        run.get().ifPresent(wrong::add);
+      } catch (ExecutionException e) {
+        wrong.add(e.getCause().toString());
+      }
     }
     System.out.printf(
         "Calibration: %d of %d verdicts are right.%n", runs.size() - wrong.size(), runs.size());
