@@ -9,7 +9,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * The clients of a run that do more than put and get, on topics of their own. Half of the runs test
- * leases, a quarter the settings of topics, and an eighth limits and purges.
+ * leases, a quarter the settings of topics, an eighth limits and purges, and an eighth fan-out.
+ * Runs with little memory also test its limit.
  */
 final class FeatureClients {
 
@@ -36,13 +37,21 @@ final class FeatureClients {
     } else if (!jobs.nextBoolean()) {
       addJobClients(jobs);
     } else if (limits.nextBoolean()) {
-      // Its topic is not drained, so later checks must not use it as a known, empty one.
-      long thinkNanos = sim.options.load().thinkNanos();
-      clients.add(
-          new LeaseClient(
-              sim, "b1", true, new LimitWork(limits), thinkNanos, calls, new TreeSet<>()));
+      addOnlyClient("b1", new LimitWork(limits), sim.options.load().thinkNanos());
+    } else {
+      // It is faster than the others, because it has many topics to create and check.
+      FanOutWork work = new FanOutWork(sim.invariants, sim.seeds.of("fan-out"));
+      addOnlyClient("f1", work, sim.options.load().thinkNanos() / 4);
+    }
+    if (sim.settings.maxQueueBytes() < BurstWork.MIN_BYTES) {
+      addOnlyClient("m1", new BurstWork(), sim.options.load().thinkNanos());
     }
     return clients;
+  }
+
+  /** Its topics are not drained, so later checks must not use them as known, empty ones. */
+  private void addOnlyClient(String name, LeaseClient.Plan plan, long thinkNanos) {
+    clients.add(new LeaseClient(sim, name, true, plan, thinkNanos, calls, new TreeSet<>()));
   }
 
   private void addLeaseClients(RandomGenerator random) {

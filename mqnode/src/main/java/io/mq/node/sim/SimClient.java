@@ -304,7 +304,9 @@ abstract class SimClient {
         hint = leader;
         if (!code.isDefinite()) {
           unknown();
-        } else if (code == ErrorCode.QUEUES_FULL || code == ErrorCode.NOT_UPGRADED) {
+        } else if (code == ErrorCode.QUEUES_FULL
+            || code == ErrorCode.TOO_LARGE
+            || code == ErrorCode.NOT_UPGRADED) {
           // The same request would fail again.
           finish(() -> failed(ambiguous));
         } else {

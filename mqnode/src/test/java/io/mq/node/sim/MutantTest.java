@@ -105,6 +105,7 @@ class MutantTest {
     all.addAll(MessageMutants.all());
     all.addAll(RequestMutants.all());
     all.addAll(QueueMutants.all());
+    all.addAll(FanOutMutants.all());
     all.addAll(RemovalMutants.all());
     all.addAll(SnapshotMutants.all());
     all.addAll(UpgradeMutants.all());
