@@ -1,10 +1,15 @@
 package io.mq.node.admin;
 
-import io.javalin.config.JavalinConfig;
-import io.javalin.config.RoutesConfig;
-import io.javalin.http.Context;
+import static io.mq.node.http.Route.Method.DELETE;
+import static io.mq.node.http.Route.Method.GET;
+import static io.mq.node.http.Route.Method.POST;
+import static io.mq.node.http.Route.Method.PUT;
+
 import io.mq.node.http.ApiException;
-import io.mq.node.http.Transfer;
+import io.mq.node.http.ErrorResponses;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
+import io.mq.node.http.Route;
 import io.mq.node.runtime.AddressBook;
 import io.mq.node.runtime.AdminOutcome;
 import io.mq.node.runtime.Backup;
@@ -40,7 +45,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** The admin API below {@code /admin} on the peer port. Every request needs the admin token. */
-public final class AdminApi {
+public final class AdminApi implements Route.Api {
 
   private static final int MAX_BODY_BYTES = 1 << 20;
   private static final int MAX_JSON_VALUES = 10_000;
@@ -116,29 +121,44 @@ public final class AdminApi {
     this.token = token.map(text -> text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Adds the routes. */
-  public void install(JavalinConfig config) {
-    RoutesConfig routes = config.routes;
-    routes.before("/admin", this::authenticate);
-    routes.before("/admin/*", this::authenticate);
-    routes.get("/admin/state", ctx -> respond(ctx, Json.fields(state.get())));
-    routes.get("/admin/log", this::log);
-    routes.get("/admin/events", events::handle);
-    routes.get("/admin/backup", this::backUp);
-    routes.post("/admin/snapshot", this::takeSnapshot);
-    routes.post("/admin/members", this::changeMembers);
-    routes.post("/admin/transfer", this::transferLeadership);
-    routes.post("/admin/election", this::startElection);
-    routes.post("/admin/power-loss", this::losePower);
-    routes.post("/admin/pause", this::preparePause);
-    routes.get("/admin/faults", ctx -> respond(ctx, faults.list()));
-    routes.put("/admin/faults", this::addFaults);
-    routes.post("/admin/faults", this::renewFaults);
-    routes.delete("/admin/faults", this::clearFaults);
+  /** Returns the routes. */
+  public List<Route> routes() {
+    return List.of(
+        route(GET, "/admin/state", _ -> respond(200, Json.fields(state.get()))),
+        route(GET, "/admin/log", this::log),
+        route(GET, "/admin/events", events::handle),
+        route(GET, "/admin/backup", this::backUp),
+        route(POST, "/admin/snapshot", this::takeSnapshot),
+        route(POST, "/admin/members", this::changeMembers),
+        route(POST, "/admin/transfer", this::transferLeadership),
+        route(POST, "/admin/election", this::startElection),
+        route(POST, "/admin/power-loss", this::losePower),
+        route(POST, "/admin/pause", this::preparePause),
+        route(GET, "/admin/faults", _ -> respond(faults.list())),
+        route(PUT, "/admin/faults", this::addFaults),
+        route(POST, "/admin/faults", this::renewFaults),
+        route(DELETE, "/admin/faults", this::clearFaults));
   }
 
-  private void authenticate(Context ctx) throws ApiException {
-    String authorization = ctx.header("Authorization");
+  private Route route(Route.Method method, String path, Route.BlockingHandler handler) {
+    return new Route(
+        method,
+        path,
+        this,
+        MAX_BODY_BYTES,
+        Route.Admission.COUNTED,
+        Route.Serving.JAVALIN,
+        Route.Handler.blocking(handler));
+  }
+
+  @Override
+  public HttpResponse error(HttpRequest request, ApiException error) {
+    return ErrorResponses.problem(request, error);
+  }
+
+  @Override
+  public void authenticate(HttpRequest request) throws ApiException {
+    String authorization = request.header("Authorization");
     boolean valid =
         token.isPresent()
             && authorization != null
@@ -147,7 +167,7 @@ public final class AdminApi {
                 token.get(),
                 authorization.substring("Bearer ".length()).getBytes(StandardCharsets.UTF_8));
     if (!valid) {
-      ctx.header("WWW-Authenticate", "Bearer");
+      request.setResponseHeader("WWW-Authenticate", "Bearer");
       throw new ApiException(
           ErrorCode.UNAUTHORIZED,
           token.isPresent()
@@ -157,16 +177,16 @@ public final class AdminApi {
   }
 
   /** Responds with some log entries: their terms, what they do, and the beginning of messages. */
-  private void log(Context ctx) throws ApiException {
-    LogIndex after = new LogIndex(number(ctx, "after", Long.MAX_VALUE));
-    int max = (int) number(ctx, "max", MAX_LOG_ENTRIES);
+  private HttpResponse log(HttpRequest request) throws ApiException {
+    LogIndex after = new LogIndex(number(request, "after", Long.MAX_VALUE));
+    int max = (int) number(request, "max", MAX_LOG_ENTRIES);
     LogExcerpt excerpt = await(replica.log(after, max), TIMEOUT_MILLIS);
     List<?> entries = excerpt.cells().stream().map(Json::fields).toList();
-    respond(ctx, Json.object("after", excerpt.after().value(), "entries", entries));
+    return respond(200, Json.object("after", excerpt.after().value(), "entries", entries));
   }
 
-  private static long number(Context ctx, String name, long max) throws ApiException {
-    String text = ctx.queryParam(name);
+  private static long number(HttpRequest request, String name, long max) throws ApiException {
+    String text = request.queryParam(name);
     if (text == null || !text.matches("[0-9]{1,18}") || Long.parseLong(text) > max) {
       throw ApiException.badRequest(name + " must be a number up to " + max + "; got " + text);
     }
@@ -174,17 +194,17 @@ public final class AdminApi {
   }
 
   /** Takes a snapshot and compacts the log. Responds when the snapshot is durable. */
-  private void takeSnapshot(Context ctx) throws ApiException {
+  private HttpResponse takeSnapshot(HttpRequest request) throws ApiException {
     LogIndex index = await(replica.takeSnapshot(), SNAPSHOT_TIMEOUT_MILLIS);
-    respond(ctx, Map.of("index", index.value()));
+    return respond(200, Map.of("index", index.value()));
   }
 
   /** Responds when the change is committed. Repeating a change has no effect. */
-  private void changeMembers(Context ctx) throws ApiException, JsonException {
-    MemberChange change = memberChange(json(ctx, List.of("add", "promote", "remove")));
+  private HttpResponse changeMembers(HttpRequest request) throws ApiException, JsonException {
+    MemberChange change = memberChange(json(request, List.of("add", "promote", "remove")));
     var configuration = await(replica.changeMembers(change), TIMEOUT_MILLIS);
     List<?> members = StateView.members(configuration).stream().map(Json::fields).toList();
-    respond(ctx, Map.of("members", members));
+    return respond(200, Map.of("members", members));
   }
 
   private static MemberChange memberChange(JsonObject json) throws ApiException, JsonException {
@@ -232,20 +252,20 @@ public final class AdminApi {
    * Transfers leadership to {@code target}, or to the most up-to-date follower. Responds when the
    * transfer has started; {@code GET /admin/state} shows when it is done.
    */
-  private void transferLeadership(Context ctx) throws ApiException, JsonException {
-    JsonObject json = json(ctx, List.of("target"));
+  private HttpResponse transferLeadership(HttpRequest request) throws ApiException, JsonException {
+    JsonObject json = json(request, List.of("target"));
     Optional<NodeId> target =
         json.has("target") ? Optional.of(node(json.text("target"))) : Optional.empty();
     NodeId started = await(replica.transfer(target), TIMEOUT_MILLIS);
-    respond(ctx.status(202), Map.of("target", started));
+    return respond(202, Map.of("target", started));
   }
 
   /**
    * Starts an election on this node, even if there is a leader, now or after {@code afterMillis}.
    * Several nodes that start at the same time split the vote.
    */
-  private void startElection(Context ctx) throws ApiException, JsonException {
-    JsonObject json = json(ctx, List.of("afterMillis"));
+  private HttpResponse startElection(HttpRequest request) throws ApiException, JsonException {
+    JsonObject json = json(request, List.of("afterMillis"));
     long afterMillis =
         json.has("afterMillis") ? json.number("afterMillis", 0, MAX_ELECTION_DELAY_MILLIS) : 0;
     if (afterMillis == 0) {
@@ -257,34 +277,34 @@ public final class AdminApi {
                 var _ = replica.startElection(); // The response was sent before.
               });
     }
-    respond(ctx.status(202), Map.of("afterMillis", afterMillis));
+    return respond(202, Map.of("afterMillis", afterMillis));
   }
 
   /** Ends the process without a response. Data that was not synced is lost. */
-  private void losePower(Context ctx) throws ApiException {
+  private HttpResponse losePower(HttpRequest request) throws ApiException {
     requireFaultsAllowed();
     powerOff.run();
-    ctx.status(204);
+    return HttpResponse.empty(204);
   }
 
   /** Called before the process is suspended, because a suspended one would accept connections. */
-  private void preparePause(Context ctx) {
+  private HttpResponse preparePause(HttpRequest request) {
     leaveSharedPort.run();
-    respond(ctx, Map.of());
+    return respond(200, Map.of());
   }
 
   /** Sends a backup. Its messages stay on the disk meanwhile, so only one runs at a time. */
-  private void backUp(Context ctx) throws ApiException {
+  private HttpResponse backUp(HttpRequest request) throws ApiException {
     if (!backups.tryAcquire()) {
       throw new ApiException(ErrorCode.BUSY, "another backup is in progress; try again later");
     }
     CompletableFuture<AdminOutcome<Backup>> pending = replica.backUp();
-    try {
-      BackupStream.send(ctx, await(pending, TIMEOUT_MILLIS));
-    } finally {
-      backups.release();
-      var _ = pending.thenAccept(AdminApi::close); // Also if it comes too late.
-    }
+    request.whenEnded(
+        () -> {
+          backups.release();
+          var _ = pending.thenAccept(AdminApi::close); // Also if it comes too late.
+        });
+    return BackupStream.of(request, await(pending, TIMEOUT_MILLIS));
   }
 
   private static void close(AdminOutcome<Backup> outcome) {
@@ -301,45 +321,45 @@ public final class AdminApi {
     }
   }
 
-  private void addFaults(Context ctx) throws ApiException, IOException {
+  private HttpResponse addFaults(HttpRequest request) throws ApiException, IOException {
     requireFaultsAllowed();
-    String body = body(ctx);
+    String body = body(request);
     try {
-      respond(ctx, faults.add(FaultJson.readRequest(body)));
+      return respond(faults.add(FaultJson.readRequest(body)));
     } catch (IllegalArgumentException e) {
       throw ApiException.badRequest(e.getMessage());
     }
   }
 
   /** Extends leases, and responds with the faults that were still active. */
-  private void renewFaults(Context ctx) throws ApiException, IOException {
-    String body = body(ctx);
+  private HttpResponse renewFaults(HttpRequest request) throws ApiException, IOException {
+    String body = body(request);
     try {
       FaultJson.Renewal renewal = FaultJson.readRenewal(body);
-      respond(ctx, faults.renew(renewal.ids(), renewal.leaseMillis()));
+      return respond(faults.renew(renewal.ids(), renewal.leaseMillis()));
     } catch (IllegalArgumentException e) {
       throw ApiException.badRequest(e.getMessage());
     }
   }
 
   /** Clears the fault {@code ?id=f1}, or all. */
-  private void clearFaults(Context ctx) throws ApiException {
-    String id = ctx.queryParam("id");
+  private HttpResponse clearFaults(HttpRequest request) throws ApiException {
+    String id = request.queryParam("id");
     List<FaultView> cleared = id == null ? faults.clearAll() : faults.clear(id);
     if (id != null && cleared.isEmpty()) {
       throw new ApiException(ErrorCode.NOT_FOUND, "no active fault " + id);
     }
-    respond(ctx, cleared);
+    return respond(cleared);
   }
 
-  private static String body(Context ctx) throws ApiException {
-    return new String(Transfer.readBody(ctx, MAX_BODY_BYTES), StandardCharsets.UTF_8);
+  private static String body(HttpRequest request) {
+    return new String(request.body(), StandardCharsets.UTF_8);
   }
 
   /** Returns the JSON body, or an empty object if there is no body. */
-  private static JsonObject json(Context ctx, List<String> fields)
+  private static JsonObject json(HttpRequest request, List<String> fields)
       throws ApiException, JsonException {
-    String body = body(ctx);
+    String body = body(request);
     JsonObject json = Json.parse(body.isEmpty() ? "{}" : body, new JsonLimits(MAX_JSON_VALUES));
     for (String field : json.fields().keySet()) {
       if (!fields.contains(field)) {
@@ -350,12 +370,12 @@ public final class AdminApi {
     return json;
   }
 
-  private static void respond(Context ctx, List<FaultView> faults) {
-    ctx.contentType("application/json").result(FaultJson.answer(faults));
+  private static HttpResponse respond(List<FaultView> faults) {
+    return HttpResponse.json(200, FaultJson.answer(faults));
   }
 
-  private static void respond(Context ctx, Map<String, Object> json) {
-    ctx.contentType("application/json").result(Json.write(json));
+  private static HttpResponse respond(int status, Map<String, Object> json) {
+    return HttpResponse.json(status, Json.write(json));
   }
 
   private <T> T await(CompletableFuture<AdminOutcome<T>> pending, long timeoutMillis)

@@ -1,8 +1,8 @@
 package io.mq.node.admin;
 
-import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
-import io.mq.node.http.DisconnectWatch;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
 import io.mq.node.runtime.Backup;
 import io.mq.node.runtime.SnapshotFiles;
 import io.mq.shared.backup.BackupWriter;
@@ -29,8 +29,8 @@ final class BackupStream extends OutputStream {
    * Returns the newest version of the format that the client can read. An mqctl that names none
    * verifies the backup with a reader that rejects version 3.
    */
-  private static int version(Context ctx) throws ApiException {
-    String asked = ctx.queryParam("version");
+  private static int version(HttpRequest request) throws ApiException {
+    String asked = request.queryParam("version");
     if (asked == null) {
       return BackupWriter.OLDEST_VERSION;
     }
@@ -41,29 +41,20 @@ final class BackupStream extends OutputStream {
     return Math.min(Integer.parseInt(asked), BackupWriter.NEWEST_VERSION);
   }
 
-  /**
-   * Sends a backup. If it fails after the status has gone out, the connection is aborted within a
-   * chunked body, which every HTTP client reports as an error.
-   *
-   * @throws ApiException if it fails before
-   */
-  static void send(Context ctx, Backup state) throws ApiException {
-    int version = version(ctx);
-    ctx.header("Transfer-Encoding", "chunked");
-    ctx.contentType("application/octet-stream");
+  /** Returns a backup. If it cannot be read, the client gets an error or a broken connection. */
+  static HttpResponse of(HttpRequest request, Backup state) throws ApiException {
+    int version = version(request);
+    return HttpResponse.stream("application/octet-stream", 0, out -> write(state, version, out));
+  }
+
+  private static void write(Backup state, int version, OutputStream out) throws ApiException {
     try {
-      BackupWriter backup =
-          new BackupWriter(new BackupStream(ctx.res().getOutputStream()), Instant.now(), version);
+      BackupWriter backup = new BackupWriter(new BackupStream(out), Instant.now(), version);
       state.writeTo(
           backup,
           () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SnapshotFiles.REREAD_MILLIS)));
       backup.finish();
     } catch (IOException e) {
-      if (ctx.res().isCommitted()) {
-        DisconnectWatch.abort(ctx, e);
-        return;
-      }
-      ctx.res().reset();
       throw new ApiException(
           ErrorCode.INTERNAL, "the backup failed: " + e.getMessage() + "; see mqctl explain");
     }

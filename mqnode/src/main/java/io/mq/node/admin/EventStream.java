@@ -1,7 +1,8 @@
 package io.mq.node.admin;
 
-import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
 import io.mq.node.runtime.ReplicaPort;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.Checkpoint;
@@ -37,49 +38,49 @@ final class EventStream {
     this.replica = replica;
   }
 
-  void handle(Context ctx) throws ApiException, IOException {
-    long after = after(ctx);
-    String accept = ctx.header("Accept");
+  HttpResponse handle(HttpRequest request) throws ApiException {
+    long after = after(request);
+    String accept = request.header("Accept");
+    if (accept == null || !accept.contains("text/event-stream")) {
+      List<?> recorded = recorded(after, 0).stream().map(Json::fields).toList();
+      return HttpResponse.json(200, Json.write(Map.of("events", recorded)));
+    }
+    boolean withCheckpoints = Boolean.parseBoolean(request.queryParam("checkpoints"));
+    if (!readers.tryAcquire()) {
+      throw new ApiException(
+          ErrorCode.BUSY, "too many clients follow events; the limit is " + MAX_READERS);
+    }
+    request.whenEnded(readers::release);
+    return HttpResponse.events(out -> follow(out, after, withCheckpoints));
+  }
+
+  private List<NodeEvent> recorded(long after, long waitMillis) throws ApiException {
     try {
-      if (accept == null || !accept.contains("text/event-stream")) {
-        List<?> recorded = events.after(after, 0).stream().map(Json::fields).toList();
-        ctx.contentType("application/json").result(Json.write(Map.of("events", recorded)));
-      } else if (readers.tryAcquire()) {
-        try {
-          follow(ctx, after);
-        } finally {
-          readers.release();
-        }
-      } else {
-        throw new ApiException(
-            ErrorCode.BUSY, "too many clients follow events; the limit is " + MAX_READERS);
-      }
+      return events.after(after, waitMillis);
     } catch (InterruptedException e) {
-      // The node is stopping, which ends the stream.
       Thread.currentThread().interrupt();
+      throw new ApiException(ErrorCode.STOPPING, "this node is stopping");
     }
   }
 
-  private static long after(Context ctx) throws ApiException {
-    String lastId = ctx.header("Last-Event-ID");
-    String text = lastId == null ? ctx.queryParam("after") : lastId;
+  private static long after(HttpRequest request) throws ApiException {
+    String lastId = request.header("Last-Event-ID");
+    String text = lastId == null ? request.queryParam("after") : lastId;
     if (text != null && !text.matches("[0-9]{1,18}")) {
       throw ApiException.badRequest("after must be an event id; got " + text);
     }
     return text == null ? 0 : Long.parseLong(text);
   }
 
-  private void follow(Context ctx, long after) throws IOException, InterruptedException {
-    ctx.contentType("text/event-stream").header("Cache-Control", "no-store");
-    boolean withCheckpoints = Boolean.parseBoolean(ctx.queryParam("checkpoints"));
-    OutputStream out = ctx.res().getOutputStream();
+  /** Ends with an exception, when the client disconnects or the node stops. */
+  private void follow(OutputStream out, long after, boolean withCheckpoints) throws IOException {
     // Ids start from the clock: one from a clock that was ahead would hold back all events.
     long last = Math.min(after, events.lastId());
     long commit = -1;
     long checkpoints = 0;
     long written = System.nanoTime();
     while (true) {
-      List<NodeEvent> next = events.after(last, COMMIT_MILLIS);
+      List<NodeEvent> next = recorded(last, COMMIT_MILLIS);
       StringBuilder text = new StringBuilder();
       for (NodeEvent event : next) {
         text.append("id: ").append(event.id()).append('\n');
@@ -101,12 +102,8 @@ final class EventStream {
         text.append(":\n\n");
       }
       if (!text.isEmpty()) {
-        try {
-          out.write(text.toString().getBytes(StandardCharsets.UTF_8));
-          out.flush();
-        } catch (IOException e) {
-          return; // The client has disconnected.
-        }
+        out.write(text.toString().getBytes(StandardCharsets.UTF_8));
+        out.flush();
         written = System.nanoTime();
       }
     }

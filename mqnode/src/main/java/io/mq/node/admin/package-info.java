@@ -2,7 +2,7 @@
  * Job: administration on the peer port, with the admin token: state, events, backups, snapshots,
  * membership, leadership and faults of this node.
  *
- * <p>Import rule: the JDK, {@code shared.*}, {@code node.http}, {@code node.fault}, Javalin, the
- * status and configuration of {@code node.raft}, and the ports of {@code node.runtime}; no files.
+ * <p>Import rule: the JDK, {@code shared.*}, {@code node.http}, {@code node.fault}, the status and
+ * configuration of {@code node.raft}, and the ports of {@code node.runtime}; no files.
  */
 package io.mq.node.admin;

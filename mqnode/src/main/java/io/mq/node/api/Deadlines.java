@@ -1,12 +1,9 @@
 package io.mq.node.api;
 
 import java.util.Iterator;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -36,25 +33,6 @@ final class Deadlines implements AutoCloseable {
 
   Deadlines() {
     sweeper.start();
-  }
-
-  /**
-   * Waits for {@code future}, and cancels it on timeout.
-   *
-   * @throws ExecutionException if the future fails
-   */
-  <T> T await(CompletableFuture<T> future, long timeoutMillis)
-      throws TimeoutException, ExecutionException, InterruptedException {
-    if (!future.isDone()) {
-      cancelAfter(future, timeoutMillis);
-    }
-    try {
-      return future.get();
-    } catch (CancellationException e) {
-      TimeoutException timeout = new TimeoutException("timed out after " + timeoutMillis + " ms");
-      timeout.initCause(e);
-      throw timeout;
-    }
   }
 
   /** Cancels {@code future} unless it completes in time. */

@@ -1,10 +1,8 @@
 package io.mq.node.api;
 
-import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
-import io.mq.node.http.DisconnectWatch;
-import io.mq.node.http.Transfer;
-import io.mq.node.http.TransferBudget;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
 import io.mq.node.queue.Command;
 import io.mq.node.runtime.Answer;
 import io.mq.node.runtime.ReplicaPort;
@@ -13,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Responds to requests that wait for messages. Meanwhile they need no thread and do not count as
@@ -26,14 +25,7 @@ public final class LongPolling {
   private static final Answer NO_ANSWER =
       new Answer.Failed(ErrorCode.OUTCOME_UNKNOWN, Optional.empty());
 
-  /** Writes the response. */
-  public interface Response {
-    /** Called on a thread that may block. The request's headers and body are gone by then. */
-    void write(Answer answer) throws ApiException;
-  }
-
   private final ReplicaPort replica;
-  private final TransferBudget transfers;
   private final int timeoutMillis;
 
   /** Each request holds a permit until its response is sent. */
@@ -44,59 +36,38 @@ public final class LongPolling {
    *
    * @param timeoutMillis time for the answer after the wait
    */
-  LongPolling(ReplicaPort replica, TransferBudget transfers, int timeoutMillis) {
+  LongPolling(ReplicaPort replica, int timeoutMillis) {
     this.replica = replica;
-    this.transfers = transfers;
     this.timeoutMillis = timeoutMillis;
   }
 
   /**
    * Executes a command that receives messages, and responds when there are some or the time is up.
-   * The caller must not write a response.
+   * The command takes no message once the client has disconnected.
+   *
+   * @param respond called on a thread that may block; the request's body is gone by then
    */
-  public void start(Context ctx, Command command, long waitMillis, Response response) {
-    ctx.future(() -> respond(ctx, command, waitMillis, response));
-  }
-
-  private CompletableFuture<Void> respond(
-      Context ctx, Command command, long waitMillis, Response response) {
-    Transfer transfer = transfers.begin(ctx);
+  public CompletableFuture<HttpResponse> start(
+      HttpRequest request,
+      Command command,
+      long waitMillis,
+      Function<Answer, HttpResponse> respond) {
+    unanswered.acquireUninterruptibly();
+    request.whenEnded(unanswered::release);
+    CompletableFuture<Void> disconnected = request.startWaiting();
     CompletableFuture<Answer> answer =
         replica
-            .execute(command, ReplicaClient.memory(transfer), waitMillis)
+            .execute(command, ReplicaClient.memory(request), waitMillis)
             .completeOnTimeout(NO_ANSWER, waitMillis + timeoutMillis, TimeUnit.MILLISECONDS);
-    DisconnectWatch watch = DisconnectWatch.start(ctx, () -> answer.complete(NO_ANSWER));
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    unanswered.acquireUninterruptibly();
-    var _ =
-        answer.thenAcceptAsync(
-            received -> {
-              try {
-                if (send(received, response, transfer, watch)) {
-                  done.complete(null); // Sends the rest of the response.
-                }
-              } catch (ApiException | RuntimeException | Error e) {
-                done.completeExceptionally(e);
-              } finally {
-                unanswered.release();
-              }
-            },
-            Thread::startVirtualThread);
-    return done;
-  }
-
-  /** Returns false if Jetty has already ended the request. */
-  private static boolean send(
-      Answer answer, Response response, Transfer transfer, DisconnectWatch watch)
-      throws ApiException {
-    try (transfer) {
-      if (!watch.stop()) {
-        return false;
-      }
-      response.write(answer);
-      transfer.send();
-      return true;
-    }
+    var _ = disconnected.thenRun(() -> answer.complete(NO_ANSWER));
+    // Thousands of clients may disconnect at once, which must not start a thread for each.
+    return answer.thenComposeAsync(
+        received ->
+            disconnected.isDone()
+                ? CompletableFuture.failedFuture(
+                    new ApiException(ErrorCode.OUTCOME_UNKNOWN, "the client has disconnected"))
+                : request.onThread(() -> respond.apply(received)),
+        request.selector());
   }
 
   /** Waits until all requests have their responses. Returns false on timeout. */

@@ -1,8 +1,8 @@
 package io.mq.node.api;
 
-import io.javalin.http.Context;
-import io.javalin.http.Handler;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.InFlightLimit;
 import io.mq.node.http.Transfer;
 import io.mq.node.queue.Command;
 import io.mq.node.queue.Command.TopicCommand;
@@ -20,15 +20,13 @@ import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Sends commands and queries to the replica, waits for the results, and turns every failure into an
- * {@link ApiException}. Thread-safe.
+ * Sends commands and queries to the replica, and turns every failure into an {@link ApiException}.
+ * Methods that return a result block until it is there. Thread-safe.
  */
 public final class ReplicaClient {
 
@@ -65,9 +63,9 @@ public final class ReplicaClient {
    * Executes a command, in the session that the request's headers name, if any. Takes messages only
    * if there is memory for the response.
    */
-  public <R extends Result> R execute(Context ctx, TopicCommand command, Class<R> type)
+  public <R extends Result> R execute(HttpRequest request, TopicCommand command, Class<R> type)
       throws ApiException {
-    return execute(Requests.inSession(ctx, command), memory(Transfer.of(ctx)), type);
+    return execute(Requests.inSession(request, command), memory(request), type);
   }
 
   /** Executes a command that returns no messages. */
@@ -83,27 +81,21 @@ public final class ReplicaClient {
   }
 
   /**
-   * Starts a put, in the session that the request's headers name, if any.
-   *
-   * @return a handler that passes the result to {@code respond}, or throws the failure
+   * Like {@link #execute(HttpRequest, TopicCommand, Class)}, but needs no thread. The future
+   * completes on the selector's thread, because the event loop has no time to write responses.
    */
-  CompletableFuture<Handler> put(Context ctx, Command.Put put, Consumer<Result.Appended> respond)
-      throws ApiException {
+  <R extends Result> CompletableFuture<R> start(
+      HttpRequest request, TopicCommand command, Class<R> type) throws ApiException {
+    checkAttributes(command);
     CompletableFuture<Answer> pending =
-        replica.execute(Requests.inSession(ctx, put), memory(Transfer.of(ctx)));
-    deadlines.cancelAfter(pending, timeoutMillis);
-    return pending.handle(
-        (_, _) ->
-            _ ->
-                respond.accept(
-                    await(
-                        pending,
-                        Result.Appended.class,
-                        ErrorCode.OUTCOME_UNKNOWN,
-                        commandTimedOut)));
+        replica.execute(Requests.inSession(request, command), memory(request));
+    return withTimeout(pending, ErrorCode.OUTCOME_UNKNOWN, commandTimedOut)
+        .thenApplyAsync(answer -> result(answer, type), request.selector());
   }
 
-  static AnswerMemory memory(Transfer transfer) {
+  /** Returns the memory of a request, for the replica. */
+  static AnswerMemory memory(HttpRequest request) {
+    Transfer transfer = request.memory();
     return new AnswerMemory() {
       @Override
       public boolean reserve(long bytes) {
@@ -112,7 +104,7 @@ public final class ReplicaClient {
 
       @Override
       public void release(long bytes) {
-        transfer.reserve(-bytes);
+        transfer.release(bytes);
       }
     };
   }
@@ -153,9 +145,9 @@ public final class ReplicaClient {
    * Executes a linearizable query or, with {@code ?consistency=local}, a query of this node's own
    * state, which may be stale. Reads messages only if there is memory for the response.
    */
-  <R extends Result> R query(Context ctx, Query query, Class<R> type) throws ApiException {
-    String consistency = ctx.queryParam("consistency");
-    AnswerMemory memory = memory(Transfer.of(ctx));
+  <R extends Result> R query(HttpRequest request, Query query, Class<R> type) throws ApiException {
+    String consistency = request.queryParam("consistency");
+    AnswerMemory memory = memory(request);
     if (consistency == null || consistency.equals("linearizable")) {
       return query(query, memory, type);
     }
@@ -166,7 +158,8 @@ public final class ReplicaClient {
     // Read before the query, so that the response reflects at least this index.
     long applied = replica.status().appliedIndex().value();
     R result = queryLocally(query, memory, type);
-    ctx.header(Headers.CONSISTENCY, "local").header(Headers.APPLIED_INDEX, Long.toString(applied));
+    request.setResponseHeader(Headers.CONSISTENCY, "local");
+    request.setResponseHeader(Headers.APPLIED_INDEX, Long.toString(applied));
     return result;
   }
 
@@ -196,18 +189,18 @@ public final class ReplicaClient {
   private <R extends Result> R await(
       CompletableFuture<Answer> pending, Class<R> type, ErrorCode onTimeout, String timeoutDetail)
       throws ApiException {
-    Answer answer;
-    try {
-      answer = deadlines.await(pending, timeoutMillis);
-    } catch (TimeoutException e) {
-      throw new ApiException(onTimeout, timeoutDetail);
-    } catch (ExecutionException e) {
-      throw new ApiException(ErrorCode.INTERNAL, "internal error: " + e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ApiException(onTimeout, "interrupted while waiting for the result");
-    }
-    return result(answer, type);
+    return result(withTimeout(pending, onTimeout, timeoutDetail).join(), type);
+  }
+
+  private CompletableFuture<Answer> withTimeout(
+      CompletableFuture<Answer> pending, ErrorCode onTimeout, String timeoutDetail) {
+    deadlines.cancelAfter(pending, timeoutMillis);
+    return pending.exceptionally(
+        failure ->
+            failure instanceof CancellationException
+                ? new Answer.Failed(onTimeout, Optional.empty(), timeoutDetail)
+                : new Answer.Failed(
+                    ErrorCode.INTERNAL, Optional.empty(), "internal error: " + failure));
   }
 
   /** Returns the result in an answer, or throws its failure. */

@@ -1,10 +1,8 @@
 package io.mq.node.api;
 
-import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
-import io.mq.node.http.PercentEncoding;
+import io.mq.node.http.HttpRequest;
 import io.mq.node.http.RequestJson;
-import io.mq.node.http.Transfer;
 import io.mq.node.queue.Body;
 import io.mq.node.queue.Command;
 import io.mq.node.queue.Command.TopicCommand;
@@ -49,23 +47,13 @@ final class Requests {
 
   private Requests() {}
 
-  static JsonObject json(Context ctx) throws ApiException, JsonException {
-    return RequestJson.parse(Transfer.of(ctx), MAX_JSON_VALUES);
+  static JsonObject json(HttpRequest request) throws ApiException, JsonException {
+    return RequestJson.parse(request, MAX_JSON_VALUES);
   }
 
-  /** Returns the topic in the path. Javalin's own decoding would make a plus of the name %2B. */
-  static String topic(Context ctx) throws ApiException {
-    String path = ctx.path();
-    if (path.indexOf('%') < 0) {
-      return topic(ctx.pathParam("topic"));
-    }
-    String segment = path.split("/")[path.startsWith("/v1/") ? 3 : 2];
-    return topic(
-        PercentEncoding.segment(segment)
-            .orElseThrow(
-                () ->
-                    ApiException.badRequest(
-                        "the topic name in the path is not percent-encoded UTF-8")));
+  /** Returns the topic in the path. */
+  static String topic(HttpRequest request) throws ApiException {
+    return topic(request.pathParam("topic"));
   }
 
   /** Returns {@code name} if it is a valid topic name. */
@@ -105,13 +93,13 @@ final class Requests {
   }
 
   /** Returns the messages of a put: raw bytes, or a batch of strings or of base64 as JSON. */
-  static List<Message> messages(Context ctx) throws ApiException, JsonException {
-    String contentType = ctx.contentType();
+  static List<Message> messages(HttpRequest request) throws ApiException, JsonException {
+    String contentType = request.header("Content-Type");
     String type = contentType == null ? "" : contentType.split(";", 2)[0].strip();
     return switch (type.toLowerCase(Locale.ROOT)) {
       case "", "application/octet-stream", "text/plain" ->
-          List.of(Message.of(Body.of(Transfer.of(ctx).body())));
-      case "application/json" -> batch(ctx, json(ctx));
+          List.of(Message.of(Body.of(request.body())));
+      case "application/json" -> batch(request, json(request));
       default ->
           throw ApiException.badRequest(
               "Content-Type must be application/octet-stream, text/plain or application/json; got "
@@ -119,7 +107,7 @@ final class Requests {
     };
   }
 
-  private static List<Message> batch(Context ctx, JsonObject json)
+  private static List<Message> batch(HttpRequest request, JsonObject json)
       throws ApiException, JsonException {
     if (json.has("messages") == json.has("messagesBase64")) {
       throw ApiException.badRequest("specify either messages or messagesBase64");
@@ -128,7 +116,7 @@ final class Requests {
     if (json.fields().get("messages") instanceof List<?> list
         && !list.isEmpty()
         && list.getFirst() instanceof Map) {
-      return withOptions(ctx, json.objects("messages"));
+      return withOptions(request, json.objects("messages"));
     }
     List<String> values = json.texts(isText ? "messages" : "messagesBase64");
     if (values.isEmpty()) {
@@ -150,7 +138,7 @@ final class Requests {
     }
   }
 
-  private static List<Message> withOptions(Context ctx, List<JsonObject> objects)
+  private static List<Message> withOptions(HttpRequest request, List<JsonObject> objects)
       throws ApiException, JsonException {
     checkCount(objects);
     List<Message> messages = new ArrayList<>(objects.size());
@@ -176,7 +164,7 @@ final class Requests {
                   ? base64(json.text("messageBase64"))
                   : message(json.text("message"))));
     }
-    unknown.warn(ctx);
+    unknown.warn(request);
     return messages;
   }
 
@@ -194,8 +182,8 @@ final class Requests {
   }
 
   /** Returns the receipts in {@code {"receipts":["5-1"]}}. */
-  static List<Receipt> receipts(Context ctx) throws ApiException, JsonException {
-    List<String> texts = json(ctx).texts("receipts");
+  static List<Receipt> receipts(HttpRequest request) throws ApiException, JsonException {
+    List<String> texts = json(request).texts("receipts");
     if (texts.isEmpty() || texts.size() > MAX_RECEIPTS) {
       throw ApiException.badRequest(
           "receipts must contain 1 to " + MAX_RECEIPTS + " receipts; got " + texts.size());
@@ -213,14 +201,14 @@ final class Requests {
   }
 
   /** Returns the maximum number of messages to return; 1 by default. */
-  static int max(Context ctx) throws ApiException {
-    return (int) number(ctx, "max", 1, MAX_TAKEN_MESSAGES, 1);
+  static int max(HttpRequest request) throws ApiException {
+    return (int) number(request, "max", 1, MAX_TAKEN_MESSAGES, 1);
   }
 
   /** Returns a number from the query string. */
-  static long number(Context ctx, String name, long min, long max, long defaultValue)
+  static long number(HttpRequest request, String name, long min, long max, long defaultValue)
       throws ApiException {
-    String text = ctx.queryParam(name);
+    String text = request.queryParam(name);
     return text == null ? defaultValue : number(name, text, min, max);
   }
 
@@ -242,9 +230,9 @@ final class Requests {
   }
 
   /** Wraps a command in the session that the headers name, if any (lesson 33). */
-  static Command inSession(Context ctx, TopicCommand command) throws ApiException {
-    String session = ctx.header(Headers.SESSION);
-    String sequence = ctx.header(Headers.SEQUENCE);
+  static Command inSession(HttpRequest request, TopicCommand command) throws ApiException {
+    String session = request.header(Headers.SESSION);
+    String sequence = request.header(Headers.SEQUENCE);
     if (session == null && sequence == null) {
       return command;
     }
@@ -253,7 +241,7 @@ final class Requests {
           "the headers " + Headers.SESSION + " and " + Headers.SEQUENCE + " require each other");
     }
     long number = positive(Headers.SEQUENCE, sequence);
-    String confirmed = ctx.header(Headers.CONFIRMED);
+    String confirmed = request.header(Headers.CONFIRMED);
     return new Command.InSession(
         positive(Headers.SESSION, session),
         number,

@@ -1,9 +1,9 @@
 package io.mq.node.api;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
-import io.mq.node.http.Transfer;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
 import io.mq.node.queue.DeadLetter;
 import io.mq.node.queue.Message;
 import io.mq.node.queue.Receipt;
@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/** Writes successful responses. */
+/** Makes successful responses. */
 final class Responses {
 
   private static final String RAW = "application/octet-stream";
@@ -26,28 +26,23 @@ final class Responses {
 
   private Responses() {}
 
-  static void json(Context ctx, int status, String json) {
-    ctx.status(status).contentType("application/json").result(json);
-  }
-
   /**
-   * Writes JSON of any length while the client reads it.
+   * Returns JSON of any length, which is written while the client reads it.
    *
    * @param bytes of memory that the response uses until then
    */
-  static void stream(Context ctx, long bytes, Json.Writer writer) {
-    ctx.status(200).contentType("application/json");
-    Transfer.of(ctx).respond(bytes, out -> Json.write(out, writer));
+  static HttpResponse stream(long bytes, Json.Writer writer) {
+    return HttpResponse.stream("application/json", bytes, out -> Json.write(out, writer));
   }
 
-  /** Writes a list of topics, if there is memory for it. */
-  static void topics(Context ctx, List<Result.TopicInfo> topics, Json.Writer writer)
+  /** Returns a list of topics, if there is memory for it. */
+  static HttpResponse topics(HttpRequest request, List<Result.TopicInfo> topics, Json.Writer writer)
       throws ApiException {
     long bytes = TOPIC_BYTES * topics.size();
-    if (!Transfer.of(ctx).reserve(bytes)) {
+    if (!request.memory().reserve(bytes)) {
       throw new ApiException(ErrorCode.BUSY, "no memory for more responses; try again");
     }
-    stream(ctx, bytes, writer);
+    return stream(bytes, writer);
   }
 
   static void writeTopic(JsonGenerator out, Result.TopicInfo topic) throws IOException {
@@ -63,38 +58,32 @@ final class Responses {
     out.writeEndObject();
   }
 
-  /** Writes messages that were taken or leased. The replica has reserved the memory. */
-  static void taken(Context ctx, Result.Messages messages, boolean acceptsRaw) {
-    write(ctx, messages, acceptsRaw, true);
+  /** Returns messages that were taken or leased. The replica has reserved the memory. */
+  static HttpResponse taken(HttpRequest request, Result.Messages messages) {
+    return messages(request, messages, true);
   }
 
-  /** Writes messages that remain in the queue, without receipts. */
-  static void peeked(Context ctx, Result.Messages messages) {
-    write(ctx, messages, acceptsRaw(ctx), false);
+  /** Returns messages that remain in the queue, without receipts. */
+  static HttpResponse peeked(HttpRequest request, Result.Messages messages) {
+    return messages(request, messages, false);
   }
 
   /** Returns true if the client wants a single message as the whole response body. */
-  static boolean acceptsRaw(Context ctx) {
-    return RAW.equals(ctx.header("Accept"));
+  private static boolean acceptsRaw(HttpRequest request) {
+    return RAW.equals(request.header("Accept"));
   }
 
   private static long bytes(Result.Messages messages) {
-    return bytes(messages.messages());
+    return messages.messages().stream().mapToLong(each -> each.stored().message().size()).sum();
   }
 
-  static long bytes(List<Delivered> messages) {
-    return messages.stream().mapToLong(each -> each.stored().message().size()).sum();
-  }
-
-  private static void write(
-      Context ctx, Result.Messages messages, boolean acceptsRaw, boolean withReceipts) {
+  private static HttpResponse messages(
+      HttpRequest request, Result.Messages messages, boolean withReceipts) {
     List<Delivered> all = messages.messages();
-    if (all.size() == 1 && acceptsRaw) {
-      writeRaw(ctx, all.getFirst(), withReceipts);
-      return;
+    if (all.size() == 1 && acceptsRaw(request)) {
+      return raw(all.getFirst(), withReceipts);
     }
-    stream(
-        ctx,
+    return stream(
         bytes(messages),
         out -> {
           out.writeStartObject();
@@ -107,16 +96,14 @@ final class Responses {
         });
   }
 
-  private static void writeRaw(Context ctx, Delivered message, boolean withReceipt) {
+  private static HttpResponse raw(Delivered message, boolean withReceipt) {
     Receipt receipt = message.receipt();
-    ctx.header(Headers.MESSAGE_ID, Long.toString(receipt.messageId()));
-    if (withReceipt && isLease(receipt)) {
-      ctx.header(Headers.RECEIPT, text(receipt));
-    }
-    int size = message.body().size();
-    ctx.status(200).contentType(RAW);
-    ctx.header("Content-Length", Integer.toString(size));
-    Transfer.of(ctx).respond(size, out -> out.write(message.body().bytes()));
+    HttpResponse response =
+        HttpResponse.of(200, RAW, message.body().bytes())
+            .header(Headers.MESSAGE_ID, Long.toString(receipt.messageId()));
+    return withReceipt && isLease(receipt)
+        ? response.header(Headers.RECEIPT, text(receipt))
+        : response;
   }
 
   /** Writes a leased message as one line of JSON. */

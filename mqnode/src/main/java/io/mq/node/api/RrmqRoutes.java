@@ -1,11 +1,18 @@
 package io.mq.node.api;
 
-import static io.javalin.http.HandlerType.GET;
-import static io.javalin.http.HandlerType.PUT;
+import static io.mq.node.http.Route.Admission.COUNTED;
+import static io.mq.node.http.Route.Admission.EXEMPT;
+import static io.mq.node.http.Route.Handler.blocking;
+import static io.mq.node.http.Route.Method.GET;
+import static io.mq.node.http.Route.Method.PUT;
+import static io.mq.node.http.Route.Serving.HOT;
+import static io.mq.node.http.Route.Serving.JAVALIN;
 
-import io.javalin.http.Context;
-import io.javalin.http.Handler;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.ErrorResponses;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
+import io.mq.node.http.Route;
 import io.mq.node.queue.Body;
 import io.mq.node.queue.Command;
 import io.mq.node.queue.Query;
@@ -15,48 +22,70 @@ import io.mq.node.runtime.ReplicaStatus;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The RRMQ API. */
-final class RrmqRoutes {
+final class RrmqRoutes implements Route.Api {
 
   private static final String SUCCESS = "{\"success\":true}";
 
   private final ReplicaClient replica;
+  private final int maxBytes;
 
-  RrmqRoutes(ReplicaClient replica) {
+  RrmqRoutes(ReplicaClient replica, int maxBodyBytes) {
     this.replica = replica;
+    this.maxBytes = maxBodyBytes;
   }
 
-  void addTo(ClientApi.Routes routes) {
-    routes.add(PUT, "/topic", this::createTopic);
-    routes.add(GET, "/topic", this::listTopics);
-    routes.addAsync(PUT, "/message", this::put);
-    routes.addDirect(GET, "/message/{topic}", this::take);
+  List<Route> routes() {
+    return List.of(
+        new Route(PUT, "/topic", this, maxBytes, COUNTED, JAVALIN, blocking(this::createTopic)),
+        new Route(GET, "/topic", this, maxBytes, COUNTED, JAVALIN, blocking(this::listTopics)),
+        new Route(PUT, "/message", this, maxBytes, COUNTED, HOT, this::put),
+        new Route(GET, "/message/{topic}", this, maxBytes, COUNTED, HOT, this::take),
+        new Route(GET, "/status", this, maxBytes, EXEMPT, JAVALIN, blocking(this::status)));
   }
 
-  private void createTopic(Context ctx) throws ApiException, JsonException {
-    String topic = Requests.topic(Requests.json(ctx).text("topic"));
-    replica.execute(ctx, new Command.CreateTopic(topic), Result.TopicChanged.class);
-    Responses.json(ctx, 201, SUCCESS);
+  @Override
+  public void authenticate(HttpRequest request) {}
+
+  @Override
+  public HttpResponse error(HttpRequest request, ApiException error) {
+    // The header Mq-Error cannot say which setting helps against a refused site.
+    String body =
+        error.code() == ErrorCode.SITE_REFUSED
+            ? Json.write(Json.object("success", false, "detail", error.getMessage()))
+            : "{\"success\":false}";
+    return ErrorResponses.of(request, error, "application/json", body);
   }
 
-  private CompletableFuture<Handler> put(Context ctx) throws ApiException, JsonException {
-    JsonObject json = Requests.json(ctx);
+  private HttpResponse createTopic(HttpRequest request) throws ApiException, JsonException {
+    String topic = Requests.topic(Requests.json(request).text("topic"));
+    replica.execute(request, new Command.CreateTopic(topic), Result.TopicChanged.class);
+    return HttpResponse.json(201, SUCCESS);
+  }
+
+  private CompletableFuture<HttpResponse> put(HttpRequest request)
+      throws ApiException, JsonException {
+    JsonObject json = Requests.json(request);
     String topic = Requests.topic(json.text("topic"));
     Body message = Requests.message(json.text("message"));
-    return replica.put(
-        ctx, Command.Put.of(topic, List.of(message)), _ -> Responses.json(ctx, 201, SUCCESS));
+    return replica
+        .start(request, Command.Put.of(topic, List.of(message)), Result.Appended.class)
+        .thenApply(_ -> HttpResponse.json(201, SUCCESS));
   }
 
-  private void take(Context ctx) throws ApiException {
-    Command.Get get = new Command.Get(Requests.topic(ctx), 1);
-    Result.Messages taken = replica.execute(ctx, get, Result.Messages.class);
+  private CompletableFuture<HttpResponse> take(HttpRequest request) throws ApiException {
+    Command.Get get = new Command.Get(Requests.topic(request), 1);
+    return replica.start(request, get, Result.Messages.class).thenApply(RrmqRoutes::taken);
+  }
+
+  private static HttpResponse taken(Result.Messages taken) {
     byte[] message = taken.messages().getFirst().body().bytes();
-    Responses.stream(
-        ctx,
+    return Responses.stream(
         message.length,
         out -> {
           out.writeStartObject();
@@ -67,10 +96,10 @@ final class RrmqRoutes {
         });
   }
 
-  private void listTopics(Context ctx) throws ApiException {
+  private HttpResponse listTopics(HttpRequest request) throws ApiException {
     Result.Topics topics = replica.query(new Query.ListTopics(), Result.Topics.class);
-    Responses.topics(
-        ctx,
+    return Responses.topics(
+        request,
         topics.topics(),
         out -> {
           out.writeStartObject();
@@ -84,21 +113,20 @@ final class RrmqRoutes {
         });
   }
 
-  /** Responds from this node's own state. */
-  void status(Context ctx) {
+  /** Responds from this node's own state, even if it is busy or stopping. */
+  private HttpResponse status(HttpRequest request) {
     ReplicaStatus status = replica.status();
     RaftStatus raft = status.raft();
     raft.leader()
         .flatMap(replica::clientUrl)
-        .ifPresent(leaderUrl -> ctx.header(Headers.LEADER, leaderUrl));
+        .ifPresent(leaderUrl -> request.setResponseHeader(Headers.LEADER, leaderUrl));
     String role =
         switch (raft.role()) {
           case FOLLOWER -> "Follower";
           case PRE_CANDIDATE, CANDIDATE -> "Candidate";
           case LEADER -> "Leader";
         };
-    Responses.json(
-        ctx,
+    return HttpResponse.json(
         200,
         Json.write(
             Json.object(

@@ -1,8 +1,8 @@
 package io.mq.node.api;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.HttpRequest;
 import io.mq.node.queue.TopicSettings;
 import io.mq.node.queue.TopicSettings.DeadLetters;
 import io.mq.node.queue.TopicSettings.Deduplication;
@@ -62,11 +62,11 @@ final class SettingsJson {
   /**
    * Returns the settings of a new topic from the body of a request, which may have other fields.
    */
-  static TopicSettings create(Context ctx) throws ApiException, JsonException {
-    JsonObject json = Requests.json(ctx);
+  static TopicSettings create(HttpRequest request) throws ApiException, JsonException {
+    JsonObject json = Requests.json(request);
     UnknownFields unknown = new UnknownFields();
     unknown.check(json, NAMES, "setting");
-    unknown.warn(ctx);
+    unknown.warn(request);
     return apply(json, TopicSettings.DEFAULT);
   }
 

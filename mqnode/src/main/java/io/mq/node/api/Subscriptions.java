@@ -1,10 +1,8 @@
 package io.mq.node.api;
 
-import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
-import io.mq.node.http.DisconnectWatch;
-import io.mq.node.http.Transfer;
-import io.mq.node.http.TransferBudget;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
 import io.mq.node.queue.Command;
 import io.mq.node.queue.Query;
 import io.mq.node.queue.Receipt;
@@ -14,6 +12,7 @@ import io.mq.node.runtime.Answer;
 import io.mq.node.runtime.ReplicaPort;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Iterator;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -47,36 +45,30 @@ final class Subscriptions {
 
   private final ReplicaPort replica;
   private final ReplicaClient client;
-  private final TransferBudget transfers;
   private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
 
-  Subscriptions(ReplicaPort replica, ReplicaClient client, TransferBudget transfers) {
+  Subscriptions(ReplicaPort replica, ReplicaClient client) {
     this.replica = replica;
     this.client = client;
-    this.transfers = transfers;
   }
 
   /** Streams messages until the client disconnects or this node cannot lease any. */
-  void subscribe(Context ctx) throws ApiException {
-    String topic = Requests.topic(ctx);
+  HttpResponse subscribe(HttpRequest request) throws ApiException {
+    String topic = Requests.topic(request);
     // Answers with an error or a redirect if there is one, before the stream begins.
     Result.TopicInfo info = client.query(new Query.ShowTopic(topic), Result.TopicInfo.class);
-    long asked = V1Routes.leaseMillis(ctx);
+    long asked = V1Routes.leaseMillis(request);
     long leaseMillis = asked == Command.Lease.OF_TOPIC ? info.settings().leaseMillis() : asked;
     Subscriber subscriber =
-        new Subscriber(ctx, new Command.Lease(topic, Requests.max(ctx), leaseMillis));
+        new Subscriber(request, new Command.Lease(topic, Requests.max(request), leaseMillis));
     if (subscribers.size() >= MAX_SUBSCRIBERS) {
       throw new ApiException(
           ErrorCode.BUSY, "too many subscriptions; the limit is " + MAX_SUBSCRIBERS);
     }
     subscribers.add(subscriber);
-    try {
-      subscriber.run();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // The node is stopping.
-    } finally {
-      subscribers.remove(subscriber);
-    }
+    request.whenEnded(() -> subscribers.remove(subscriber));
+    var _ = request.startWaiting().thenRun(subscriber::disconnect);
+    return HttpResponse.events(subscriber::run);
   }
 
   /** Notes that leases have ended, which makes room for more messages. */
@@ -90,7 +82,7 @@ final class Subscriptions {
 
   private final class Subscriber {
 
-    private final Context ctx;
+    private final HttpRequest request;
 
     /** Leases as many messages as may be unacknowledged. */
     private final Command.Lease lease;
@@ -101,22 +93,25 @@ final class Subscriptions {
     private volatile CompletableFuture<Answer> next = new CompletableFuture<>();
     private volatile boolean disconnected;
 
-    Subscriber(Context ctx, Command.Lease lease) {
-      this.ctx = ctx;
+    Subscriber(HttpRequest request, Command.Lease lease) {
+      this.request = request;
       this.lease = lease;
     }
 
-    void run() throws InterruptedException {
-      ctx.contentType("text/event-stream").header("Cache-Control", "no-store");
-      DisconnectWatch watch = DisconnectWatch.start(ctx, this::disconnect);
+    void run(OutputStream out) throws IOException {
       try {
-        boolean isOpen = send(List.of());
+        send(out, List.of());
+        boolean isOpen = true;
         while (isOpen && !disconnected) {
           int room = awaitRoom();
-          isOpen = room == 0 ? send(List.of()) : sendNext(room);
+          if (room == 0) {
+            send(out, List.of());
+          } else {
+            isOpen = sendNext(out, room);
+          }
         }
-      } finally {
-        watch.stop();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt(); // The node is stopping.
       }
     }
 
@@ -154,22 +149,23 @@ final class Subscriptions {
     }
 
     /** Waits for messages and sends them. Returns false if the stream must end. */
-    private boolean sendNext(int room) throws InterruptedException {
-      try (Transfer transfer = transfers.begin(ctx)) {
-        Command command = new Command.Lease(lease.topic(), room, lease.leaseMillis());
-        next = replica.execute(command, ReplicaClient.memory(transfer), KEEP_ALIVE_MILLIS);
-        if (disconnected) {
-          next.complete(EMPTY);
-        }
-        Answer answer = next.get();
-        if (answer instanceof Answer.Done(Result.Messages(List<Delivered> messages))) {
-          expect(messages);
-          return send(messages);
-        }
-        return answer.equals(EMPTY) && send(List.of());
-      } catch (ExecutionException e) {
-        throw new IllegalStateException(e);
+    private boolean sendNext(OutputStream out, int room) throws IOException {
+      Command command = new Command.Lease(lease.topic(), room, lease.leaseMillis());
+      next = replica.execute(command, ReplicaClient.memory(request), KEEP_ALIVE_MILLIS);
+      if (disconnected) {
+        next.complete(EMPTY);
       }
+      Answer answer = next.join();
+      if (answer instanceof Answer.Done(Result.Messages(List<Delivered> messages))) {
+        expect(messages);
+        send(out, messages);
+      } else if (answer.equals(EMPTY)) {
+        send(out, List.of());
+      } else {
+        return false;
+      }
+      request.memory().releaseAll();
+      return true;
     }
 
     private synchronized void expect(List<Delivered> messages) {
@@ -178,26 +174,16 @@ final class Subscriptions {
     }
 
     /** Sends messages, or a comment if there are none. */
-    private boolean send(List<Delivered> messages) {
-      try (Transfer transfer = transfers.begin(ctx)) {
-        transfer.respond(
-            Responses.bytes(messages),
-            out -> {
-              if (messages.isEmpty()) {
-                out.write(COMMENT);
-              }
-              for (Delivered message : messages) {
-                out.write(DATA);
-                Responses.writeLeased(out, message);
-                out.write(END);
-              }
-            });
-        transfer.send();
-        ctx.res().flushBuffer();
-        return true;
-      } catch (IOException e) {
-        return false; // The client has disconnected.
+    private static void send(OutputStream out, List<Delivered> messages) throws IOException {
+      if (messages.isEmpty()) {
+        out.write(COMMENT);
       }
+      for (Delivered message : messages) {
+        out.write(DATA);
+        Responses.writeLeased(out, message);
+        out.write(END);
+      }
+      out.flush();
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.mq.node.api;
 
-import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.HttpRequest;
 import io.mq.shared.json.JsonObject;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -53,13 +53,13 @@ final class UnknownFields {
   }
 
   /** Adds the header if a field was ignored. Names are percent-encoded. */
-  void warn(Context ctx) {
+  void warn(HttpRequest request) {
     if (!ignored.isEmpty()) {
       String names =
           ignored.stream()
               .map(name -> URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"))
               .collect(Collectors.joining(", "));
-      ctx.header("Warning", "299 - \"ignored unknown fields: " + names + "\"");
+      request.setResponseHeader("Warning", "299 - \"ignored unknown fields: " + names + "\"");
     }
   }
 

@@ -1,15 +1,19 @@
 package io.mq.node.api;
 
-import static io.javalin.http.HandlerType.DELETE;
-import static io.javalin.http.HandlerType.GET;
-import static io.javalin.http.HandlerType.PATCH;
-import static io.javalin.http.HandlerType.POST;
-import static io.javalin.http.HandlerType.PUT;
+import static io.mq.node.http.Route.Handler.blocking;
+import static io.mq.node.http.Route.Method.DELETE;
+import static io.mq.node.http.Route.Method.GET;
+import static io.mq.node.http.Route.Method.PATCH;
+import static io.mq.node.http.Route.Method.POST;
+import static io.mq.node.http.Route.Method.PUT;
+import static io.mq.node.http.Route.Serving.HOT;
+import static io.mq.node.http.Route.Serving.JAVALIN;
 
-import io.javalin.http.Context;
-import io.javalin.http.Handler;
 import io.mq.node.http.ApiException;
-import io.mq.node.http.Transfer;
+import io.mq.node.http.ErrorResponses;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
+import io.mq.node.http.Route;
 import io.mq.node.queue.Command;
 import io.mq.node.queue.Query;
 import io.mq.node.queue.Receipt;
@@ -38,57 +42,75 @@ final class V1Routes {
   private final ReplicaClient replica;
   private final LongPolling polling;
   private final Subscriptions subscriptions;
+  private final int maxBodyBytes;
 
-  V1Routes(ReplicaClient replica, LongPolling polling, Subscriptions subscriptions) {
+  V1Routes(
+      ReplicaClient replica, LongPolling polling, Subscriptions subscriptions, int maxBodyBytes) {
     this.replica = replica;
     this.polling = polling;
     this.subscriptions = subscriptions;
+    this.maxBodyBytes = maxBodyBytes;
   }
 
-  void addTo(ClientApi.Routes routes) {
-    routes.add(POST, "/v1/sessions", this::openSession);
-    routes.add(DELETE, "/v1/sessions/{session}", this::closeSession);
-    routes.add(GET, "/v1/topics", this::listTopics);
-    routes.add(GET, "/v1/topics/{topic}", this::showTopic);
-    routes.add(PUT, "/v1/topics/{topic}", this::createTopic);
-    routes.add(PATCH, "/v1/topics/{topic}", this::changeTopic);
-    routes.add(DELETE, "/v1/topics/{topic}", this::deleteTopic);
-    String messages = "/v1/topics/{topic}/messages";
-    routes.add(GET, messages, this::peek);
-    routes.addAsync(POST, messages, this::put);
-    routes.add(DELETE, messages, this::purge);
-    routes.addDirect(POST, messages + "/take", this::take);
-    routes.addDirect(POST, messages + "/lease", this::lease);
-    routes.addDirect(POST, messages + "/acknowledge", this::acknowledge);
-    routes.add(POST, messages + "/return", this::giveBack);
-    routes.add(POST, messages + "/extend", this::extend);
-    routes.add(POST, messages + "/redrive", this::redrive);
+  List<Route> routes() {
+    String topic = "/v1/topics/{topic}";
+    String messages = topic + "/messages";
+    return List.of(
+        route(POST, "/v1/sessions", JAVALIN, blocking(this::openSession)),
+        route(DELETE, "/v1/sessions/{session}", JAVALIN, blocking(this::closeSession)),
+        route(GET, "/v1/topics", JAVALIN, blocking(this::listTopics)),
+        route(GET, topic, JAVALIN, blocking(this::showTopic)),
+        route(PUT, topic, JAVALIN, blocking(this::createTopic)),
+        route(PATCH, topic, JAVALIN, blocking(this::changeTopic)),
+        route(DELETE, topic, JAVALIN, blocking(this::deleteTopic)),
+        route(GET, topic + "/subscribe", HOT, blocking(subscriptions::subscribe)),
+        route(GET, messages, JAVALIN, blocking(this::peek)),
+        route(POST, messages, HOT, this::put),
+        route(DELETE, messages, JAVALIN, this::purge),
+        route(POST, messages + "/take", HOT, this::take),
+        route(POST, messages + "/lease", HOT, this::lease),
+        route(POST, messages + "/acknowledge", HOT, this::acknowledge),
+        route(POST, messages + "/return", JAVALIN, this::giveBack),
+        route(POST, messages + "/extend", JAVALIN, this::extend),
+        route(POST, messages + "/redrive", JAVALIN, this::redrive));
   }
 
-  private void openSession(Context ctx) throws ApiException, JsonException {
+  private Route route(
+      Route.Method method, String path, Route.Serving serving, Route.Handler handler) {
+    return new Route(
+        method,
+        path,
+        ErrorResponses.OPEN_API,
+        maxBodyBytes,
+        Route.Admission.COUNTED,
+        serving,
+        handler);
+  }
+
+  private HttpResponse openSession(HttpRequest request) throws ApiException, JsonException {
     long idleMillis = DEFAULT_IDLE_MILLIS;
-    if (Transfer.of(ctx).body().length > 0) {
-      JsonObject json = Requests.json(ctx);
+    if (request.body().length > 0) {
+      JsonObject json = Requests.json(request);
       if (json.has("idleMillis")) {
         idleMillis = json.number("idleMillis", MIN_IDLE_MILLIS, MAX_IDLE_MILLIS);
       }
     }
     long session =
         replica.execute(new Command.OpenSession(idleMillis), Result.SessionOpened.class).session();
-    ctx.header("Location", "/v1/sessions/" + session);
-    respond(ctx, 201, "session", session, "idleMillis", idleMillis);
+    return json(201, "session", session, "idleMillis", idleMillis)
+        .header("Location", "/v1/sessions/" + session);
   }
 
-  private void closeSession(Context ctx) throws ApiException {
-    long session = Requests.positive("session", ctx.pathParam("session"));
+  private HttpResponse closeSession(HttpRequest request) throws ApiException {
+    long session = Requests.positive("session", request.pathParam("session"));
     replica.execute(new Command.CloseSession(session), Result.SessionClosed.class);
-    ctx.status(204);
+    return HttpResponse.empty(204);
   }
 
-  private void listTopics(Context ctx) throws ApiException {
-    Result.Topics topics = replica.query(ctx, new Query.ListTopics(), Result.Topics.class);
-    Responses.topics(
-        ctx,
+  private HttpResponse listTopics(HttpRequest request) throws ApiException {
+    Result.Topics topics = replica.query(request, new Query.ListTopics(), Result.Topics.class);
+    return Responses.topics(
+        request,
         topics.topics(),
         out -> {
           out.writeStartObject();
@@ -101,117 +123,136 @@ final class V1Routes {
         });
   }
 
-  private void showTopic(Context ctx) throws ApiException {
-    Query.ShowTopic show = new Query.ShowTopic(Requests.topic(ctx));
-    Result.TopicInfo topic = replica.query(ctx, show, Result.TopicInfo.class);
-    Responses.stream(ctx, 0, out -> Responses.writeTopic(out, topic));
+  private HttpResponse showTopic(HttpRequest request) throws ApiException {
+    Query.ShowTopic show = new Query.ShowTopic(Requests.topic(request));
+    Result.TopicInfo topic = replica.query(request, show, Result.TopicInfo.class);
+    return Responses.stream(0, out -> Responses.writeTopic(out, topic));
   }
 
-  private void createTopic(Context ctx) throws ApiException, JsonException {
-    String topic = Requests.topic(ctx);
+  private HttpResponse createTopic(HttpRequest request) throws ApiException, JsonException {
+    String topic = Requests.topic(request);
     TopicSettings settings =
-        Transfer.of(ctx).body().length == 0 ? TopicSettings.DEFAULT : SettingsJson.create(ctx);
-    replica.execute(ctx, new Command.CreateTopic(topic, settings), Result.TopicChanged.class);
-    respond(ctx, 201, "topic", topic);
+        request.body().length == 0 ? TopicSettings.DEFAULT : SettingsJson.create(request);
+    replica.execute(request, new Command.CreateTopic(topic, settings), Result.TopicChanged.class);
+    return json(201, "topic", topic);
   }
 
-  private void changeTopic(Context ctx) throws ApiException, JsonException {
-    String topic = Requests.topic(ctx);
-    JsonObject changes = Requests.json(ctx);
+  private HttpResponse changeTopic(HttpRequest request) throws ApiException, JsonException {
+    String topic = Requests.topic(request);
+    JsonObject changes = Requests.json(request);
     TopicSettings before =
         replica.query(new Query.ShowTopic(topic), Result.TopicInfo.class).settings();
     TopicSettings after = SettingsJson.read(changes, before);
     replica.execute(
-        ctx, new Command.ChangeSettings(topic, before, after), Result.TopicChanged.class);
-    respond(ctx, 200, "topic", topic);
+        request, new Command.ChangeSettings(topic, before, after), Result.TopicChanged.class);
+    return json(200, "topic", topic);
   }
 
-  private void deleteTopic(Context ctx) throws ApiException {
-    Command.DeleteTopic delete = new Command.DeleteTopic(Requests.topic(ctx));
-    replica.execute(ctx, delete, Result.TopicChanged.class);
-    ctx.status(204);
+  private HttpResponse deleteTopic(HttpRequest request) throws ApiException {
+    Command.DeleteTopic delete = new Command.DeleteTopic(Requests.topic(request));
+    replica.execute(request, delete, Result.TopicChanged.class);
+    return HttpResponse.empty(204);
   }
 
-  private CompletableFuture<Handler> put(Context ctx) throws ApiException, JsonException {
-    Command.Put put = new Command.Put(Requests.topic(ctx), Requests.messages(ctx));
-    return replica.put(ctx, put, appended -> respondToPut(ctx, appended));
+  private CompletableFuture<HttpResponse> put(HttpRequest request)
+      throws ApiException, JsonException {
+    Command.Put put = new Command.Put(Requests.topic(request), Requests.messages(request));
+    return replica.start(request, put, Result.Appended.class).thenApply(V1Routes::appended);
   }
 
-  private static void respondToPut(Context ctx, Result.Appended appended) {
+  private static HttpResponse appended(Result.Appended appended) {
     if (appended.duplicates().isEmpty()) {
-      respond(ctx, 201, "firstMessageId", appended.firstMessageId(), "count", appended.count());
-    } else {
-      List<Long> ids = IntStream.range(0, appended.count()).mapToObj(appended::messageId).toList();
-      respond(ctx, 201, "messageIds", ids, "count", appended.count());
+      return json(201, "firstMessageId", appended.firstMessageId(), "count", appended.count());
     }
+    List<Long> ids = IntStream.range(0, appended.count()).mapToObj(appended::messageId).toList();
+    return json(201, "messageIds", ids, "count", appended.count());
   }
 
-  private void purge(Context ctx) throws ApiException {
-    count(ctx, new Command.Purge(Requests.topic(ctx)));
+  private CompletableFuture<HttpResponse> purge(HttpRequest request) throws ApiException {
+    return count(request, new Command.Purge(Requests.topic(request)));
   }
 
-  private void redrive(Context ctx) throws ApiException {
-    String to = ctx.queryParam("to");
+  private CompletableFuture<HttpResponse> redrive(HttpRequest request) throws ApiException {
+    String to = request.queryParam("to");
     Optional<String> target = to == null ? Optional.empty() : Optional.of(Requests.topic(to));
-    int max = (int) Requests.number(ctx, "max", 1, MAX_REDRIVEN_MESSAGES, MAX_REDRIVEN_MESSAGES);
-    count(ctx, new Command.Redrive(Requests.topic(ctx), target, max));
+    int max =
+        (int) Requests.number(request, "max", 1, MAX_REDRIVEN_MESSAGES, MAX_REDRIVEN_MESSAGES);
+    return count(request, new Command.Redrive(Requests.topic(request), target, max));
   }
 
-  private void count(Context ctx, Command.TopicCommand command) throws ApiException {
-    respond(ctx, 200, "count", replica.execute(ctx, command, Result.Counted.class).messages());
+  private CompletableFuture<HttpResponse> count(HttpRequest request, Command.TopicCommand command)
+      throws ApiException {
+    return replica
+        .start(request, command, Result.Counted.class)
+        .thenApply(counted -> json(200, "count", counted.messages()));
   }
 
-  private void peek(Context ctx) throws ApiException {
-    Query.Peek peek = new Query.Peek(Requests.topic(ctx), Requests.max(ctx));
-    Responses.peeked(ctx, replica.query(ctx, peek, Result.Messages.class));
+  private HttpResponse peek(HttpRequest request) throws ApiException {
+    Query.Peek peek = new Query.Peek(Requests.topic(request), Requests.max(request));
+    return Responses.peeked(request, replica.query(request, peek, Result.Messages.class));
   }
 
-  private void take(Context ctx) throws ApiException {
-    receive(ctx, new Command.Get(Requests.topic(ctx), Requests.max(ctx)));
+  private CompletableFuture<HttpResponse> take(HttpRequest request) throws ApiException {
+    return receive(request, new Command.Get(Requests.topic(request), Requests.max(request)));
   }
 
-  private void lease(Context ctx) throws ApiException {
-    receive(ctx, new Command.Lease(Requests.topic(ctx), Requests.max(ctx), leaseMillis(ctx)));
+  private CompletableFuture<HttpResponse> lease(HttpRequest request) throws ApiException {
+    return receive(
+        request,
+        new Command.Lease(Requests.topic(request), Requests.max(request), leaseMillis(request)));
   }
 
-  static long leaseMillis(Context ctx) throws ApiException {
+  static long leaseMillis(HttpRequest request) throws ApiException {
     return Requests.number(
-        ctx, "leaseMillis", MIN_LEASE_MILLIS, MAX_LEASE_MILLIS, Command.Lease.OF_TOPIC);
+        request, "leaseMillis", MIN_LEASE_MILLIS, MAX_LEASE_MILLIS, Command.Lease.OF_TOPIC);
   }
 
-  private void receive(Context ctx, Command.TopicCommand command) throws ApiException {
-    long waitMillis = Requests.number(ctx, "waitMillis", 0, LongPolling.MAX_WAIT_MILLIS, 0);
-    boolean acceptsRaw = Responses.acceptsRaw(ctx);
+  private CompletableFuture<HttpResponse> receive(HttpRequest request, Command.TopicCommand command)
+      throws ApiException {
+    long waitMillis = Requests.number(request, "waitMillis", 0, LongPolling.MAX_WAIT_MILLIS, 0);
     if (waitMillis == 0) {
-      Responses.taken(ctx, replica.execute(ctx, command, Result.Messages.class), acceptsRaw);
-    } else {
-      polling.start(
-          ctx,
-          Requests.inSession(ctx, command),
-          waitMillis,
-          answer ->
-              Responses.taken(ctx, replica.result(answer, Result.Messages.class), acceptsRaw));
+      return replica
+          .start(request, command, Result.Messages.class)
+          .thenApply(messages -> Responses.taken(request, messages));
     }
+    return polling.start(
+        request,
+        Requests.inSession(request, command),
+        waitMillis,
+        answer -> Responses.taken(request, replica.result(answer, Result.Messages.class)));
   }
 
-  private void acknowledge(Context ctx) throws ApiException, JsonException {
-    settle(ctx, new Command.Acknowledge(Requests.topic(ctx), Requests.receipts(ctx)));
+  private CompletableFuture<HttpResponse> acknowledge(HttpRequest request)
+      throws ApiException, JsonException {
+    return settle(
+        request, new Command.Acknowledge(Requests.topic(request), Requests.receipts(request)));
   }
 
-  private void giveBack(Context ctx) throws ApiException, JsonException {
-    settle(ctx, new Command.Return(Requests.topic(ctx), Requests.receipts(ctx)));
+  private CompletableFuture<HttpResponse> giveBack(HttpRequest request)
+      throws ApiException, JsonException {
+    return settle(request, new Command.Return(Requests.topic(request), Requests.receipts(request)));
   }
 
-  private void extend(Context ctx) throws ApiException, JsonException {
-    long leaseMillis = Requests.number(ctx, "leaseMillis", 0, MAX_LEASE_MILLIS, -1);
+  private CompletableFuture<HttpResponse> extend(HttpRequest request)
+      throws ApiException, JsonException {
+    long leaseMillis = Requests.number(request, "leaseMillis", 0, MAX_LEASE_MILLIS, -1);
     if (leaseMillis < 0) {
       throw ApiException.badRequest("specify leaseMillis, the time from now on");
     }
-    settle(ctx, new Command.Extend(Requests.topic(ctx), Requests.receipts(ctx), leaseMillis));
+    return settle(
+        request,
+        new Command.Extend(Requests.topic(request), Requests.receipts(request), leaseMillis));
   }
 
-  private void settle(Context ctx, Command.TopicCommand command) throws ApiException {
-    Result.ReceiptsChecked checked = replica.execute(ctx, command, Result.ReceiptsChecked.class);
+  private CompletableFuture<HttpResponse> settle(HttpRequest request, Command.TopicCommand command)
+      throws ApiException {
+    return replica
+        .start(request, command, Result.ReceiptsChecked.class)
+        .thenApply(checked -> settled(command, checked));
+  }
+
+  private HttpResponse settled(Command.TopicCommand command, Result.ReceiptsChecked checked)
+      throws ApiException {
     if (!(command instanceof Command.Extend)) {
       subscriptions.settled(command.topic(), checked.honoured());
       subscriptions.settled(command.topic(), checked.stale());
@@ -219,14 +260,14 @@ final class V1Routes {
     if (checked.honoured().isEmpty()) {
       throw new ApiException(ErrorCode.RECEIPT_STALE, "all receipts are stale");
     }
-    respond(ctx, 200, "honoured", texts(checked.honoured()), "stale", texts(checked.stale()));
+    return json(200, "honoured", texts(checked.honoured()), "stale", texts(checked.stale()));
   }
 
   private static List<String> texts(List<Receipt> receipts) {
     return receipts.stream().map(Responses::text).toList();
   }
 
-  private static void respond(Context ctx, int status, Object... namesAndValues) {
-    Responses.json(ctx, status, Json.write(Json.object(namesAndValues)));
+  private static HttpResponse json(int status, Object... namesAndValues) {
+    return HttpResponse.json(status, Json.write(Json.object(namesAndValues)));
   }
 }

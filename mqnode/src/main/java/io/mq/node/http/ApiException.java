@@ -2,12 +2,17 @@ package io.mq.node.http;
 
 import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 
 /**
- * A request failed. Routes throw it and {@link ErrorResponses} writes the response. Has no stack
- * trace, which would be slow: polling empty queues throws thousands a second.
+ * A request failed. Handlers throw it or fail their future with it, and the route's API writes the
+ * response.
+ *
+ * <p>Has no stack trace, which would be slow: polling empty queues throws thousands a second. It is
+ * a {@link CompletionException} because futures wrap any other exception in one, with a stack
+ * trace.
  */
-public final class ApiException extends Exception {
+public final class ApiException extends CompletionException {
   private static final long serialVersionUID = 1L;
 
   private final ErrorCode code;
@@ -20,7 +25,7 @@ public final class ApiException extends Exception {
 
   /** An error with the URL of the leader, if known. */
   public ApiException(ErrorCode code, String detail, Optional<String> leaderUrl) {
-    super(detail, null, false, false);
+    super(detail);
     this.code = code;
     this.leaderUrl = leaderUrl.orElse(null);
   }
@@ -28,6 +33,11 @@ public final class ApiException extends Exception {
   /** Returns a BAD_REQUEST error. */
   public static ApiException badRequest(String detail) {
     return new ApiException(ErrorCode.BAD_REQUEST, detail);
+  }
+
+  @Override
+  public synchronized Throwable fillInStackTrace() {
+    return this;
   }
 
   /** Returns the error code. */

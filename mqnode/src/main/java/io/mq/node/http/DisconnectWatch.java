@@ -1,105 +1,99 @@
 package io.mq.node.http;
 
-import io.javalin.http.Context;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CancellationException;
-import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
+import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.io.AbstractEndPoint;
 import org.eclipse.jetty.io.Connection;
-import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 
 /**
  * Notices that a client disconnects while it waits for its response. Jetty does not, since it reads
- * a connection only between two requests. Thread-safe.
+ * a connection only between two requests. The end of the input comes behind whatever the client
+ * sends meanwhile, such as a stray CRLF or its next request, so the watch reads all of that and
+ * hands it to Jetty. It reads above TLS, if there is any. Thread-safe.
  */
-public final class DisconnectWatch implements Callback {
+final class DisconnectWatch implements Callback {
 
   private static final int READ_BYTES = 1024;
 
+  private final Connection.UpgradeTo jettysBuffer;
   private final AbstractEndPoint endPoint;
-  private final boolean isDirect;
-  private final Runnable onDisconnect;
-  private boolean stopped;
+  private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
+  private boolean isStopped;
+  private boolean hasDroppedInput;
 
-  private DisconnectWatch(Context ctx, Runnable onDisconnect) {
-    this.endPoint = endPoint(ctx);
-    this.isDirect = ctx instanceof DirectContext;
-    this.onDisconnect = onDisconnect;
+  private DisconnectWatch(Connection connection) {
+    this.jettysBuffer = (Connection.UpgradeTo) connection;
+    this.endPoint = (AbstractEndPoint) connection.getEndPoint();
   }
 
   /** Watches the connection of a request that was read to its end, until {@link #stop}. */
-  public static DisconnectWatch start(Context ctx, Runnable onDisconnect) {
-    DisconnectWatch watch = new DisconnectWatch(ctx, onDisconnect);
-    if (ctx instanceof DirectContext direct) {
-      direct.endPoint().onDisconnect(() -> watch.failed(new IOException("disconnected")));
-    } else {
-      watch.endPoint.tryFillInterested(watch);
-    }
+  static DisconnectWatch start(Connection connection) {
+    DisconnectWatch watch = new DisconnectWatch(connection);
+    watch.awaitInput();
     return watch;
   }
 
-  /** Closes the connection of a request, so that its client sees an incomplete response. */
-  public static void abort(Context ctx, Throwable cause) {
-    endPoint(ctx).close(cause);
-  }
-
-  static AbstractEndPoint endPoint(Context ctx) {
-    if (ctx instanceof DirectContext direct) {
-      return direct.endPoint();
-    }
-    Request request = ServletContextRequest.getServletContextRequest(ctx.req());
-    return (AbstractEndPoint) request.getConnectionMetaData().getConnection().getEndPoint();
+  CompletableFuture<Void> disconnected() {
+    return disconnected;
   }
 
   /**
-   * Lets Jetty read the connection again. Must be called before the response is sent.
+   * Ends the watch. Must be called before the response ends.
    *
-   * @return false if the client has disconnected, so that there is nothing to respond to
+   * @return false if the client sent more than Jetty's buffer holds, so that input was dropped
    */
-  public boolean stop() {
-    boolean isConnected;
+  boolean stop() {
+    boolean isIntact;
     synchronized (this) {
-      isConnected = !stopped;
-      stopped = true;
+      isStopped = true;
+      isIntact = !hasDroppedInput;
     }
-    if (!isDirect) {
-      endPoint.getFillInterest().onFail(new CancellationException());
-    }
-    return isConnected;
+    endPoint.getFillInterest().onFail(new CancellationException());
+    return isIntact;
   }
 
-  /** Called when the connection has data or has ended. */
+  private void awaitInput() {
+    if (!endPoint.tryFillInterested(this) || !endPoint.isOpen()) {
+      failed(new IOException("the connection cannot be read"));
+    }
+  }
+
+  /** Called when the connection has input or has ended. */
   @Override
   public synchronized void succeeded() {
-    if (stopped) {
+    if (isStopped) {
       return;
     }
-    ByteBuffer data = BufferUtil.allocate(READ_BYTES);
-    int count;
+    ByteBuffer input = BufferUtil.allocate(READ_BYTES);
     try {
-      count = endPoint.fill(data);
+      if (endPoint.fill(input) < 0) {
+        throw new IOException("the client has disconnected");
+      }
+      if (input.hasRemaining() && !hasDroppedInput) {
+        jettysBuffer.onUpgradeTo(input);
+        hasDroppedInput = input.hasRemaining();
+      }
+      awaitInput();
     } catch (IOException e) {
-      count = -1;
+      failed(e);
     }
-    if (count < 0) {
-      failed(new IOException("disconnected"));
-    } else if (count == 0) {
-      endPoint.tryFillInterested(this);
-    } else if (endPoint.getConnection() instanceof Connection.UpgradeTo connection) {
-      // The client has sent its next request early, so it is still there. Jetty handles it later.
-      connection.onUpgradeTo(data);
-    }
+  }
+
+  @Override
+  public InvocationType getInvocationType() {
+    return InvocationType.NON_BLOCKING;
   }
 
   @Override
   public synchronized void failed(Throwable cause) {
-    if (!stopped) {
-      stopped = true;
-      onDisconnect.run();
-      endPoint.close(cause); // Jetty ends the request, also if only half of the connection closed.
+    if (!isStopped) {
+      isStopped = true;
+      disconnected.complete(null);
+      endPoint.close(cause); // Also if only half of the connection was closed.
     }
   }
 }

@@ -5,10 +5,10 @@ import io.javalin.compression.CompressionStrategy;
 import io.javalin.config.JavalinConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.UriCompliance.Violation;
 import org.eclipse.jetty.server.Connector;
@@ -17,12 +17,10 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.component.LifeCycle;
-import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
-/** A Javalin server. Requests run on virtual threads, so routes may block. */
+/** The server of one port: Javalin, with {@link HotRoutes} in front of it. */
 public final class HttpServer implements AutoCloseable {
 
-  private static final int PLATFORM_THREADS = 16;
   private static final long IDLE_MILLIS = 60_000;
 
   /** The system default would buffer megabytes for each client that does not read. */
@@ -44,14 +42,11 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private final Javalin javalin;
-  private final DirectRoutes direct;
   private final ExecutorService virtualThreads;
   private final int port;
 
-  private HttpServer(
-      Javalin javalin, DirectRoutes direct, ExecutorService virtualThreads, int port) {
+  private HttpServer(Javalin javalin, ExecutorService virtualThreads, int port) {
     this.javalin = javalin;
-    this.direct = direct;
     this.virtualThreads = virtualThreads;
     this.port = port;
   }
@@ -60,70 +55,66 @@ public final class HttpServer implements AutoCloseable {
    * Starts a server.
    *
    * @param name of its threads
-   * @param hostNames that requests may be sent to, besides {@code localhost} and IP addresses
-   * @param routes adds the routes
+   * @param hostNames that requests may be sent to, besides IP addresses and private names
+   * @param routes all routes of the port
    * @param log gets internal errors
    */
   public static HttpServer start(
       String name,
       ListeningPort port,
       Set<String> hostNames,
-      Consumer<JavalinConfig> routes,
-      Consumer<String> log) {
-    return start(name, port, hostNames, (config, _) -> routes.accept(config), log);
-  }
-
-  /** Starts a server with {@link DirectRoutes}. */
-  public static HttpServer start(
-      String name,
-      ListeningPort port,
-      Set<String> hostNames,
-      BiConsumer<JavalinConfig, DirectRoutes> routes,
+      List<Route> routes,
+      Limits limits,
       Consumer<String> log) {
     ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
-    ErrorResponses errors = new ErrorResponses(log);
-    CrossSiteGuard guard = new CrossSiteGuard(hostNames);
-    DirectRoutes direct = new DirectRoutes(guard, errors, virtualThreads);
+    ServerThreads threads = new ServerThreads(name, virtualThreads);
+    RouteTable table = new RouteTable(routes);
+    Exchange.Port shared =
+        new Exchange.Port(hostNames, limits, virtualThreads, threads::onSelector, log);
     Javalin javalin =
         Javalin.create(
             config -> {
-              configure(config, name, virtualThreads);
-              config.jetty.addConnector(
-                  (server, http) -> open(direct.connector(server, http), port));
-              errors.install(config);
-              config.routes.before(guard);
-              config.routes.wsBeforeUpgrade(guard);
-              routes.accept(config, direct);
+              configure(config, threads);
+              config.jetty.addConnector((server, http) -> open(server, http, port));
+              config.jetty.modifyServer(
+                  server -> {
+                    server.setDynamic(false); // Or Jetty assumes that handlers block.
+                    server.setHandler(new HotRoutes(table, shared));
+                    server.setErrorHandler(ErrorResponses::jettyError);
+                  });
+              new JavalinRoutes(table, shared).install(routes, config);
             });
     javalin.start();
-    return new HttpServer(javalin, direct, virtualThreads, port.port());
+    threads.useSelectorOf((ServerConnector) javalin.jettyServer().server().getConnectors()[0]);
+    return new HttpServer(javalin, virtualThreads, port.port());
   }
 
-  private static void configure(JavalinConfig config, String name, ExecutorService virtualThreads) {
+  private static void configure(JavalinConfig config, ServerThreads threads) {
     config.startup.showJavalinBanner = false;
     config.startup.showOldJavalinVersionWarning = false;
     config.startup.startupWatcherEnabled = false;
     // Bodies are small and clients are near.
     config.http.compressionStrategy = CompressionStrategy.NONE;
-    QueuedThreadPool threads = new QueuedThreadPool(PLATFORM_THREADS, 4);
-    threads.setName(name);
-    threads.setVirtualThreadsExecutor(virtualThreads);
     config.jetty.threadPool = threads;
-    // Javalin cannot decode the non-standard %u0041.
     config.jetty.modifyHttpConfiguration(
-        http ->
-            http.setUriCompliance(
-                http.getUriCompliance().without("mq", Violation.UTF16_ENCODINGS)));
+        http -> {
+          // The non-standard %u0041 cannot be decoded.
+          http.setUriCompliance(http.getUriCompliance().without("mq", Violation.UTF16_ENCODINGS));
+          // Each connection would have a cache of its own, many times as large as all else in it.
+          http.setHeaderCacheSize(0);
+        });
     // Topics may contain slashes, sent as %2F.
     config.jetty.modifyServletContextHandler(
         handler -> {
+          handler.setErrorHandler(ErrorResponses::jettyError);
           handler.getServletHandler().setDecodeAmbiguousURIs(true);
           // Javalin creates a session for each WebSocket; let these expire soon.
           handler.getSessionHandler().setMaxInactiveInterval(SESSION_SECONDS);
         });
   }
 
-  private static Connector open(ServerConnector connector, ListeningPort port) {
+  private static Connector open(Server server, HttpConfiguration http, ListeningPort port) {
+    ServerConnector connector = new ServerConnector(server, 1, 1, new HttpConnectionFactory(http));
     connector.setIdleTimeout(IDLE_MILLIS);
     connector.setAcceptedSendBufferSize(SEND_BUFFER_BYTES);
     try {
@@ -146,7 +137,7 @@ public final class HttpServer implements AutoCloseable {
             .getConnectors()[0]
             .getConnectionFactory(HttpConnectionFactory.class)
             .getHttpConfiguration();
-    Connector connector = open(direct.connector(server, http), more);
+    Connector connector = open(server, http, more);
     server.addConnector(connector);
     try {
       connector.start();

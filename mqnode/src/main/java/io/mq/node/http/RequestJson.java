@@ -17,10 +17,10 @@ public final class RequestJson {
    * @throws ApiException TOO_LARGE if it exceeds a limit, BUSY if memory is low
    * @throws JsonException if it is no JSON object
    */
-  public static JsonObject parse(Transfer transfer, int maxValues)
+  public static JsonObject parse(HttpRequest request, int maxValues)
       throws ApiException, JsonException {
     try {
-      return Json.parse(transfer.body(), new JsonLimits(maxValues, transfer::reserve));
+      return Json.parse(request.body(), new JsonLimits(maxValues, request.memory()::reserve));
     } catch (JsonException e) {
       if (e.kind() == JsonException.Kind.INVALID) {
         throw e;

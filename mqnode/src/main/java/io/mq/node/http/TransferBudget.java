@@ -1,6 +1,5 @@
 package io.mq.node.http;
 
-import io.javalin.http.Context;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,14 +19,14 @@ public final class TransferBudget {
   private final Set<Transfer> active = ConcurrentHashMap.newKeySet();
 
   /** A budget of {@code maxBytes} for all requests together. */
-  public TransferBudget(long maxBytes) {
+  TransferBudget(long maxBytes) {
     this.maxBytes = maxBytes;
   }
 
-  /** Starts the transfer of a request; close it after the response. */
-  public Transfer begin(Context ctx) {
+  /** Starts the transfer of a request; {@code disconnect} is called if its client is too slow. */
+  Transfer begin(Runnable disconnect) {
     closeSlowest();
-    return new Transfer(this, ctx);
+    return new Transfer(this, disconnect);
   }
 
   /** Returns the bytes in use. */
@@ -36,8 +35,8 @@ public final class TransferBudget {
   }
 
   /**
-   * Reserves memory if as much is left afterwards, so that large requests leave room for small. A
-   * negative number releases some.
+   * Reserves memory only if at least the same amount stays free, so that large requests cannot use
+   * up the room of small ones.
    */
   boolean tryReserve(long bytes) {
     while (true) {

@@ -1,6 +1,9 @@
 /**
- * Job: the HTTP server under both ports: threads, limits, request bodies and error responses.
+ * Job: the HTTP server under both ports. A port has one table of {@link io.mq.node.http.Route}s and
+ * one set of {@link io.mq.node.http.Limits}; {@link io.mq.node.http.Exchange} takes every request
+ * through the same steps.
  *
- * <p>Import rule: the JDK, {@code shared.json}, {@code shared.wire}, Javalin, Jetty and servlets.
+ * <p>Import rule: the JDK, {@code shared.json}, {@code shared.wire}, Javalin, and the public API of
+ * Jetty.
  */
 package io.mq.node.http;

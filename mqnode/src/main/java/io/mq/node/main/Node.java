@@ -4,6 +4,7 @@ import io.mq.node.admin.AdminApi;
 import io.mq.node.admin.EventLog;
 import io.mq.node.api.ClientApi;
 import io.mq.node.http.HttpServer;
+import io.mq.node.http.Limits;
 import io.mq.node.http.ListeningPort;
 import io.mq.node.peer.PeerIdentity;
 import io.mq.node.peer.PeerLinks;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A running node. It binds its ports before it opens the data directory, and accepts connections
@@ -126,10 +128,8 @@ final class Node {
             "peer",
             ports.peers(),
             config.hostNames(),
-            routes -> {
-              connections.install(routes);
-              admin.install(routes);
-            },
+            Stream.concat(connections.routes().stream(), admin.routes().stream()).toList(),
+            Limits.ofPeerPort(),
             log);
     connections.start(this::onLinkRefused);
     this.sqs =
@@ -147,7 +147,7 @@ final class Node {
             config.limits(),
             memory.transferBytes(),
             book::clientUrl,
-            sqs::addTo,
+            sqs::routes,
             log);
     config.sharedPort().ifPresent(this::listenAtShared);
   }

@@ -1,8 +1,8 @@
 package io.mq.node.main;
 
-import io.javalin.config.JavalinConfig;
 import io.mq.node.admin.AdminApi;
 import io.mq.node.fault.FaultyLinks;
+import io.mq.node.http.Route;
 import io.mq.node.peer.PeerEndpoint;
 import io.mq.node.peer.PeerIdentity;
 import io.mq.node.peer.PeerLinks;
@@ -14,6 +14,7 @@ import io.mq.node.runtime.SnapshotLinks;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.id.NodeId;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -71,9 +72,9 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
     return snapshots;
   }
 
-  /** Adds the route to which peers connect. */
-  void install(JavalinConfig routes) {
-    endpoint.install(routes);
+  /** Returns the route to which peers connect. */
+  List<Route> routes() {
+    return endpoint.routes();
   }
 
   /** Starts connecting to the members. */

@@ -2,20 +2,21 @@ package io.mq.node.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.javalin.config.JavalinConfig;
-import io.javalin.http.Context;
 import io.javalin.websocket.WsBinaryMessageContext;
 import io.javalin.websocket.WsContext;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.ErrorResponses;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
+import io.mq.node.http.Route;
 import io.mq.node.runtime.LinkEvents;
 import io.mq.node.runtime.Receiver;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Formats;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -115,23 +116,28 @@ public final class PeerEndpoint {
     this.log = log;
   }
 
-  /** Adds the route to a server. */
-  public void install(JavalinConfig config) {
-    config.jetty.modifyWebSocketServletFactory(
-        factory -> {
-          factory.setMaxBinaryMessageSize(MAX_MESSAGE_BYTES);
-          factory.setIdleTimeout(IDLE);
-        });
-    config.routes.get(PATH, this::plainRequest);
-    config.routes.wsBeforeUpgrade(PATH, this::admit);
-    config.routes.ws(
-        PATH,
-        link -> {
-          link.onConnect(this::opened);
-          link.onBinaryMessage(this::received);
-          link.onClose(this::closed);
-          link.onError(this::closed);
-        });
+  /** Returns the route to which peers connect. */
+  public List<Route> routes() {
+    Route.Serving socket =
+        new Route.Serving.WebSocket(
+            MAX_MESSAGE_BYTES,
+            IDLE,
+            link -> {
+              link.onConnect(this::opened);
+              link.onBinaryMessage(this::received);
+              link.onClose(this::closed);
+              link.onError(this::closed);
+            });
+    // The handler authenticates: its answer to the peer's proof is a part of the handshake.
+    return List.of(
+        new Route(
+            Route.Method.GET,
+            PATH,
+            ErrorResponses.OPEN_API,
+            0,
+            Route.Admission.EXEMPT,
+            socket,
+            Route.Handler.blocking(this::admit)));
   }
 
   /**
@@ -193,32 +199,27 @@ public final class PeerEndpoint {
         });
   }
 
-  private void plainRequest(Context ctx) throws ApiException {
-    admit(ctx);
-    throw ApiException.badRequest(PATH + " accepts WebSocket connections only");
-  }
-
-  private void admit(Context ctx) throws ApiException {
+  private HttpResponse admit(HttpRequest request) throws ApiException {
     Handshake.Hello hello =
         new Handshake.Hello(
-            ctx.header(Handshake.NODE),
-            ctx.header(Handshake.URL),
-            ctx.header(Handshake.INCARNATION),
-            ctx.header(Handshake.PEER),
-            ctx.header(Handshake.CLUSTER),
-            ctx.header(Handshake.VERSION),
-            ctx.header(Handshake.CHANNEL),
-            ctx.header(Handshake.NONCE),
-            ctx.header(Handshake.PROOF));
+            request.header(Handshake.NODE),
+            request.header(Handshake.URL),
+            request.header(Handshake.INCARNATION),
+            request.header(Handshake.PEER),
+            request.header(Handshake.CLUSTER),
+            request.header(Handshake.VERSION),
+            request.header(Handshake.CHANNEL),
+            request.header(Handshake.NONCE),
+            request.header(Handshake.PROOF));
     // Without a node id there is nothing to verify. Answers alike with and without a cluster
     // secret.
     Optional<Handshake.Refusal> refusal =
         hello.node() == null
             ? Optional.of(new Handshake.Refusal(true, "missing header " + Handshake.NODE))
-            : handshake.refuse(hello, isLoopback(ctx.req().getRemoteAddr()));
+            : handshake.refuse(hello, request.isFromLoopback());
     if (refusal.isPresent()) {
       Handshake.Refusal no = refusal.get();
-      ctx.header(REASON, no.reason());
+      request.setResponseHeader(REASON, no.reason());
       throw new ApiException(
           no.unauthenticated() ? ErrorCode.UNAUTHORIZED : ErrorCode.BAD_REQUEST, no.reason());
     }
@@ -226,17 +227,21 @@ public final class PeerEndpoint {
     try {
       authorizer.authorize(peer, hello.incarnation());
     } catch (ApiException no) {
-      ctx.header(REASON, no.getMessage());
+      request.setResponseHeader(REASON, no.getMessage());
       throw no;
     }
-    ctx.attribute(VERIFIED_PEER, peer);
-    ctx.attribute(PEER_URL, hello.url());
-    ctx.attribute(PEER_FORMAT, Formats.parse(hello.version()).orElseThrow().newest());
-    ctx.attribute(CHANNEL, Channel.of(hello.channel()).orElseThrow());
+    if (request.header("Sec-WebSocket-Version") == null) {
+      throw ApiException.badRequest(PATH + " accepts WebSocket connections only");
+    }
+    request.setAttribute(VERIFIED_PEER, peer);
+    request.setAttribute(PEER_URL, hello.url());
+    request.setAttribute(PEER_FORMAT, Formats.parse(hello.version()).orElseThrow().newest());
+    request.setAttribute(CHANNEL, Channel.of(hello.channel()).orElseThrow());
     String challenge = Handshake.nonce();
-    ctx.attribute(CONFIRMATION, handshake.confirmation(hello, challenge));
-    ctx.res().setHeader(Handshake.CHALLENGE, challenge);
-    ctx.res().setHeader(Handshake.PROOF, handshake.answer(hello, challenge));
+    request.setAttribute(CONFIRMATION, handshake.confirmation(hello, challenge));
+    return HttpResponse.empty(101)
+        .header(Handshake.CHALLENGE, challenge)
+        .header(Handshake.PROOF, handshake.answer(hello, challenge));
   }
 
   private void opened(WsContext link) {
@@ -333,14 +338,6 @@ public final class PeerEndpoint {
   private static ByteBuffer copy(ByteBuffer message) {
     ByteBuffer copy = ByteBuffer.allocate(message.remaining());
     return copy.put(message).flip();
-  }
-
-  private static boolean isLoopback(String address) {
-    try {
-      return InetAddress.getByName(address).isLoopbackAddress();
-    } catch (UnknownHostException e) {
-      return false;
-    }
   }
 
   /** A connection opened by a peer, with a bounded send queue. Thread-safe. */

@@ -1,9 +1,9 @@
 package io.mq.node.sqs;
 
-import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
 import io.mq.node.http.RequestJson;
-import io.mq.node.http.Transfer;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import java.util.Map;
@@ -19,42 +19,40 @@ record JsonProtocol() implements Protocol {
   private static final String CONTENT_TYPE = "application/x-amz-json-1.0";
 
   @Override
-  public Call read(Context ctx) throws SqsException, ApiException {
-    String target = ctx.header(TARGET);
+  public Call read(HttpRequest http) throws SqsException, ApiException {
+    String target = http.header(TARGET);
     if (!target.startsWith(TARGET_PREFIX)) {
       throw new SqsException(
           SqsError.INVALID_ACTION,
           TARGET + " must be " + TARGET_PREFIX + "OPERATION; got " + target);
     }
-    byte[] body = Transfer.of(ctx).body();
+    byte[] body = http.body();
     try {
       return new Call(
           target.substring(TARGET_PREFIX.length()),
           new Parameters(
               body.length == 0
                   ? Map.of()
-                  : RequestJson.parse(Transfer.of(ctx), Parameters.MAX_VALUES).fields()));
+                  : RequestJson.parse(http, Parameters.MAX_VALUES).fields()));
     } catch (JsonException e) {
       throw new SqsException(SqsError.MALFORMED, e.getMessage());
     }
   }
 
   @Override
-  public void respond(Context ctx, String operation, Map<String, Object> result) {
-    Responses.send(ctx, 200, CONTENT_TYPE, Json.write(result));
+  public HttpResponse success(String operation, Map<String, Object> result) {
+    return Responses.of(200, CONTENT_TYPE, Json.write(result), Responses.newRequestId());
   }
 
   @Override
-  public void respond(Context ctx, SqsException e) {
+  public HttpResponse error(SqsException e) {
     SqsError error = e.error();
     // SDKs that have also spoken the query protocol show the code in this header.
     String fault = error.isSenderFault() ? "Sender" : "Receiver";
-    ctx.header("x-amzn-query-error", error.code() + ";" + fault);
-    Responses.send(
-        ctx,
-        error.httpStatus(),
-        CONTENT_TYPE,
+    String body =
         Json.write(
-            Json.object("__type", "com.amazonaws.sqs#" + error.type(), "message", e.getMessage())));
+            Json.object("__type", "com.amazonaws.sqs#" + error.type(), "message", e.getMessage()));
+    return Responses.of(error.httpStatus(), CONTENT_TYPE, body, Responses.newRequestId())
+        .header("x-amzn-query-error", error.code() + ";" + fault);
   }
 }

@@ -3,17 +3,19 @@ package io.mq.node.sqs;
 import io.mq.node.api.LongPolling;
 import io.mq.node.api.ReplicaClient;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.HttpResponse;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** All operations of SQS by name. */
 final class Operations {
 
   static final String RECEIVE = "ReceiveMessage";
 
-  /** Carries out an operation and responds, now or later. */
+  /** Carries out an operation. May block, but not to wait for messages. */
   interface Operation {
-    void run(Request request) throws SqsException, ApiException;
+    CompletableFuture<HttpResponse> run(Request request) throws SqsException, ApiException;
   }
 
   /** Carries out an operation and returns its result. */
@@ -63,7 +65,7 @@ final class Operations {
   }
 
   private static Operation quick(QuickOperation operation) {
-    return request -> request.respond(operation.run(request));
+    return request -> CompletableFuture.completedFuture(request.success(operation.run(request)));
   }
 
   Set<String> names() {

@@ -1,7 +1,8 @@
 package io.mq.node.sqs;
 
-import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
 import java.util.Map;
 
 /**
@@ -11,18 +12,18 @@ import java.util.Map;
 sealed interface Protocol permits JsonProtocol, QueryProtocol {
 
   /** Returns the protocol of a request. */
-  static Protocol of(Context ctx) {
-    return ctx.header(JsonProtocol.TARGET) == null ? new QueryProtocol() : new JsonProtocol();
+  static Protocol of(HttpRequest http) {
+    return http.header(JsonProtocol.TARGET) == null ? new QueryProtocol() : new JsonProtocol();
   }
 
   /** Reads the name of the operation and its parameters. */
-  Call read(Context ctx) throws SqsException, ApiException;
+  Call read(HttpRequest http) throws SqsException, ApiException;
 
-  /** Writes a successful response. */
-  void respond(Context ctx, String operation, Map<String, Object> result);
+  /** Returns a successful response. */
+  HttpResponse success(String operation, Map<String, Object> result);
 
-  /** Writes an error. */
-  void respond(Context ctx, SqsException error);
+  /** Returns an error. */
+  HttpResponse error(SqsException error);
 
   /** An operation and its parameters. */
   record Call(String operation, Parameters parameters) {}

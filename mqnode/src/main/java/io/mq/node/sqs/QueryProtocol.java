@@ -1,7 +1,8 @@
 package io.mq.node.sqs;
 
-import io.javalin.http.Context;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
 import io.mq.node.http.PercentEncoding;
 import io.mq.node.http.Transfer;
 import io.mq.shared.json.JsonLimits;
@@ -33,12 +34,12 @@ record QueryProtocol() implements Protocol {
   private static final int FIELDS_PER_STEP = 16;
 
   @Override
-  public Call read(Context ctx) throws SqsException, ApiException {
+  public Call read(HttpRequest http) throws SqsException, ApiException {
     Map<String, Object> fields = new LinkedHashMap<>();
-    Transfer transfer = Transfer.of(ctx);
-    String inUrl = ctx.queryString() == null ? "" : ctx.queryString();
+    Transfer transfer = http.memory();
+    String inUrl = http.query() == null ? "" : http.query();
     int count = 0;
-    for (byte[] form : List.of(inUrl.getBytes(StandardCharsets.UTF_8), transfer.body())) {
+    for (byte[] form : List.of(inUrl.getBytes(StandardCharsets.UTF_8), http.body())) {
       for (int start = 0; start < form.length; ) {
         int end = indexOf(form, '&', start, form.length);
         if (end > start) {
@@ -165,7 +166,8 @@ record QueryProtocol() implements Protocol {
   }
 
   @Override
-  public void respond(Context ctx, String operation, Map<String, Object> result) {
+  public HttpResponse success(String operation, Map<String, Object> result) {
+    String requestId = Responses.newRequestId();
     Xml xml = new Xml(operation);
     xml.open(operation + "Response xmlns=\"" + NAMESPACE + "\"");
     // SDKs fail without this element, even if it is empty.
@@ -173,15 +175,16 @@ record QueryProtocol() implements Protocol {
     xml.structure(result);
     xml.close(operation + "Result");
     xml.open("ResponseMetadata");
-    xml.text("RequestId", Responses.requestId(ctx));
+    xml.text("RequestId", requestId);
     xml.close("ResponseMetadata");
     xml.close(operation + "Response");
-    Responses.send(ctx, 200, CONTENT_TYPE, xml.text.toString());
+    return Responses.of(200, CONTENT_TYPE, xml.text.toString(), requestId);
   }
 
   @Override
-  public void respond(Context ctx, SqsException e) {
+  public HttpResponse error(SqsException e) {
     SqsError error = e.error();
+    String requestId = Responses.newRequestId();
     Xml xml = new Xml("");
     xml.open("ErrorResponse xmlns=\"" + NAMESPACE + "\"");
     xml.open("Error");
@@ -191,9 +194,9 @@ record QueryProtocol() implements Protocol {
         "Message", error == SqsError.QUEUE_UNKNOWN ? QUEUE_UNKNOWN : XmlText.valid(e.getMessage()));
     xml.text("Detail", "");
     xml.close("Error");
-    xml.text("RequestId", Responses.requestId(ctx));
+    xml.text("RequestId", requestId);
     xml.close("ErrorResponse");
-    Responses.send(ctx, error.httpStatus(), CONTENT_TYPE, xml.text.toString());
+    return Responses.of(error.httpStatus(), CONTENT_TYPE, xml.text.toString(), requestId);
   }
 
   /** Writes XML. */

@@ -3,6 +3,7 @@ package io.mq.node.sqs;
 import io.mq.node.api.LongPolling;
 import io.mq.node.api.ReplicaClient;
 import io.mq.node.http.ApiException;
+import io.mq.node.http.HttpResponse;
 import io.mq.node.queue.Command;
 import io.mq.node.queue.Message;
 import io.mq.node.queue.Query;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** Receives messages, and deletes them or changes how long they stay invisible. */
 final class ReceiveOperations {
@@ -37,7 +39,7 @@ final class ReceiveOperations {
     this.queues = queues;
   }
 
-  void receive(Request request) throws SqsException, ApiException {
+  CompletableFuture<HttpResponse> receive(Request request) throws SqsException, ApiException {
     Parameters parameters = request.parameters();
     Queue queue = queues.findKnown(request);
     int max = parameters.number("MaxNumberOfMessages", 1, MAX_MESSAGES).orElse(1);
@@ -72,30 +74,24 @@ final class ReceiveOperations {
       replica.execute(new Command.Return(queue.name(), receipts), ReceiptsChecked.class);
     }
     if (waitSeconds == 0 || !received.isEmpty()) {
-      respond(request, queue, wanted, received);
-    } else {
-      await(request.withoutParameters(), queue, wanted, lease, waitSeconds);
+      return CompletableFuture.completedFuture(respond(request, queue, wanted, received));
     }
+    return await(request.withoutParameters(), queue, wanted, lease, waitSeconds);
   }
 
-  private void await(
+  private CompletableFuture<HttpResponse> await(
       Request request, Queue queue, Wanted wanted, Command.Lease lease, int waitSeconds)
       throws ApiException {
-    polling.start(
-        request.ctx(),
+    return polling.start(
+        request.http(),
         lease,
         waitSeconds * 1000L,
-        answer -> {
-          try {
+        answer ->
             respond(
                 request,
                 queue,
                 wanted,
-                messages(() -> replica.result(answer, Result.Messages.class)));
-          } catch (ApiException e) {
-            SqsApi.respond(request.ctx(), request.protocol(), e);
-          }
-        });
+                messages(() -> replica.result(answer, Result.Messages.class))));
   }
 
   /** Returns what identifies all attempts of a client at one receive. */
@@ -106,7 +102,7 @@ final class ReceiveOperations {
   }
 
   private List<Delivered> lease(Request request, Command.Lease lease) throws ApiException {
-    return messages(() -> replica.execute(request.ctx(), lease, Result.Messages.class));
+    return messages(() -> replica.execute(request.http(), lease, Result.Messages.class));
   }
 
   private interface Source {
@@ -125,14 +121,14 @@ final class ReceiveOperations {
     }
   }
 
-  private void respond(Request request, Queue queue, Wanted wanted, List<Delivered> received)
-      throws ApiException {
+  private HttpResponse respond(
+      Request request, Queue queue, Wanted wanted, List<Delivered> received) throws ApiException {
     List<Map<String, Object>> messages = new ArrayList<>();
     for (Delivered message : received) {
       messages.add(message(queue, message, wanted));
     }
     // SDKs take an empty list for one, too, but AWS omits it.
-    request.respond(messages.isEmpty() ? Map.of() : Map.of("Messages", messages));
+    return request.success(messages.isEmpty() ? Map.of() : Map.of("Messages", messages));
   }
 
   /** The attributes that a consumer asks for. */

@@ -1,6 +1,7 @@
 package io.mq.node.sqs;
 
-import io.javalin.http.Context;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
 import java.util.Map;
 import java.util.Optional;
 
@@ -9,7 +10,7 @@ import java.util.Optional;
  *
  * @param id the same for all attempts of a client at one request
  */
-record Request(Context ctx, Protocol protocol, Protocol.Call call, String id) {
+record Request(HttpRequest http, Protocol protocol, Protocol.Call call, String id) {
 
   Parameters parameters() {
     return call.parameters();
@@ -18,22 +19,22 @@ record Request(Context ctx, Protocol protocol, Protocol.Call call, String id) {
   /** Returns a smaller copy that is enough to respond. */
   Request withoutParameters() {
     return new Request(
-        ctx, protocol, new Protocol.Call(call.operation(), new Parameters(Map.of())), id);
+        http, protocol, new Protocol.Call(call.operation(), new Parameters(Map.of())), id);
   }
 
-  /** Writes a successful response. */
-  void respond(Map<String, Object> result) {
-    protocol.respond(ctx, call.operation(), result);
+  /** Returns a successful response. */
+  HttpResponse success(Map<String, Object> result) {
+    return protocol.success(call.operation(), result);
   }
 
   /** Returns the URL of a queue, at the address to which the client sent the request. */
   String url(String queue) {
-    return ctx.scheme() + "://" + ctx.host() + "/" + Queue.ACCOUNT + "/" + queue;
+    return http.scheme() + "://" + http.header("Host") + "/" + Queue.ACCOUNT + "/" + queue;
   }
 
   /** Returns the name of the queue that the request is for. */
   String queueName() throws SqsException {
-    String path = ctx.path();
+    String path = http.path();
     String url =
         parameters()
             .text("QueueUrl")

@@ -127,7 +127,7 @@ final class SendOperations {
     texts.put(SENT_TIMESTAMP, Long.toString(System.currentTimeMillis()));
     Optional.ofNullable(system.all().get("AWSTraceHeader"))
         .map(MessageAttributes.Attribute::value)
-        .or(() -> Optional.ofNullable(request.ctx().header("X-Amzn-Trace-Id")))
+        .or(() -> Optional.ofNullable(request.http().header("X-Amzn-Trace-Id")))
         .ifPresent(trace -> texts.put(TRACE_HEADER, trace));
     Message message =
         new Message(

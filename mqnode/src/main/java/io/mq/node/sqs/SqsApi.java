@@ -1,16 +1,16 @@
 package io.mq.node.sqs;
 
-import static io.javalin.http.HandlerType.GET;
-import static io.javalin.http.HandlerType.POST;
+import static io.mq.node.http.Route.Method.GET;
+import static io.mq.node.http.Route.Method.POST;
 
-import io.javalin.http.Context;
-import io.javalin.http.Handler;
-import io.mq.node.api.ClientApi;
-import io.mq.node.api.InFlightLimit;
 import io.mq.node.api.LongPolling;
 import io.mq.node.api.ReplicaClient;
 import io.mq.node.http.ApiException;
-import io.mq.node.http.Transfer;
+import io.mq.node.http.ErrorResponses;
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
+import io.mq.node.http.InFlightLimit;
+import io.mq.node.http.Route;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.NoResponseException;
 import io.mq.shared.config.NodeLimits;
@@ -18,13 +18,14 @@ import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
 import java.net.URI;
 import java.time.Instant;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -34,7 +35,7 @@ import java.util.stream.Stream;
  * forwards requests to the leader, and repeats them while a new one is elected. Repeating is safe:
  * each request has an id, by which the queues recognize messages that they have already.
  */
-public final class SqsApi implements AutoCloseable {
+public final class SqsApi implements Route.Api, AutoCloseable {
 
   /** All attempts of an SDK at one request have the same value. */
   private static final String INVOCATION = "amz-sdk-invocation-id";
@@ -58,7 +59,7 @@ public final class SqsApi implements AutoCloseable {
   private final OptionalInt sharedPort;
   private final Optional<Signature> credentials;
   private final boolean isLoopback;
-  private final Http http = new Http(CONNECT_MILLIS, MAX_IDLE_CONNECTIONS);
+  private final Http toLeader = new Http(CONNECT_MILLIS, MAX_IDLE_CONNECTIONS);
 
   /**
    * Creates the API.
@@ -88,49 +89,59 @@ public final class SqsApi implements AutoCloseable {
             });
   }
 
-  /** Adds the routes. Older SDKs send requests to the URL of the queue, and scripts may use GET. */
-  public void addTo(ClientApi.ForeignRoutes routes, ReplicaClient replica, LongPolling polling) {
+  /** Returns the routes. Older SDKs send requests to the URL of the queue; scripts may use GET. */
+  @SuppressWarnings("FutureReturnValueIgnored") // thenCompose unwraps the inner future.
+  public List<Route> routes(ReplicaClient replica, LongPolling polling) {
     Operations operations = new Operations(replica, polling);
-    Handler handler = ctx -> handle(ctx, operations, replica.inFlight());
+    Route.Handler handler =
+        http ->
+            http.onThread(() -> handle(http, operations, replica.inFlight()))
+                .thenCompose(response -> response);
     String queue = "/" + Queue.ACCOUNT + "/{queue}";
-    routes.add(POST, "/", NodeLimits.MAX_BODY_BYTES, handler, SqsApi::respond);
-    routes.add(POST, queue, NodeLimits.MAX_BODY_BYTES, handler, SqsApi::respond);
-    routes.add(GET, queue, 0, handler, SqsApi::respond);
+    return List.of(
+        route(POST, "/", NodeLimits.MAX_BODY_BYTES, handler),
+        route(POST, queue, NodeLimits.MAX_BODY_BYTES, handler),
+        route(GET, queue, 0, handler));
   }
 
-  private void handle(Context ctx, Operations operations, InFlightLimit inFlight)
-      throws ApiException {
-    Protocol protocol = Protocol.of(ctx);
+  /** Each attempt is admitted instead of the request: SDKs would give up on a busy node. */
+  private Route route(Route.Method method, String path, int maxBodyBytes, Route.Handler handler) {
+    return new Route(
+        method, path, this, maxBodyBytes, Route.Admission.EXEMPT, Route.Serving.HOT, handler);
+  }
+
+  /** A signature covers the body, so {@link #handle} verifies it. */
+  @Override
+  public void authenticate(HttpRequest http) {}
+
+  private CompletableFuture<HttpResponse> handle(
+      HttpRequest http, Operations operations, InFlightLimit inFlight) throws ApiException {
+    Protocol protocol = Protocol.of(http);
     try {
-      byte[] body = Transfer.of(ctx).body();
+      byte[] body = http.body();
       if (credentials.isPresent()) {
         credentials
             .get()
-            .verify(
-                ctx.method().name(),
-                ctx.path(),
-                ctx.queryString(),
-                ctx::header,
-                body,
-                Instant.now());
+            .verify(http.method(), http.path(), http.query(), http::header, body, Instant.now());
       } else if (!isLoopback) {
         throw new SqsException(
             SqsError.ACCESS_DENIED,
             "SQS needs credentials on a node that other machines can reach: start all nodes with"
                 + " MQ_SQS_CREDENTIALS=ACCESS_KEY:SECRET_KEY.");
       }
-      Protocol.Call call = protocol.read(ctx);
-      String id = ctx.header(INVOCATION);
+      Protocol.Call call = protocol.read(http);
+      String id = http.header(INVOCATION);
       Request request =
-          new Request(ctx, protocol, call, id == null ? UUID.randomUUID().toString() : id);
-      repeat(request, inFlight, operations.find(call.operation()));
+          new Request(http, protocol, call, id == null ? UUID.randomUUID().toString() : id);
+      return repeat(request, inFlight, operations.find(call.operation()));
     } catch (SqsException e) {
-      protocol.respond(ctx, e);
+      return CompletableFuture.completedFuture(protocol.error(e));
     }
   }
 
   /** Runs an operation here or on the leader until it succeeds or fails for good. */
-  private void repeat(Request request, InFlightLimit inFlight, Operations.Operation operation)
+  private CompletableFuture<HttpResponse> repeat(
+      Request request, InFlightLimit inFlight, Operations.Operation operation)
       throws SqsException, ApiException {
     long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     ApiException unknown = null;
@@ -138,23 +149,24 @@ public final class SqsApi implements AutoCloseable {
       inFlight.acquire();
       ApiException failure;
       try {
-        operation.run(request);
-        return;
+        return operation.run(request);
       } catch (ApiException e) {
         failure = e;
       } finally {
         inFlight.release();
       }
       boolean isOver = System.nanoTime() - endNanos > 0 || !isPassing(failure.code());
-      if (isOver || request.ctx().header(FORWARDED) != null) {
+      if (isOver || request.http().header(FORWARDED) != null) {
         // A refusal says nothing about an earlier attempt that may have taken effect.
         throw unknown == null ? failure : unknown;
       }
       if (!failure.code().isDefinite()) {
         unknown = failure;
       }
-      if (failure.leaderUrl().isPresent() && forwardIfRoom(request, failure.leaderUrl().get())) {
-        return;
+      Optional<HttpResponse> relayed =
+          failure.leaderUrl().flatMap(leaderUrl -> forwardIfRoom(request, leaderUrl));
+      if (relayed.isPresent()) {
+        return CompletableFuture.completedFuture(relayed.get());
       }
       pause(failure);
     }
@@ -178,7 +190,8 @@ public final class SqsApi implements AutoCloseable {
   }
 
   /** Like {@link #forward}, but limits receives, which hold a connection while they wait. */
-  private boolean forwardIfRoom(Request request, String leaderUrl) throws ApiException {
+  private Optional<HttpResponse> forwardIfRoom(Request request, String leaderUrl)
+      throws ApiException {
     if (!request.call().operation().equals(Operations.RECEIVE)) {
       return forward(request, leaderUrl);
     }
@@ -189,43 +202,41 @@ public final class SqsApi implements AutoCloseable {
         forwardedReceives.release();
       }
     }
-    request.ctx().header("Connection", "close");
-    if (!mayReachLeader(request.ctx(), leaderUrl)) {
+    request.http().setResponseHeader("Connection", "close");
+    if (!mayReachLeader(request.http(), leaderUrl)) {
       throw new ApiException(
           ErrorCode.BUSY,
           "too many receives are waiting at this follower; connect to the leader at " + leaderUrl);
     }
     // SQS may always return no messages. After a few errors, an SDK would give up.
-    request.respond(Map.of());
-    return true;
+    return Optional.of(request.success(Map.of()));
   }
 
   /**
    * Sends a request to the leader as it is, with its host and signature, and returns its response.
-   * Returns false if the leader cannot answer, so that the request must be repeated.
+   * Returns empty if the leader cannot answer, so that the request must be repeated.
    */
-  private boolean forward(Request request, String leaderUrl) {
-    Context ctx = request.ctx();
-    Map<String, String> headers = new LinkedHashMap<>(ctx.headerMap());
+  private Optional<HttpResponse> forward(Request request, String leaderUrl) {
+    HttpRequest http = request.http();
+    Map<String, String> headers = http.headers();
     headers.keySet().removeIf(name -> OF_CONNECTION.contains(name.toLowerCase(Locale.ROOT)));
     headers.put(INVOCATION, request.id());
     headers.put(FORWARDED, "true");
-    String query = ctx.queryString() == null ? "" : "?" + ctx.queryString();
     try {
-      return http.forward(
-          ctx.method().name(),
-          leaderUrl + ctx.path() + query,
+      return toLeader.forward(
+          http.method(),
+          leaderUrl + http.target(),
           headers,
-          Transfer.of(ctx).body(),
+          http.body(),
           timeoutMillis + MAX_WAIT_MILLIS,
           (status, received, body) -> {
-            if (mayReachLeader(ctx, leaderUrl)) {
-              ctx.header("Connection", "close");
+            if (mayReachLeader(http, leaderUrl)) {
+              http.setResponseHeader("Connection", "close");
             }
-            return relay(ctx, status, received, body);
+            return relay(status, received, body);
           });
     } catch (NoResponseException e) {
-      return false;
+      return Optional.empty();
     }
   }
 
@@ -233,40 +244,43 @@ public final class SqsApi implements AutoCloseable {
    * Returns true if the client's next connection may reach the leader, which saves forwarding: it
    * uses the shared port of the leader's machine.
    */
-  private boolean mayReachLeader(Context ctx, String leaderUrl) {
+  private boolean mayReachLeader(HttpRequest http, String leaderUrl) {
     return sharedPort.isPresent()
-        && (URI.create(leaderUrl).getHost() + ":" + sharedPort.getAsInt()).equals(ctx.host());
+        && (URI.create(leaderUrl).getHost() + ":" + sharedPort.getAsInt())
+            .equals(http.header("Host"));
   }
 
-  private static boolean relay(Context ctx, int status, Map<String, String> headers, byte[] body) {
+  private static Optional<HttpResponse> relay(
+      int status, Map<String, String> headers, byte[] body) {
     String error = headers.get(Headers.ERROR);
     // A newer version may have more codes.
     if (Stream.of(ErrorCode.values()).anyMatch(c -> c.name().equals(error) && isPassing(c))) {
-      return false;
+      return Optional.empty();
     }
+    HttpResponse response =
+        HttpResponse.of(status, headers.getOrDefault("Content-Type", "text/plain"), body);
     headers.forEach(
         (name, value) -> {
           if (name.toLowerCase(Locale.ROOT).startsWith("x-amzn-")) {
-            ctx.header(name, value);
+            response.header(name, value);
           }
         });
-    ctx.attribute(Responses.REQUEST_ID, headers.get(Responses.REQUEST_ID));
-    Responses.send(ctx, status, headers.getOrDefault("Content-Type", "text/plain"), body);
-    return true;
+    return Optional.of(response);
   }
 
-  /** Responds to a request that the node could not carry out. */
-  private static void respond(Context ctx, ApiException e) {
-    respond(ctx, Protocol.of(ctx), e);
-  }
-
-  static void respond(Context ctx, Protocol protocol, ApiException e) {
-    ctx.header(Headers.ERROR, e.code().name());
-    if (e.code() == ErrorCode.STOPPING || e.code() == ErrorCode.NO_LEADER) {
-      // The next attempt opens a connection, at a shared port perhaps to another node.
-      ctx.header("Connection", "close");
+  @Override
+  public HttpResponse error(HttpRequest http, ApiException e) {
+    if (e.code() == ErrorCode.NOT_FOUND) {
+      return ErrorResponses.problem(http, e); // No route of SQS was called.
     }
-    protocol.respond(ctx, new SqsException(error(e.code()), e.getMessage()));
+    HttpResponse response =
+        Protocol.of(http)
+            .error(new SqsException(error(e.code()), e.getMessage()))
+            .header(Headers.ERROR, e.code().name());
+    // The next attempt opens a connection, at a shared port perhaps to another node.
+    return e.code() == ErrorCode.STOPPING || e.code() == ErrorCode.NO_LEADER
+        ? response.header("Connection", "close")
+        : response;
   }
 
   private static SqsError error(ErrorCode code) {
@@ -283,6 +297,6 @@ public final class SqsApi implements AutoCloseable {
 
   @Override
   public void close() {
-    http.close();
+    toLeader.close();
   }
 }

@@ -7,6 +7,7 @@ import io.mq.node.api.FakeReplica;
 import io.mq.node.api.HttpCaller;
 import io.mq.node.fault.ManualTimers;
 import io.mq.node.http.HttpServer;
+import io.mq.node.http.Limits;
 import io.mq.node.http.ListeningPort;
 import io.mq.node.queue.Body;
 import io.mq.node.queue.Command;
@@ -540,11 +541,9 @@ final class AdminApiTest {
         };
     Runnable powerOff = () -> log.add("power off");
     Runnable leave = () -> log.add("left the port");
-    AdminApi admin =
-        new AdminApi(info, book, replica, links, faults, powerOff, leave, events, token);
-    server =
-        HttpServer.start(
-            "peer", ListeningPort.bind("127.0.0.1", 0), Set.of(), admin::install, log::add);
+    var admin = new AdminApi(info, book, replica, links, faults, powerOff, leave, events, token);
+    ListeningPort any = ListeningPort.bind("127.0.0.1", 0);
+    server = HttpServer.start("peer", any, Set.of(), admin.routes(), Limits.ofPeerPort(), log::add);
     http = new HttpCaller(server.port());
   }
 }

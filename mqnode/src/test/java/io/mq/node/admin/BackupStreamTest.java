@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.HttpCaller;
+import io.mq.node.http.ErrorResponses;
 import io.mq.node.http.HttpServer;
+import io.mq.node.http.Limits;
 import io.mq.node.http.ListeningPort;
+import io.mq.node.http.Route;
 import io.mq.node.queue.Body;
 import io.mq.node.queue.BodyRef;
 import io.mq.node.queue.Command;
@@ -55,13 +58,17 @@ final class BackupStreamTest {
         };
     Backup backup = new Backup(state.freeze(), bodies, () -> {});
     ListeningPort port = ListeningPort.bind("127.0.0.1", 0);
+    Route route =
+        new Route(
+            Route.Method.GET,
+            "/backup",
+            ErrorResponses.OPEN_API,
+            0,
+            Route.Admission.COUNTED,
+            Route.Serving.JAVALIN,
+            Route.Handler.blocking(request -> BackupStream.of(request, backup)));
     try (HttpServer server =
-            HttpServer.start(
-                "peer",
-                port,
-                Set.of(),
-                config -> config.routes.get("/backup", ctx -> BackupStream.send(ctx, backup)),
-                _ -> {});
+            HttpServer.start("peer", port, Set.of(), List.of(route), Limits.ofPeerPort(), _ -> {});
         HttpCaller http = new HttpCaller(server.port())) {
       return http.call("GET", "/backup", null);
     }

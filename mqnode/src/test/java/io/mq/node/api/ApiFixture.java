@@ -38,7 +38,7 @@ final class ApiFixture implements AutoCloseable {
             maxTransferBytes,
             node ->
                 node.equals(new NodeId(2)) ? Optional.of("http://leader:8001") : Optional.empty(),
-            (_, _, _) -> {},
+            (_, _) -> List.of(),
             log::add);
     http = new HttpCaller(api.port());
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.HttpCaller;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,10 +27,18 @@ final class CrossSiteGuardTest {
             "guarded",
             ListeningPort.bind("127.0.0.1", 0),
             Set.of("Queue.example"),
-            config -> {
-              config.routes.get("/", ctx -> ctx.result("served"));
-              config.routes.ws("/", link -> {});
-            },
+            List.of(
+                new Route(
+                    Route.Method.GET,
+                    "/",
+                    ErrorResponses.OPEN_API,
+                    0,
+                    Route.Admission.COUNTED,
+                    new Route.Serving.WebSocket(1024, Duration.ofMinutes(1), _ -> {}),
+                    Route.Handler.blocking(
+                        request ->
+                            HttpResponse.empty(request.header("Upgrade") == null ? 200 : 101)))),
+            Limits.ofPeerPort(),
             line -> {});
     http = new HttpCaller(server.port());
   }

@@ -204,6 +204,20 @@ final class LongPollingTest {
   }
 
   @Test
+  void given_a_client_that_disconnects_after_a_late_crlf_then_it_takes_no_message()
+      throws Exception {
+    Socket waiting = send(take(30_000));
+    awaitEarlierRequests();
+    waiting.getOutputStream().write("\r\n".getBytes(StandardCharsets.US_ASCII));
+    waiting.shutdownOutput();
+    assertEquals("", response(waiting), "the node closes the connection");
+
+    put("message");
+
+    assertEquals(200, client.call("POST", MESSAGES + "/take", null).statusCode());
+  }
+
+  @Test
   void given_a_client_that_disconnects_then_it_takes_no_message() throws Exception {
     String next;
     int attempts = 0;

@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.HttpCaller;
 import io.mq.node.http.HttpServer;
+import io.mq.node.http.Limits;
 import io.mq.node.http.ListeningPort;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.id.NodeId;
@@ -102,7 +103,8 @@ final class SnapshotConnectionTest {
             nodes.pieces2,
             nodes.log2::add);
     HttpServer http =
-        HttpServer.start("peer", listening, Set.of(), endpoint::install, nodes.log2::add);
+        HttpServer.start(
+            "peer", listening, Set.of(), endpoint.routes(), Limits.ofPeerPort(), nodes.log2::add);
     try {
       nodes.pieces2.await("n1: newest");
       assertEquals(List.of("n1: newest"), nodes.pieces2.all());

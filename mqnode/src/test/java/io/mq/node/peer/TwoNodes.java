@@ -3,6 +3,7 @@ package io.mq.node.peer;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.http.HttpServer;
+import io.mq.node.http.Limits;
 import io.mq.node.http.ListeningPort;
 import io.mq.node.runtime.LinkEvents;
 import io.mq.node.runtime.Receiver;
@@ -95,7 +96,9 @@ final class TwoNodes {
     PeerEndpoint endpoint =
         new PeerEndpoint(identity, authorizer, peers, events, pieces, log2::add);
     endpoints.add(endpoint);
-    HttpServer http = HttpServer.start("peer", listening, Set.of(), endpoint::install, log2::add);
+    HttpServer http =
+        HttpServer.start(
+            "peer", listening, Set.of(), endpoint.routes(), Limits.ofPeerPort(), log2::add);
     open.push(http);
     return new Server(http, http.port());
   }

@@ -54,7 +54,7 @@ final class ForwardingTest {
                 NodeLimits.DEFAULT,
                 64 << 20,
                 _ -> Optional.of(leaderUrl()),
-                sqs::addTo,
+                sqs::routes,
                 _ -> {}));
     firstConsumer = call("ReceiveMessage", "localhost");
     firstAtLeader = awaitAtLeader("ReceiveMessage");

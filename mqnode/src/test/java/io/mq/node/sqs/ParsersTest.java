@@ -123,7 +123,7 @@ final class ParsersTest {
             NodeLimits.DEFAULT,
             transferBytes,
             _ -> Optional.empty(),
-            sqs::addTo,
+            sqs::routes,
             internalErrors::add);
     http = new HttpCaller(api.port());
     assertEquals(201, http.call("PUT", "/v1/topics/q", "").statusCode());

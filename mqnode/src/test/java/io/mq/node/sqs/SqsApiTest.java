@@ -52,7 +52,7 @@ final class SqsApiTest {
             NodeLimits.DEFAULT,
             64 << 20,
             _ -> Optional.empty(),
-            sqs::addTo,
+            sqs::routes,
             _ -> {});
     http = new HttpCaller(api.port());
   }

@@ -27,7 +27,7 @@ final class UnlistedHostTest {
                 NodeLimits.DEFAULT,
                 64 << 20,
                 _ -> Optional.empty(),
-                sqs::addTo,
+                sqs::routes,
                 _ -> {});
         HttpCaller http = new HttpCaller(api.port())) {
       return http.callRaw(4_000, lines);

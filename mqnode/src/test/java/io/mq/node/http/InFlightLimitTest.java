@@ -1,11 +1,10 @@
-package io.mq.node.api;
+package io.mq.node.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.http.ApiException;
 import io.mq.shared.wire.ErrorCode;
 import org.junit.jupiter.api.Test;
 

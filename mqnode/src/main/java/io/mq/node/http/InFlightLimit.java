@@ -1,6 +1,5 @@
-package io.mq.node.api;
+package io.mq.node.http;
 
-import io.mq.node.http.ApiException;
 import io.mq.shared.wire.ErrorCode;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +41,7 @@ public final class InFlightLimit {
   }
 
   /** Rejects new requests and waits for those in flight. Returns false on timeout. */
-  boolean drain(long timeoutMillis) throws InterruptedException {
+  public boolean drain(long timeoutMillis) throws InterruptedException {
     stopping = true;
     return permits.tryAcquire(max, timeoutMillis, TimeUnit.MILLISECONDS);
   }

@@ -1,0 +1,234 @@
+package io.mq.node.http;
+
+import io.mq.shared.json.JsonException;
+import io.mq.shared.wire.ErrorCode;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * The steps of every request on both ports, whichever route it has and whoever received it: check
+ * the site, authenticate, read the body, admit, call the handler, send the response, release. No
+ * step blocks. They run one after the other, each on the thread that ended the one before.
+ */
+final class Exchange {
+
+  private static final byte[] EMPTY = {};
+
+  /** What all requests of a port share. */
+  record Port(
+      Set<String> hostNames,
+      Limits limits,
+      Executor threads,
+      Executor selector,
+      Consumer<String> log) {}
+
+  private final Port port;
+  private final Route route;
+  private final Request jetty;
+  private final Response out;
+  private final Callback done;
+  private final HttpRequest request;
+  private final Transfer transfer;
+  private byte[] body = EMPTY;
+  private boolean isInFlight;
+  private DisconnectWatch watch;
+  private Runnable whenEnded = () -> {};
+
+  /** Creates an exchange that completes {@code done} at its end. */
+  Exchange(Port port, RouteTable.Match match, Request jetty, Response out, Callback done) {
+    this.port = port;
+    this.route = match.route();
+    this.jetty = jetty;
+    this.out = out;
+    this.done = done;
+    this.request = new HttpRequest(this, jetty, match);
+    this.transfer = port.limits().transfers().begin(this::disconnect);
+  }
+
+  void start() {
+    // A handler may take longer than the idle timeout, which still ends reads and writes.
+    jetty.addIdleTimeoutListener(_ -> false);
+    try {
+      CrossSiteGuard.check(request, port.hostNames());
+      route.api().authenticate(request);
+    } catch (RuntimeException e) {
+      respond(null, e);
+      return;
+    }
+    if (RouteTable.isStandIn(route)) {
+      handle();
+    } else {
+      var _ = RequestBody.read(jetty, route.maxBodyBytes(), transfer).handle(this::received);
+    }
+  }
+
+  private Void received(byte[] bytes, Throwable failure) {
+    if (failure != null) {
+      return respond(null, failure);
+    }
+    body = bytes;
+    if (bytes.length > Transfer.STEP_BYTES) {
+      // This may be the selector's thread, and parsing a long body would delay all connections.
+      port.threads().execute(this::handle);
+    } else {
+      handle();
+    }
+    return null;
+  }
+
+  private void handle() {
+    CompletableFuture<HttpResponse> response;
+    try {
+      // Only now, so that slow uploads do not keep other clients out.
+      if (route.admission() == Route.Admission.COUNTED) {
+        port.limits().inFlight().acquire();
+        isInFlight = true;
+      }
+      response = route.handler().handle(request);
+    } catch (IOException | RuntimeException | Error e) {
+      response = CompletableFuture.failedFuture(e);
+    }
+    var _ = response.handle(this::respond);
+  }
+
+  private Void respond(HttpResponse response, Throwable failure) {
+    leaveFlight();
+    try {
+      send(failure == null ? response : route.api().error(request, explain(failure)));
+    } catch (RuntimeException | Error e) {
+      end(e);
+    }
+    return null;
+  }
+
+  private ApiException explain(Throwable failure) {
+    return switch (failure) {
+      case ApiException e -> e;
+      case CompletionException e when e.getCause() != null -> explain(e.getCause());
+      case JsonException e -> ApiException.badRequest(e.getMessage());
+      default -> {
+        port.log()
+            .accept(
+                "internal error in " + request.method() + " " + request.path() + ": " + failure);
+        yield new ApiException(ErrorCode.INTERNAL, "internal error; see the log of this node");
+      }
+    };
+  }
+
+  private void send(HttpResponse response) {
+    body = EMPTY;
+    out.setStatus(response.status());
+    response.headers().forEach(this::setResponseHeader);
+    if (!jetty.consumeAvailable()) {
+      // The rest of a rejected body is still on its way, and will not be read.
+      out.getHeaders().put(HttpHeader.CONNECTION, "close");
+    }
+    ResponseStream stream = new ResponseStream(out, transfer);
+    switch (response.body()) {
+      case HttpResponse.Bytes _ when response.status() == HttpStatus.SWITCHING_PROTOCOLS_101 ->
+          end(null); // Javalin sends this response.
+      case HttpResponse.Bytes(byte[] bytes) -> {
+        transfer.hold(bytes.length);
+        stopWatching();
+        stream.sendWhole(bytes, this::end);
+      }
+      case HttpResponse.Stream(long memoryBytes, HttpResponse.Writer writer) -> {
+        transfer.hold(memoryBytes);
+        port.threads().execute(() -> write(writer, stream));
+      }
+    }
+  }
+
+  private void write(HttpResponse.Writer writer, ResponseStream stream) {
+    try {
+      writer.writeTo(stream);
+      stopWatching();
+      stream.finish(this::end);
+    } catch (IOException | RuntimeException | Error e) {
+      if (stream.isBroken()) {
+        end(e);
+      } else if (out.isCommitted()) {
+        var _ = explain(e); // Logs it. Only the broken connection can tell the client.
+        end(e);
+      } else {
+        respond(null, e);
+      }
+    }
+  }
+
+  private void end(Throwable failure) {
+    transfer.close();
+    whenEnded.run();
+    if (failure == null) {
+      done.succeeded();
+    } else {
+      disconnect();
+      done.failed(new Request.Handler.AbortException(failure));
+    }
+  }
+
+  private void disconnect() {
+    jetty.getConnectionMetaData().getConnection().getEndPoint().close();
+  }
+
+  private void leaveFlight() {
+    if (isInFlight) {
+      isInFlight = false;
+      port.limits().inFlight().release();
+    }
+  }
+
+  CompletableFuture<Void> startWaiting() {
+    leaveFlight();
+    body = EMPTY;
+    transfer.releaseAll();
+    watch = DisconnectWatch.start(jetty.getConnectionMetaData().getConnection());
+    return watch.disconnected();
+  }
+
+  /** Lets Jetty read the connection again, which it does as soon as the response has ended. */
+  private void stopWatching() {
+    if (watch != null && !watch.stop()) {
+      // The client must send its next requests again, on another connection.
+      if (out.isCommitted()) {
+        whenEnded(this::disconnect);
+      } else {
+        out.getHeaders().put(HttpHeader.CONNECTION, "close");
+      }
+    }
+  }
+
+  void whenEnded(Runnable task) {
+    Runnable earlier = whenEnded;
+    whenEnded =
+        () -> {
+          earlier.run();
+          task.run();
+        };
+  }
+
+  void setResponseHeader(String name, String value) {
+    out.getHeaders().put(name, value);
+  }
+
+  byte[] body() {
+    return body;
+  }
+
+  Transfer transfer() {
+    return transfer;
+  }
+
+  Port port() {
+    return port;
+  }
+}

@@ -1,0 +1,141 @@
+package io.mq.node.http;
+
+import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.eclipse.jetty.http.HttpException;
+import org.eclipse.jetty.server.Request;
+
+/**
+ * A request as its handler sees it. Valid until the response is sent, and used by one thread at a
+ * time.
+ */
+public final class HttpRequest {
+
+  private final Exchange exchange;
+  private final Request jetty;
+  private final RouteTable.Match match;
+
+  HttpRequest(Exchange exchange, Request jetty, RouteTable.Match match) {
+    this.exchange = exchange;
+    this.jetty = jetty;
+    this.match = match;
+  }
+
+  /** Returns the method, such as {@code GET}. */
+  public String method() {
+    return jetty.getMethod();
+  }
+
+  /** Returns {@code http} or {@code https}. */
+  public String scheme() {
+    return jetty.isSecure() ? "https" : "http";
+  }
+
+  /** Returns the path as it was sent, percent-encoded. */
+  public String path() {
+    return jetty.getHttpURI().getPath();
+  }
+
+  /** Returns the query string as it was sent, or null. */
+  public String query() {
+    return jetty.getHttpURI().getQuery();
+  }
+
+  /** Returns the path with the query string, to repeat the request at another node. */
+  public String target() {
+    return jetty.getHttpURI().getPathQuery();
+  }
+
+  /** Returns a parameter that the route's path names, decoded. */
+  public String pathParam(String name) throws ApiException {
+    return match.parameter(name);
+  }
+
+  /** Returns the first value of a parameter in the query string, or null. */
+  public String queryParam(String name) throws ApiException {
+    try {
+      return Request.extractQueryParameters(jetty).getValue(name);
+    } catch (HttpException.RuntimeException | IllegalArgumentException | IllegalStateException e) {
+      throw ApiException.badRequest("invalid percent-encoding in the query string " + query());
+    }
+  }
+
+  /** Returns the first value of a header, or null. */
+  public String header(String name) {
+    return jetty.getHeaders().get(name);
+  }
+
+  /** Returns a copy of all headers, each with its first value. */
+  public Map<String, String> headers() {
+    Map<String, String> all = new LinkedHashMap<>();
+    jetty.getHeaders().forEach(field -> all.putIfAbsent(field.getName(), field.getValue()));
+    return all;
+  }
+
+  /** Returns the body. It is empty before the handler is called, and once the request waits. */
+  public byte[] body() {
+    return exchange.body();
+  }
+
+  /** Returns true if the client connects from a loopback address. */
+  public boolean isFromLoopback() {
+    return jetty.getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress from
+        && from.getAddress().isLoopbackAddress();
+  }
+
+  /** Sets an attribute of the WebSocket that this request opens. */
+  public void setAttribute(String name, Object value) {
+    jetty.setAttribute(name, value);
+  }
+
+  /** Sets a header that the response gets even if it is an error. */
+  public void setResponseHeader(String name, String value) {
+    exchange.setResponseHeader(name, value);
+  }
+
+  /** Returns the memory of this request, in which to reserve that of the response. */
+  public Transfer memory() {
+    return exchange.transfer();
+  }
+
+  /** Returns the cheapest executor to complete a response on. Its tasks must not block. */
+  public Executor selector() {
+    return exchange.port().selector();
+  }
+
+  /** Runs a task that may block on a virtual thread. */
+  public <T> CompletableFuture<T> onThread(Callable<T> task) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    exchange
+        .port()
+        .threads()
+        .execute(
+            () -> {
+              try {
+                result.complete(task.call());
+              } catch (Exception | Error e) {
+                result.completeExceptionally(e);
+              }
+            });
+    return result;
+  }
+
+  /**
+   * Begins a wait that may be long. From now on the request is not in flight, holds no memory, and
+   * ends if the client closes its half of the connection. Call this at most once.
+   *
+   * @return completes if the client disconnects, on a thread that must not block
+   */
+  public CompletableFuture<Void> startWaiting() {
+    return exchange.startWaiting();
+  }
+
+  /** Runs a task when the response has been sent or has failed. The task must not block. */
+  public void whenEnded(Runnable task) {
+    exchange.whenEnded(task);
+  }
+}

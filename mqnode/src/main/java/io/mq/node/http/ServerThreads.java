@@ -1,0 +1,50 @@
+package io.mq.node.http;
+
+import java.util.concurrent.Executor;
+import org.eclipse.jetty.io.ManagedSelector;
+import org.eclipse.jetty.server.ConnectionMetaData;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+
+/**
+ * The threads of a server. The selector's thread reads requests and writes short responses, and
+ * whatever may block gets a virtual thread. A commit answers many requests at once, and waking a
+ * thread for each would cost more than writing the responses.
+ */
+final class ServerThreads extends QueuedThreadPool {
+
+  private static final int MAX_PLATFORM_THREADS = 16;
+  private static final int MIN_PLATFORM_THREADS = 4;
+
+  private volatile ManagedSelector selector;
+
+  ServerThreads(String name, Executor virtualThreads) {
+    super(MAX_PLATFORM_THREADS, MIN_PLATFORM_THREADS);
+    setName(name);
+    setVirtualThreadsExecutor(virtualThreads);
+  }
+
+  /** Chooses the selector of a connector that has started, and stops only with the server. */
+  void useSelectorOf(ServerConnector connector) {
+    selector = connector.getSelectorManager().getBean(ManagedSelector.class);
+  }
+
+  /** Runs a task that does not block on the selector's thread. */
+  void onSelector(Runnable task) {
+    if (selector == null) {
+      super.execute(task);
+    } else {
+      selector.submit(_ -> task.run());
+    }
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    // After a response, an HTTP connection goes on to read the next request, which does not block.
+    if (task instanceof ConnectionMetaData) {
+      onSelector(task);
+    } else {
+      super.execute(task);
+    }
+  }
+}

@@ -1,0 +1,204 @@
+package io.mq.node.http;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.eclipse.jetty.http.HttpTester;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clients of a hot route wait for their responses, in plain text and under TLS. */
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class WaitingClientsTest {
+
+  private static final String REQUEST = "POST / HTTP/1.1\r\nHost: localhost\r\n\r\n";
+  private static final String PASSWORD = "password";
+
+  @TempDir private static Path folder;
+
+  private record Call(HttpRequest request, CompletableFuture<HttpResponse> response) {}
+
+  private final boolean usesTls;
+  private final BlockingQueue<Call> calls = new LinkedBlockingQueue<>();
+  private final Server server = new Server();
+  private ServerConnector connector;
+  private Socket socket;
+  private HttpTester.Input responses;
+
+  WaitingClientsTest(boolean usesTls) {
+    this.usesTls = usesTls;
+  }
+
+  @BeforeAll
+  static void createKey() throws Exception {
+    String keytool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+    ProcessBuilder command =
+        new ProcessBuilder(keytool, "-genkeypair", "-keyalg", "EC", "-dname", "CN=localhost");
+    command.command().addAll(List.of("-keystore", keyStore(), "-storepass", PASSWORD));
+    assertEquals(0, command.start().waitFor());
+  }
+
+  private static String keyStore() {
+    return folder.resolve("key.p12").toString();
+  }
+
+  @BeforeEach
+  void start() throws Exception {
+    SslContextFactory.Server tls = new SslContextFactory.Server();
+    tls.setKeyStorePath(keyStore());
+    tls.setKeyStorePassword(PASSWORD);
+    HttpConnectionFactory http = new HttpConnectionFactory();
+    http.getHttpConfiguration().addCustomizer(new SecureRequestCustomizer(false));
+    connector = new ServerConnector(server, usesTls ? tls : null, http);
+    connector.setHost("127.0.0.1");
+    server.addConnector(connector);
+    Route route =
+        new Route(
+            Route.Method.POST,
+            "/",
+            ErrorResponses.OPEN_API,
+            0,
+            Route.Admission.COUNTED,
+            Route.Serving.HOT,
+            request -> {
+              Call call = new Call(request, new CompletableFuture<>());
+              calls.add(call);
+              return call.response();
+            });
+    Exchange.Port port =
+        new Exchange.Port(
+            Set.of(), Limits.of(1, 1 << 20), Thread::startVirtualThread, Runnable::run, _ -> {});
+    server.setDynamic(false);
+    server.setHandler(new HotRoutes(new RouteTable(List.of(route)), port));
+    server.start();
+    InetAddress host = InetAddress.getLoopbackAddress();
+    // The server's key store is its trust store, too.
+    socket =
+        usesTls
+            ? tls.getSslContext().getSocketFactory().createSocket(host, connector.getLocalPort())
+            : new Socket(host, connector.getLocalPort());
+    responses = HttpTester.from(socket.getInputStream());
+    send(REQUEST);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    socket.close();
+    server.stop();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "\r\n", "POST / HT", REQUEST})
+  void a_disconnect_is_noticed_whatever_the_client_has_sent_meanwhile(String late)
+      throws Exception {
+    CompletableFuture<Void> disconnected = calls.take().request().startWaiting();
+    sendAndAwait(late);
+    assertFalse(disconnected.isDone());
+
+    socket.close();
+
+    disconnected.get();
+  }
+
+  @Test
+  void a_disconnect_is_noticed_after_more_input_than_is_kept() throws Exception {
+    CompletableFuture<Void> disconnected = calls.take().request().startWaiting();
+    sendAndAwait("\r\n".repeat(100_000));
+
+    socket.close();
+
+    disconnected.get();
+  }
+
+  @Test
+  void a_disconnect_is_noticed_even_if_it_precedes_the_wait() throws Exception {
+    Call call = calls.take();
+    socket.close();
+
+    call.request().startWaiting().get();
+  }
+
+  @Test
+  void a_request_that_is_sent_early_is_answered_after_the_waiting_one() throws Exception {
+    Call first = calls.take();
+    var _ = first.request().startWaiting();
+    sendAndAwait("\r\n" + REQUEST);
+
+    first.response().complete(HttpResponse.empty(201));
+    calls.take().response().complete(HttpResponse.empty(202));
+
+    assertEquals(201, HttpTester.parseResponse(responses).getStatus());
+    assertEquals(202, HttpTester.parseResponse(responses).getStatus());
+  }
+
+  @Test
+  void given_more_early_requests_than_are_kept_then_none_is_executed() throws Exception {
+    Call first = calls.take();
+    var _ = first.request().startWaiting();
+    sendAndAwait(REQUEST.repeat(5_000));
+
+    first.response().complete(HttpResponse.empty(201));
+
+    assertEquals("close", HttpTester.parseResponse(responses).get("Connection"));
+    assertEquals(-1, socket.getInputStream().read());
+    assertEquals(0, calls.size());
+  }
+
+  @Test
+  void a_wait_outlasts_the_idle_timeout_which_then_closes_the_connection() throws Exception {
+    Call call = calls.take();
+    CompletableFuture<Void> disconnected = call.request().startWaiting();
+    endPoint().setIdleTimeout(10);
+    Thread.sleep(100);
+    endPoint().setIdleTimeout(60_000);
+    assertFalse(disconnected.isDone());
+
+    call.response().complete(HttpResponse.empty(201));
+
+    assertEquals(201, HttpTester.parseResponse(responses).getStatus());
+    endPoint().setIdleTimeout(10);
+    assertEquals(-1, socket.getInputStream().read());
+  }
+
+  private EndPoint endPoint() {
+    return connector.getConnectedEndPoints().iterator().next();
+  }
+
+  /** Returns when the server has read the text from its socket. */
+  private void sendAndAwait(String text) throws Exception {
+    send(text);
+    while (((SocketChannel) endPoint().getTransport()).socket().getInputStream().available() > 0) {
+      Thread.sleep(1);
+    }
+  }
+
+  private void send(String text) throws IOException {
+    socket.getOutputStream().write(text.getBytes(US_ASCII));
+  }
+}
