@@ -1,17 +1,24 @@
 package io.mq.ctl.proxy;
 
+import io.mq.ctl.proxy.Caller.Identity;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,9 +38,9 @@ import java.util.stream.Stream;
 final class Callers {
 
   /** The kernel may skip a socket or a process if its tables change while they are read. */
-  private static final int ATTEMPTS = 3;
+  private static final int ATTEMPTS = 2;
 
-  private static final int MAX_RECENT = 64;
+  private static final int MAX_WAITING = 8_192;
   private static final int MAX_ANCESTORS = 64;
 
   /** Positions in {@code /proc/PID/stat}, counted from the state. */
@@ -41,16 +48,28 @@ final class Callers {
 
   private static final int SESSION = 3;
 
-  /** Whom a process belongs to: a node, or a client if that is empty. */
-  record Owner(Optional<NodeId> node) {}
-
   /** A connection from one node to a port of another that passes no proxy. */
   record Bypass(NodeId from, NodeId to, int port) {}
 
   private final Map<NodeId, Path> folders = new TreeMap<>();
 
-  /** The processes that called last, newest first. They are likely to call again. */
-  private final SequencedSet<Path> recent = new LinkedHashSet<>();
+  private record Lookup(int port, int to, CompletableFuture<Identity> result) {}
+
+  private final BlockingQueue<Lookup> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
+
+  /**
+   * One thread answers all waiting lookups with one pass through {@code /proc}, so that their cost
+   * does not grow with a backlog. It is no virtual thread, whose reads would block all traffic.
+   */
+  private final Executor worker =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          1,
+          TimeUnit.MINUTES,
+          new ArrayBlockingQueue<>(1),
+          Thread.ofPlatform().daemon().name("callers").factory(),
+          new ThreadPoolExecutor.DiscardPolicy());
 
   Callers(List<ProxyConfig.Node> nodes) {
     nodes.stream()
@@ -58,66 +77,78 @@ final class Callers {
         .forEach(node -> folders.put(node.id(), Path.of(node.folder())));
   }
 
-  /** Returns who has connected from one port to another; empty if that cannot be found out. */
-  Optional<Owner> identify(int port, int to) {
-    for (int i = 0; i < ATTEMPTS; i++) {
-      Optional<Owner> owner = socket(port, to).flatMap(this::owner);
-      if (owner.isPresent()) {
-        return owner;
+  /** Begins to find out who has connected from one port to another. */
+  CompletableFuture<Identity> identify(int port, int to) {
+    Lookup lookup = new Lookup(port, to, new CompletableFuture<>());
+    if (waiting.offer(lookup)) {
+      worker.execute(this::answerWaiting);
+    } else {
+      lookup.result().complete(new Identity.Unknown(port));
+    }
+    return lookup.result();
+  }
+
+  private void answerWaiting() {
+    List<Lookup> lookups = new ArrayList<>();
+    waiting.drainTo(lookups);
+    try {
+      for (int attempt = 0; attempt <= ATTEMPTS && !lookups.isEmpty(); attempt++) {
+        answer(lookups, attempt);
+        lookups.removeIf(lookup -> lookup.result().isDone());
+      }
+    } finally {
+      lookups.forEach(lookup -> lookup.result().complete(new Identity.Unknown(lookup.port())));
+    }
+  }
+
+  /** The first attempt searches only marked processes; the last one only sees who has hung up. */
+  private void answer(List<Lookup> lookups, int attempt) {
+    List<Sockets.Entry> sockets = Sockets.all();
+    Map<Sockets.Entry, Lookup> open = new HashMap<>();
+    for (Lookup lookup : lookups) {
+      Optional<Sockets.Entry> socket =
+          sockets.stream()
+              .filter(each -> each.localPort() == lookup.port() && each.remotePort() == lookup.to())
+              .findFirst();
+      socket.ifPresent(found -> open.put(found, lookup));
+      // Where no sockets can be seen at all, not even those of the proxies, nothing is known.
+      if (socket.isEmpty() && attempt > 0 && !sockets.isEmpty()) {
+        lookup.result().complete(new Identity.HungUp());
       }
     }
-    return Optional.empty();
-  }
-
-  /** Returns true if whoever has connected from one port to another has closed its socket. */
-  static boolean hasHungUp(int port, int to) {
-    // Where no sockets can be seen at all, not even that of the proxy, nothing is known.
-    return socket(port, to).isEmpty() && socket(to, 0).isPresent();
-  }
-
-  private static Optional<Sockets.Entry> socket(int port, int to) {
-    return Sockets.all().stream()
-        .filter(socket -> socket.localPort() == port && socket.remotePort() == to)
-        .findFirst();
-  }
-
-  private Optional<Owner> owner(Sockets.Entry socket) {
-    List<Path> likely;
-    synchronized (recent) {
-      likely = List.copyOf(recent);
+    if (open.isEmpty() || attempt == ATTEMPTS) {
+      return;
     }
-    Optional<Path> process =
-        Stream.concat(likely.stream(), Sockets.processes().reversed().stream())
-            .filter(each -> Sockets.openFiles(each).contains(socket.file()))
-            .findFirst()
-            .or(() -> Sockets.ownerAsSeenByItsUser(socket));
-    process.ifPresent(this::remember);
-    return process.flatMap(new Marks()::owner);
-  }
-
-  private void remember(Path process) {
-    synchronized (recent) {
-      recent.addFirst(process);
-      if (recent.size() > MAX_RECENT) {
-        recent.removeLast();
-      }
+    Marks marks = new Marks();
+    BiConsumer<Sockets.Entry, Path> found =
+        (socket, process) ->
+            marks.owner(process).ifPresent(owner -> open.remove(socket).result().complete(owner));
+    for (Path process : attempt == 0 ? marks.marked() : Sockets.processes().reversed()) {
+      Set<String> files = open.isEmpty() ? Set.of() : new HashSet<>(Sockets.openFiles(process));
+      List.copyOf(open.keySet()).stream()
+          .filter(socket -> files.contains(socket.file()))
+          .forEach(socket -> found.accept(socket, process));
+    }
+    for (Sockets.Entry socket : List.copyOf(open.keySet())) {
+      Sockets.ownerAsSeenByItsUser(socket).ifPresent(process -> found.accept(socket, process));
     }
   }
 
   /** Returns the connections that nodes have with each other around the proxies right now. */
   List<Bypass> bypasses() {
-    List<Sockets.Entry> sockets = Sockets.all();
     Map<String, Sockets.Entry> byFile = new HashMap<>();
-    sockets.forEach(socket -> byFile.put(socket.file(), socket));
+    Sockets.all().forEach(socket -> byFile.put(socket.file(), socket));
     Map<Sockets.Entry, NodeId> owners = new HashMap<>();
     Marks marks = new Marks();
-    for (Path process : Sockets.processes()) {
+    for (Path process : marks.marked()) {
       List<Sockets.Entry> own =
           Sockets.openFiles(process).stream().filter(byFile::containsKey).map(byFile::get).toList();
       if (!own.isEmpty()) {
         marks
             .owner(process)
-            .flatMap(Owner::node)
+            .flatMap(
+                owner ->
+                    owner instanceof Identity.Node(NodeId id) ? Optional.of(id) : Optional.empty())
             .ifPresent(node -> own.forEach(socket -> owners.put(socket, node)));
       }
     }
@@ -164,7 +195,27 @@ final class Callers {
           });
     }
 
-    Optional<Owner> owner(Path process) {
+    /**
+     * Returns the processes with a mark that is quick to see, and their descendants, newest first.
+     * Listing the open files of all processes of a machine can take seconds.
+     */
+    List<Path> marked() {
+      Set<String> pids = new HashSet<>();
+      List<Path> found = new ArrayList<>();
+      for (Path process : Sockets.processes()) {
+        List<String> stat = stat(process);
+        if (stat.size() > SESSION
+            && (sessions.containsKey(stat.get(SESSION))
+                || pids.contains(stat.get(PARENT))
+                || byVariable(process).isPresent())) {
+          pids.add(process.getFileName().toString());
+          found.add(process);
+        }
+      }
+      return found.reversed();
+    }
+
+    Optional<Identity> owner(Path process) {
       List<Path> lineage = new ArrayList<>();
       for (Path each = process; lineage.size() < MAX_ANCESTORS; ) {
         List<String> stat = stat(each);
@@ -174,7 +225,7 @@ final class Callers {
         lineage.add(each);
         Optional<NodeId> node = Optional.ofNullable(sessions.get(stat.get(SESSION)));
         if (node.isPresent()) {
-          return Optional.of(new Owner(node));
+          return Optional.of(new Identity.Node(node.get()));
         }
         each = each.resolveSibling(stat.get(PARENT));
       }
@@ -185,20 +236,20 @@ final class Callers {
           .or(() -> lineage.stream().flatMap(each -> byFiles(each).stream()).findFirst());
     }
 
-    private Optional<Owner> byVariable(Path process) {
+    private Optional<Identity> byVariable(Path process) {
       List<String> variables =
           List.of(String.join("\n", Sockets.lines(process.resolve("environ"))).split("\0"));
       if (variables.stream().anyMatch(each -> each.startsWith(ProxyConfig.CLIENT_VARIABLE + "="))) {
-        return Optional.of(new Owner(Optional.empty()));
+        return Optional.of(new Identity.Client());
       }
       return folders.keySet().stream()
           .filter(node -> variables.contains(ProxyConfig.NODE_VARIABLE + "=" + node))
           .findFirst()
-          .map(node -> new Owner(Optional.of(node)));
+          .map(Identity.Node::new);
     }
 
     /** A process with files of several nodes, such as mqctl, belongs to none. */
-    private Optional<Owner> byFiles(Path process) {
+    private Optional<Identity> byFiles(Path process) {
       List<NodeId> nodes =
           Stream.concat(
                   Stream.of(Sockets.target(process.resolve("cwd"))),
@@ -211,7 +262,7 @@ final class Callers {
               .distinct()
               .toList();
       return nodes.size() == 1
-          ? Optional.of(new Owner(Optional.of(nodes.getFirst())))
+          ? Optional.of(new Identity.Node(nodes.getFirst()))
           : Optional.empty();
     }
   }

@@ -2,14 +2,11 @@ package io.mq.ctl.proxy;
 
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
-import java.io.FilterInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -26,36 +23,29 @@ final class Connection {
   private final InetSocketAddress address;
   private final Relay forward;
   private final Relay backward;
-  private final NodeId from;
+  private final Caller caller;
   private final NodeId to;
-  private final boolean isIdentified;
   private final LinkFaults faults;
   private final Consumer<Connection> onEnd;
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicInteger directionsLeft = new AtomicInteger(2);
   private boolean ended;
 
-  /**
-   * Creates a connection; {@link #start} starts it.
-   *
-   * @param caller the node that dialled, which is {@code to} for clients; empty if it is unknown
-   */
   Connection(
       Socket source,
-      Optional<NodeId> caller,
+      Caller caller,
       NodeId to,
       InetSocketAddress address,
       LinkFaults faults,
       Consumer<Connection> onEnd) {
     this.source = source;
     this.address = address;
-    this.from = caller.orElse(to);
-    this.isIdentified = caller.isPresent();
+    this.caller = caller;
     this.to = to;
     this.faults = faults;
     this.onEnd = onEnd;
-    forward = new Relay(from, to, faults);
-    backward = new Relay(to, from, faults);
+    forward = new Relay(caller::node, () -> to, faults);
+    backward = new Relay(() -> to, caller::node, faults);
   }
 
   private interface Task {
@@ -64,11 +54,11 @@ final class Connection {
 
   void start() {
     // Reads at once, to notice if the source gives up while the link is blocked.
-    thread(() -> endIfFailed(forward.read(input(source))));
+    thread(() -> endIfFailed(forward.read(source.getInputStream())));
     thread(
         () -> {
           connect();
-          thread(() -> endIfFailed(backward.read(input(target))));
+          thread(() -> endIfFailed(backward.read(target.getInputStream())));
           thread(
               () -> {
                 backward.write(source.getOutputStream());
@@ -81,28 +71,8 @@ final class Connection {
         });
   }
 
-  /** No fault can hold back the data of an unknown caller, so faults that should are unproven. */
-  private InputStream input(Socket socket) throws IOException {
-    if (isIdentified) {
-      return socket.getInputStream();
-    }
-    String doubt =
-        "%s exchanged data with a caller that could not be identified (from port %s)"
-            .formatted(to, source.getPort());
-    return new FilterInputStream(socket.getInputStream()) {
-      @Override
-      public int read(byte[] buffer, int offset, int length) throws IOException {
-        int count = super.read(buffer, offset, length);
-        if (count > 0) {
-          faults.doubtAll(to, doubt);
-        }
-        return count;
-      }
-    };
-  }
-
   private void connect() throws IOException, InterruptedException {
-    faults.awaitUnblocked(from, to, new FaultEvidence(0, 0, 1, ""));
+    faults.awaitUnblocked(caller.node(), to, new FaultEvidence(0, 0, 1, ""));
     target.setTcpNoDelay(true);
     target.connect(address, CONNECT_TIMEOUT_MILLIS);
   }

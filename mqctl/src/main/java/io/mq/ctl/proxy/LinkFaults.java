@@ -211,9 +211,13 @@ public final class LinkFaults implements AutoCloseable {
     }
   }
 
+  boolean isAnyActive() {
+    return !tables.values().stream().allMatch(FaultTable::isEmpty);
+  }
+
   /** Waits until some fault is active. */
   synchronized void awaitAny() throws InterruptedException {
-    while (tables.values().stream().allMatch(FaultTable::isEmpty)) {
+    while (!isAnyActive()) {
       wait();
     }
   }

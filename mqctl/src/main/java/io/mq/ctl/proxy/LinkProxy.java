@@ -1,14 +1,11 @@
 package io.mq.ctl.proxy;
 
-import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 
 /**
  * The proxy from one node to another. Listens at the address of the target, and accepts up to
@@ -22,7 +19,6 @@ final class LinkProxy implements AutoCloseable {
   private final ProxyConfig.Link link;
   private final LinkFaults faults;
   private final Callers callers;
-  private final Semaphore free = new Semaphore(MAX_CONNECTIONS);
   private final ServerSocket server;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
 
@@ -61,53 +57,21 @@ final class LinkProxy implements AutoCloseable {
   }
 
   private void take(Socket source) throws IOException {
-    source.setTcpNoDelay(true);
-    if (!free.tryAcquire()) {
+    if (connections.size() >= MAX_CONNECTIONS) {
       source.close();
       return;
     }
-    // A caller must be identified before it closes its socket, so none waits for another.
-    Thread.ofVirtual().start(() -> relay(source));
-  }
-
-  private void relay(Socket source) {
+    source.setTcpNoDelay(true);
     InetSocketAddress target = new InetSocketAddress(link.host(), link.targetPort());
+    Caller caller =
+        link.from().equals(link.to())
+            ? new Caller(
+                callers.identify(source.getPort(), source.getLocalPort()), link.to(), faults)
+            : Caller.known(link.from(), link.to(), faults);
     Connection connection =
-        new Connection(
-            source,
-            caller(source),
-            link.to(),
-            target,
-            faults,
-            ended -> {
-              connections.remove(ended);
-              free.release();
-            });
+        new Connection(source, caller, link.to(), target, faults, connections::remove);
     connections.add(connection);
     connection.start();
-    if (server.isClosed()) {
-      connection.end();
-    }
-  }
-
-  /** No fault applies between a node and itself, so a client counts as the node that it calls. */
-  private Optional<NodeId> caller(Socket source) {
-    if (!link.from().equals(link.to())) {
-      return Optional.of(link.from());
-    }
-    Optional<Callers.Owner> owner = callers.identify(source.getPort(), source.getLocalPort());
-    if (owner.isPresent()) {
-      return Optional.of(owner.get().node().orElse(link.to()));
-    }
-    try {
-      boolean isHarmless =
-          Callers.hasHungUp(source.getPort(), source.getLocalPort())
-              && faults.holdUntilUndisturbed(link.to());
-      return isHarmless ? Optional.of(link.to()) : Optional.empty();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Optional.empty();
-    }
   }
 
   private void pauseUnlessClosed() {

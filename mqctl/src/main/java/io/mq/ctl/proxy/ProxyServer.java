@@ -60,7 +60,10 @@ public final class ProxyServer implements AutoCloseable {
       server.admin = new AdminServer(plan, server.nodes, server.faults);
       if (!plan.client().isEmpty()) {
         server.bypassWatch =
-            Thread.ofVirtual().name("bypasses").start(() -> server.watchBypasses(callers));
+            Thread.ofPlatform()
+                .daemon()
+                .name("bypasses")
+                .start(() -> server.watchBypasses(callers));
       }
       return server;
     } catch (IOException e) {

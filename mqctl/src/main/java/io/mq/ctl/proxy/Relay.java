@@ -41,8 +41,13 @@ final class Relay implements AutoCloseable {
     }
   }
 
-  private final NodeId from;
-  private final NodeId to;
+  /** One end of a connection, which may take time to find out. */
+  interface End {
+    NodeId node() throws InterruptedException;
+  }
+
+  private final End from;
+  private final End to;
   private final LinkFaults faults;
   private final Queue<Piece> waiting = new ArrayDeque<>();
   private int waitingBytes;
@@ -50,7 +55,7 @@ final class Relay implements AutoCloseable {
   private long linkFreeNanos = System.nanoTime();
   private boolean silent;
 
-  Relay(NodeId from, NodeId to, LinkFaults faults) {
+  Relay(End from, End to, LinkFaults faults) {
     this.from = from;
     this.to = to;
     this.faults = faults;
@@ -66,7 +71,7 @@ final class Relay implements AutoCloseable {
     byte[] buffer = new byte[PIECE_BYTES];
     while (true) {
       int count = in.read(buffer);
-      Passage passage = faults.next(from, to, Math.max(0, count));
+      Passage passage = faults.next(from.node(), to.node(), Math.max(0, count));
       if (passage.fate() == Fate.RESET || (count < 0 && (passage.blocked() || silent))) {
         return false;
       }
@@ -147,7 +152,7 @@ final class Relay implements AutoCloseable {
         TimeUnit.NANOSECONDS.sleep(early);
       }
       int uncounted = piece.wasBlocked() ? 0 : piece.bytes().remaining();
-      faults.awaitUnblocked(from, to, new FaultEvidence(0, uncounted, 0, ""));
+      faults.awaitUnblocked(from.node(), to.node(), new FaultEvidence(0, uncounted, 0, ""));
       if (!piece.bytes().hasRemaining()) {
         return;
       }

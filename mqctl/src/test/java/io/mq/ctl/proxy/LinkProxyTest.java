@@ -219,7 +219,7 @@ class LinkProxyTest {
     fault(new Delay(60_000, 0), Direction.OUT);
     byte[] much = new byte[4 << 20];
 
-    assertTrue(new Relay(N1, N2, faults).read(new ByteArrayInputStream(much)));
+    assertTrue(new Relay(() -> N1, () -> N2, faults).read(new ByteArrayInputStream(much)));
   }
 
   @Test
@@ -227,7 +227,7 @@ class LinkProxyTest {
     fault(new Delay(10, 0), Direction.OUT);
     int room = faults.delayBuffer().drainPermits();
     ByteArrayInputStream in = new ByteArrayInputStream(new byte[1 << 20]);
-    Relay relay = new Relay(N1, N2, faults);
+    Relay relay = new Relay(() -> N1, () -> N2, faults);
     Thread reader = Thread.ofVirtual().start(() -> readAll(relay, in));
     while (reader.getState() != Thread.State.WAITING) {
       Thread.sleep(1);
@@ -245,7 +245,7 @@ class LinkProxyTest {
   @Test
   void closing_a_connection_frees_its_buffer() throws Exception {
     fault(new Delay(60_000, 0), Direction.OUT);
-    Relay relay = new Relay(N1, N2, faults);
+    Relay relay = new Relay(() -> N1, () -> N2, faults);
     assertTrue(relay.read(new ByteArrayInputStream(new byte[1 << 20])));
     assertTrue(faults.delayBuffer().availablePermits() < LinkFaults.MAX_DELAYED_BYTES);
 
