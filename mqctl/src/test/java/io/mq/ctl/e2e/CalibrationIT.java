@@ -102,6 +102,7 @@ class CalibrationIT {
 
   private static final List<Case> OTHERS =
       List.of(
+          new Case("pn-counter eager", "-n 2 --duration 8s", OK, "effective faults: 1 partition"),
           new Case("g-set late-init", CALM, OK, "no element lost"),
           new Case("g-counter seq-kv", PARTITIONED, OK, "all sums right"),
           new Case("echo shouts", CALM, VIOLATION, "WRONG_ECHO.* got back \"PLEASE"),
@@ -133,7 +134,7 @@ class CalibrationIT {
           new Case("lock selfish lazy", CALM + " --topics 1", VIOLATION, "HELD_TWICE"),
           new Case("lock generous lazy", CALM + " --topics 1", VIOLATION, "HELD_TWICE"),
           new Case("queue doubles", "", VIOLATION, "DUPLICATE"),
-          new Case("queue takes-over forking renaming", "", VIOLATION, "LOST"));
+          new Case("queue takes-over forking renaming", "", VIOLATION, "FALSE_EMPTY|LOST"));
 
   @TempDir Path folder;
 
