@@ -80,6 +80,11 @@ public record RunSpec(
     file.ifPresent(path -> map.put("file", path.toAbsolutePath().toString()));
     maelstrom.ifPresent(node -> map.put("maelstrom", node));
     map.put("workload", Json.fields(workload));
+    // Release 00dd57ab had these outside of the workload, where its users still look for them.
+    map.put("clients", workload.clients());
+    map.put("rate", workload.ratePerSecond());
+    map.put("topics", workload.topics());
+    map.put("sessions", workload.sessions().name());
     map.put("command", command(schedule));
     return map;
   }

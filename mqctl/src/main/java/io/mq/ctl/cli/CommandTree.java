@@ -112,6 +112,7 @@ public final class CommandTree implements CommandRunner {
         new ClusterCommands.Add(),
         new ClusterCommands.Remove(),
         new ClusterCommands.Scale(),
+        new AdoptCommand(),
         new StatusCommands.Status());
   }
 

@@ -40,6 +40,7 @@ class OutputFormatsIT {
           "bench",
           "chaos",
           "cluster add",
+          "cluster adopt",
           "cluster backup",
           "cluster down",
           "cluster export",
