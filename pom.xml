@@ -62,9 +62,9 @@
 
     <!-- "check" fails on ill-formatted files, "write" rewrites them (see .ci/format). -->
     <format>check</format>
-    <!-- mvn verify runs the end-to-end tests of the README's tour. -Pe2e runs all of them, and -Psoak also the
-         tests that are long or limit the wall time. -->
-    <e2e.tests>**/ReadmeTourIT.java</e2e.tests>
+    <!-- mvn verify runs the end-to-end tests of the README's tour and of the interface. -Pe2e runs all of them, and
+         -Psoak also the tests that are long or limit the wall time. -->
+    <e2e.tests>**/ReadmeTourIT.java,**/InterfaceIT.java</e2e.tests>
     <tests.left.out>soak</tests.left.out>
     <!-- End-to-end tests often wait, so more run at a time than there are cores. Most of their nodes run for
          seconds: too short for the second compiler, or for compiling early what was hot in the training run. -->

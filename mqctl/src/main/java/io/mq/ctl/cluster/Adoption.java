@@ -146,6 +146,13 @@ public final class Adoption {
             config.sharedPort().orElse(0),
             records,
             0);
+    requireAllMembers(state, nodes);
+    return state;
+  }
+
+  /** A configuration file does not change when nodes are added by hand. */
+  private static void requireAllMembers(ClusterState state, List<RunningNode> nodes)
+      throws IOException, ConfigException {
     for (RunningNode node : nodes) {
       for (AdminState.Member member : confirm(state, node).members()) {
         if (!member.suffrage().equals("none")
@@ -154,7 +161,6 @@ public final class Adoption {
         }
       }
     }
-    return state;
   }
 
   private static String secret(RunningNode node, String variable) throws IOException {

@@ -33,6 +33,14 @@ record Fixture(Tool mqctl, Path folder) {
 
   /** The release's cluster becomes the cluster {@code default}. */
   static Fixture unpack(String release, Tool mqctl) throws IOException {
+    Path folder = unpackFiles(release, mqctl);
+    Files.createDirectories(mqctl.folder("default").getParent());
+    Files.move(folder.resolve("cluster"), mqctl.folder("default"));
+    return new Fixture(mqctl, folder);
+  }
+
+  /** Returns the folder {@code fixture} in the tool's state. */
+  static Path unpackFiles(String release, Tool mqctl) throws IOException {
     Path folder = mqctl.state().resolve("fixture");
     try (ZipInputStream in =
         new ZipInputStream(Files.newInputStream(ARCHIVES.resolve(release + ".zip")))) {
@@ -42,9 +50,7 @@ record Fixture(Tool mqctl, Path folder) {
         Files.copy(in, file);
       }
     }
-    Files.createDirectories(mqctl.folder("default").getParent());
-    Files.move(folder.resolve("cluster"), mqctl.folder("default"));
-    return new Fixture(mqctl, folder);
+    return folder;
   }
 
   Path data(String node) {

@@ -67,6 +67,8 @@ class ReleasesIT {
       assertTrue(Files.readString(run.resolve("report.html")).contains("LOST"));
       JsonObject shrunk =
           Json.parse(mqctl.run("chaos shrink -o json --time 1ms --repeat 1 " + run).done());
+      assertTrue(
+          shrunk.fields().keySet().containsAll(List.of("faults_left", "failed", "schedule")));
       assertEquals(1, shrunk.number("faults_before"));
       assertTrue(shrunk.text("again").contains("-c 2 --rate 40"), shrunk.toString());
     }

@@ -126,6 +126,28 @@ final class Tool implements AutoCloseable {
     }
   }
 
+  /** Runs another program with the environment of the tool, such as the mqctl of a release. */
+  Ended runProgram(Path program, String... words) throws IOException, InterruptedException {
+    ProcessBuilder builder =
+        new ProcessBuilder(Stream.concat(Stream.of(program.toString()), Stream.of(words)).toList());
+    builder.environment().clear();
+    builder.environment().putAll(environment);
+    Path out = state.resolve("program-stdout");
+    Path err = state.resolve("program-stderr");
+    Process process =
+        builder
+            .directory(state.toFile())
+            .redirectOutput(out.toFile())
+            .redirectError(err.toFile())
+            .start();
+    process.getOutputStream().close();
+    if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      process.destroyForcibly();
+      throw new AssertionError(builder.command() + " hangs\n" + read(out) + read(err));
+    }
+    return new Ended(process.exitValue(), read(out), read(err));
+  }
+
   /** Starts one command, with the words divided at spaces, and does not wait for its end. */
   Process begin(String words) throws IOException {
     // A build in the background ignores SIGINT, and so would the tool.

@@ -1,0 +1,166 @@
+package io.mq.ctl.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.mq.shared.client.ClientSettings;
+import io.mq.shared.client.Http;
+import io.mq.shared.client.HttpRequest;
+import io.mq.shared.client.MqClient;
+import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.Formats;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Upgrades real clusters of earlier releases. {@code $MQ_RELEASES} names a folder with built
+ * checkouts of them, {@code mq-release-COMMIT}.
+ */
+@Tag("soak")
+class ReleaseUpgradeIT {
+
+  private static final Duration DEADLINE = Duration.ofMinutes(2);
+  private static final int PUTS_PER_STEP = 300;
+
+  private static Path mqctlOf(String release) {
+    String folder = System.getenv("MQ_RELEASES");
+    assumeTrue(folder != null, "MQ_RELEASES is not set");
+    return Path.of(folder, "mq-release-" + release, "mqctl/bin/mqctl").toAbsolutePath();
+  }
+
+  private static String run(Tool mqctl, Path old, String words) throws Exception {
+    return mqctl.runProgram(old, words.split(" ")).done();
+  }
+
+  @Test
+  void a_cluster_of_60fc8571_is_upgraded_under_load_and_its_mqctl_keeps_working() throws Exception {
+    Path old = mqctlOf("60fc8571");
+    try (Tool mqctl = new Tool()) {
+      Files.writeString(
+          mqctl.state().resolve("c.yaml"), "nodes: 3\nsnapshots: {everyEntries: 200}\n");
+      run(mqctl, old, "cluster up -f c.yaml");
+      run(mqctl, old, "topic create t");
+      ClientSettings patient = ClientSettings.DEFAULT.withDeadlineMillis((int) DEADLINE.toMillis());
+      try (MqClient client = new MqClient(mqctl.clientUrls("default"), patient)) {
+        Producers producers = Producers.start(client, "t", 4);
+        try {
+          upgrade(mqctl, old, producers);
+        } finally {
+          producers.stop();
+        }
+        assertEquals(List.of(), producers.refusals());
+        assertEquals(List.of(), producers.unknowns());
+        Wait.until(
+            "the same state on all nodes", DEADLINE, () -> states(mqctl, "stateHash").size() == 1);
+        useWithOldTool(mqctl, old);
+        producers.assertAllCameThrough(client, "t");
+        System.out.println(
+            producers.acknowledgedCount() + " puts acknowledged, none lost or repeated");
+      }
+    }
+  }
+
+  private static void upgrade(Tool mqctl, Path old, Producers producers) throws Exception {
+    producers.awaitMorePuts(PUTS_PER_STEP, DEADLINE);
+    // Each version leads the other, and sends it a snapshot, before the last node is upgraded.
+    run(mqctl, old, "transfer-leader n3 --timeout 60s");
+    mqctl.run("stop n1").done();
+    producers.awaitMorePuts(4 * PUTS_PER_STEP, DEADLINE);
+    mqctl.run("start n1").done();
+    mqctl.run("transfer-leader n1 --timeout 60s").done();
+    mqctl.run("stop n2").done();
+    producers.awaitMorePuts(4 * PUTS_PER_STEP, DEADLINE);
+    run(mqctl, old, "start n2");
+    producers.awaitMorePuts(PUTS_PER_STEP, DEADLINE);
+    assertEquals(2, states(mqctl, "version").size(), "both versions run");
+
+    mqctl.run("cluster restart --rolling").done();
+
+    String newest = new Formats(Formats.NEWEST, Formats.NEWEST).version();
+    Wait.until(
+        "the newest format", DEADLINE, () -> states(mqctl, "version").equals(Set.of(newest)));
+    producers.awaitMorePuts(PUTS_PER_STEP, DEADLINE);
+  }
+
+  private static void useWithOldTool(Tool mqctl, Path old) throws Exception {
+    List<Long> pids = mqctl.pids("default");
+    for (String line :
+        List.of(
+            "status",
+            "explain",
+            "events -n 3",
+            "topic create u",
+            "put u a b",
+            "topic list",
+            "cluster backup saved",
+            "fault add delay --delay 1ms",
+            "fault list",
+            "heal",
+            "transfer-leader --timeout 60s")) {
+      run(mqctl, old, line);
+    }
+    assertEquals("a", run(mqctl, old, "get u"));
+    assertEquals(pids, mqctl.pids("default"));
+
+    Path oldNode = old.getParent().resolveSibling("../mqnode/bin/mqnode").normalize();
+    Tool.Ended back =
+        mqctl.runProgram(
+            Path.of("/usr/bin/env"),
+            "MQNODE=" + oldNode,
+            mqctl.launcher().toString(),
+            "cluster",
+            "restart",
+            "--rolling");
+    assertTrue(back.err().contains("no node was restarted"), back.toString());
+    assertEquals(pids, mqctl.pids("default"));
+  }
+
+  /** Returns the different values of a field in the states of the nodes. */
+  private static Set<String> states(Tool mqctl, String field) {
+    try (Http http = new Http(1_000, 1)) {
+      JsonObject cluster = mqctl.written("default");
+      Set<String> values = new TreeSet<>();
+      for (JsonObject node : cluster.objects("nodes")) {
+        HttpRequest request =
+            HttpRequest.of("GET", "/admin/state")
+                .with("Authorization", "Bearer " + cluster.text("adminToken"));
+        String url = "http://" + node.text("ip") + ":" + node.number("internalPort");
+        values.add(http.send(url, request, DEADLINE.toMillis()).json().text(field));
+      }
+      return values;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void a_running_cluster_of_00dd57ab_is_left_alone_and_the_advice_works() throws Exception {
+    Path old = mqctlOf("00dd57ab");
+    try (Tool mqctl = new Tool()) {
+      run(mqctl, old, "cluster up -n 3");
+      run(mqctl, old, "topic create t");
+      run(mqctl, old, "put t m");
+      List<Long> pids = mqctl.pids("default");
+
+      Tool.Ended refused = mqctl.run("cluster restart --rolling");
+
+      assertTrue(
+          refused.err().contains("run mqctl cluster down, then mqctl cluster up"),
+          refused.toString());
+      assertEquals(pids, mqctl.pids("default"));
+      assertEquals(3, mqctl.voters());
+      mqctl.run("cluster down").done();
+      mqctl.run("cluster up").done();
+      assertEquals("m", mqctl.run("get t").done());
+    }
+  }
+}
