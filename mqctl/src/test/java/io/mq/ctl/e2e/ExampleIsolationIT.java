@@ -56,6 +56,8 @@ class ExampleIsolationIT {
       mqctl.run("heal").done();
 
       Wait.until("n3 hears n1 again", PATIENCE, () -> probe(system, state).equals(everything));
+      // The data of PostgreSQL may be outside the state folder.
+      mqctl.run("--no-input cluster down --purge").done();
     }
   }
 
