@@ -36,6 +36,7 @@ public final class FaultyDisk extends ForwardingDisk {
   private final Consumer<String> log;
   private final Runnable halt;
   private final Map<ActiveFault, RandomGenerator> generators = new ConcurrentHashMap<>();
+  private final Map<ActiveFault, Long> fsyncs = new ConcurrentHashMap<>();
 
   /**
    * Creates a disk that stores its files on {@code disk}.
@@ -53,6 +54,7 @@ public final class FaultyDisk extends ForwardingDisk {
     this.log = log;
     this.halt = halt;
     table.onChange(() -> generators.keySet().removeIf(fault -> !table.isActive(fault)));
+    table.onChange(() -> fsyncs.keySet().removeIf(fault -> !table.isActive(fault)));
   }
 
   /** Discards all data that was not synced, and ends the process. */
@@ -101,7 +103,12 @@ public final class FaultyDisk extends ForwardingDisk {
             throw new IOException("fault " + fault.id() + ": fsync failed");
           }
         }
-        case FullDisk _, BitFlip _, TornTail _ -> {}
+        case TornTail(long atFsync) -> {
+          if (fsyncs.merge(fault, 1L, Long::sum) == atFsync) {
+            losePower();
+          }
+        }
+        case FullDisk _, BitFlip _ -> {}
       }
     }
   }
@@ -149,8 +156,8 @@ public final class FaultyDisk extends ForwardingDisk {
       for (ActiveFault fault : table.withEffect(DiskEffect.class)) {
         switch ((DiskEffect) fault.spec().effect()) {
           case BitFlip(double rate) -> bytes = happens(fault, rate) ? flip(fault, bytes) : bytes;
-          case TornTail() -> tear(fault, position, bytes);
-          case SlowForce _, FailForce _, FullDisk _ -> {}
+          case TornTail(long atFsync) when atFsync == 0 -> tear(fault, position, bytes);
+          case SlowForce _, FailForce _, FullDisk _, TornTail _ -> {}
         }
       }
       super.write(position, bytes);

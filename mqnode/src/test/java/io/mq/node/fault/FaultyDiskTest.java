@@ -132,6 +132,18 @@ final class FaultyDiskTest {
     assertTrue(log.getFirst().startsWith("power lost, with "), log.getFirst());
   }
 
+  @Test
+  void torn_tail_can_cut_the_power_at_the_second_fsync() throws Exception {
+    add(new TornTail(2));
+    write(0, "a");
+    file.force();
+    write(1, "b");
+
+    assertThrows(Halted.class, file::force);
+
+    assertEquals("a123456789", text());
+  }
+
   private static final String TORN_WITH_SEED_2 = "0123ab6789";
 
   private byte[] flipped(byte[] bytes) throws IOException {

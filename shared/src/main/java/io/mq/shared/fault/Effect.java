@@ -108,8 +108,28 @@ public sealed interface Effect {
     }
   }
 
-  /** Cuts the power in the middle of the next write: only its first bytes become durable. */
-  record TornTail() implements DiskEffect {}
+  /**
+   * Cuts the power in the middle of the next write: only its first bytes become durable.
+   *
+   * @param atFsync if not 0, cuts it at that fsync instead, counted from 1, before it takes effect
+   */
+  record TornTail(long atFsync) implements DiskEffect {
+    /** Checks the range. */
+    public TornTail {
+      FaultFields.checkRange("atFsync", atFsync, 0, 1_000_000);
+    }
+
+    /** Cuts the power in the next write. */
+    public TornTail() {
+      this(0);
+    }
+
+    /** Leaves out the default, because earlier releases reject a field that they do not know. */
+    @Override
+    public Map<String, Object> parameters() {
+      return atFsync == 0 ? Map.of() : DiskEffect.super.parameters();
+    }
+  }
 
   /** Makes timers run too fast or too slow: at a speed of 2, twice as fast. */
   record ClockDrift(double speed) implements ClockEffect {
@@ -157,7 +177,7 @@ public sealed interface Effect {
     FAIL_FORCE(FailForce.class, in -> new FailForce(in.rate())),
     FULL_DISK(FullDisk.class, _ -> new FullDisk()),
     BIT_FLIP(BitFlip.class, in -> new BitFlip(in.rate())),
-    TORN_TAIL(TornTail.class, _ -> new TornTail()),
+    TORN_TAIL(TornTail.class, in -> new TornTail(in.number("atFsync", 0))),
     CLOCK_DRIFT(ClockDrift.class, in -> new ClockDrift(in.decimal("speed"))),
     CLOCK_JUMP(ClockJump.class, in -> new ClockJump(in.number("jumpMillis")));
 
@@ -236,7 +256,8 @@ public sealed interface Effect {
   default String describe() {
     String parameters =
         switch (this) {
-          case Block _, FullDisk _, TornTail _ -> "";
+          case Block _, FullDisk _ -> "";
+          case TornTail(long atFsync) -> atFsync == 0 ? "" : " at fsync " + atFsync;
           case Delay(long delay, long jitter) -> describe(delay, jitter);
           case SlowForce(long delay, long jitter) -> describe(delay, jitter);
           case Drop(double rate) -> percent(rate);

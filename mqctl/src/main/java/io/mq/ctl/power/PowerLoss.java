@@ -1,0 +1,93 @@
+package io.mq.ctl.power;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What a node lost in a power loss or a failed fsync.
+ *
+ * @param atMillis the time since the epoch
+ * @param cause such as {@code power loss}
+ * @param bytes dropped from all files
+ * @param files the number of files that lost bytes
+ * @param largest the files that lost the most, in that order
+ * @param names how many names in directories were dropped or brought back
+ * @param firstName one of these names, or empty
+ */
+public record PowerLoss(
+    long atMillis,
+    String cause,
+    long bytes,
+    int files,
+    List<File> largest,
+    int names,
+    String firstName) {
+
+  private static final int MAX_LISTED_FILES = 8;
+
+  /**
+   * A file that lost bytes.
+   *
+   * @param name relative to the data folder
+   * @param unsyncedMillis the time since its last sync, or -1 if it was never synced
+   */
+  public record File(String name, long bytes, long unsyncedMillis) {}
+
+  static PowerLoss of(String cause, List<File> files, List<String> names) {
+    return new PowerLoss(
+        System.currentTimeMillis(),
+        cause,
+        files.stream().mapToLong(File::bytes).sum(),
+        files.size(),
+        files.stream()
+            .sorted(Comparator.comparingLong(File::bytes).reversed())
+            .limit(MAX_LISTED_FILES)
+            .toList(),
+        names.size(),
+        names.isEmpty() ? "" : names.getFirst());
+  }
+
+  /** Returns true if all files are as they would be after {@code kill -9}. */
+  public boolean droppedNothing() {
+    return files == 0 && names == 0;
+  }
+
+  /** Returns one or two sentences that say what a node had not synced. */
+  public String describe(String node) {
+    if (droppedNothing()) {
+      return "The " + cause + " of " + node + " dropped nothing.";
+    }
+    String ofNames =
+        "%s had not synced the directory of `%s`; %s undone."
+            .formatted(node, firstName, names == 1 ? "1 name was" : names + " names were");
+    if (files == 0) {
+      return ofNames;
+    }
+    File file = largest.getFirst();
+    String text =
+        "%s had not synced `%s` %s; %s dropped%s."
+            .formatted(
+                node,
+                file.name(),
+                file.unsyncedMillis() < 0
+                    ? "since it started"
+                    : "for " + file.unsyncedMillis() + " ms",
+                size(file.bytes()) + (file.bytes() == 1 ? " was" : " were"),
+                files == 1
+                    ? ""
+                    : ", and %s of %d other %s"
+                        .formatted(
+                            size(bytes - file.bytes()), files - 1, files == 2 ? "file" : "files"));
+    return names == 0 ? text : text + " " + ofNames;
+  }
+
+  private static String size(long bytes) {
+    if (bytes < 1_000) {
+      return bytes + (bytes == 1 ? " byte" : " bytes");
+    }
+    return bytes < 1_000_000
+        ? Math.round(bytes / 1e3) + " kB"
+        : String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
+  }
+}

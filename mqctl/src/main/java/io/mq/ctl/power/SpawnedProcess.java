@@ -1,0 +1,220 @@
+package io.mq.ctl.power;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.io.BufferedOutputStream;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * A child process in a session of its own, started with {@code posix_spawn}.
+ *
+ * <p>A process inherits the seccomp filter of the thread that starts it, and so does a thread.
+ * {@link ProcessBuilder#start} would start a thread of a shared pool, through which the filter
+ * could spread to the rest of this JVM. {@link #spawn} starts nothing but the process.
+ */
+final class SpawnedProcess extends Process {
+
+  /** The newest function that is needed: glibc has it since 2.34. */
+  static final String CLOSE_FROM = "posix_spawn_file_actions_addclosefrom_np";
+
+  /** More than any of the opaque structs of {@code spawn.h} takes. */
+  private static final int STRUCT_BYTES = 1024;
+
+  private static final int SET_SIGNAL_MASK = 0x08;
+  private static final int SET_SESSION = 0x80;
+  private static final int READ_WRITE_FOR_ALL = 0x1b6;
+
+  private final ProcessBuilder builder;
+  private final List<Integer> pipeEnds = new ArrayList<>();
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private OutputStream input = OutputStream.nullOutputStream();
+  private final InputStream[] outputs = {InputStream.nullInputStream(), InputStream.nullInputStream()};
+  private volatile int pid;
+  private volatile int exitValue;
+
+  SpawnedProcess(ProcessBuilder builder) {
+    this.builder = builder;
+  }
+
+  /** Starts the process from the calling thread. */
+  void spawn() throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      long actions = arena.allocate(STRUCT_BYTES, Long.BYTES).address();
+      long attributes = arena.allocate(STRUCT_BYTES, Long.BYTES).address();
+      Linux.call("posix_spawn_file_actions_init", actions);
+      Linux.call("posix_spawnattr_init", attributes);
+      try {
+        Linux.call("posix_spawnattr_setflags", attributes, SET_SIGNAL_MASK | SET_SESSION);
+        prepareFiles(arena, actions);
+        List<String> environment = new ArrayList<>();
+        builder.environment().forEach((name, value) -> environment.add(name + "=" + value));
+        MemorySegment child = arena.allocate(JAVA_INT);
+        String program = builder.command().getFirst();
+        int errno =
+            Linux.call(
+                "posix_spawnp",
+                child.address(),
+                arena.allocateFrom(program).address(),
+                actions,
+                attributes,
+                strings(arena, builder.command()),
+                strings(arena, environment));
+        if (errno != 0) {
+          throw new IOException(
+              "cannot run %s: %s"
+                  .formatted(program, errno == Linux.ENOENT ? "no such file" : "errno " + errno));
+        }
+        pid = child.get(JAVA_INT, 0);
+      } finally {
+        pipeEnds.forEach(end -> Linux.call("close", end));
+        Linux.call("posix_spawn_file_actions_destroy", actions);
+        Linux.call("posix_spawnattr_destroy", attributes);
+      }
+    }
+  }
+
+  private void prepareFiles(Arena arena, long actions) throws IOException {
+    redirect(arena, actions, 0, builder.redirectInput());
+    redirect(arena, actions, 1, builder.redirectOutput());
+    if (builder.redirectErrorStream()) {
+      Linux.call("posix_spawn_file_actions_adddup2", actions, 1, 2);
+    } else {
+      redirect(arena, actions, 2, builder.redirectError());
+    }
+    Linux.call(CLOSE_FROM, actions, 3);
+    if (builder.directory() != null) {
+      long directory = arena.allocateFrom(builder.directory().getPath()).address();
+      Linux.call("posix_spawn_file_actions_addchdir_np", actions, directory);
+    }
+  }
+
+  private void redirect(Arena arena, long actions, int stream, Redirect redirect)
+      throws IOException {
+    if (redirect.file() != null) {
+      int mode = redirect.type() == Redirect.Type.APPEND ? Linux.O_APPEND : Linux.O_TRUNC;
+      int flags = stream == 0 ? 0 : Linux.O_WRONLY | Linux.O_CREAT | mode;
+      long name = arena.allocateFrom(redirect.file().getPath()).address();
+      Linux.call(
+          "posix_spawn_file_actions_addopen", actions, stream, name, flags, READ_WRITE_FOR_ALL);
+    } else if (redirect.type() == Redirect.Type.PIPE) {
+      MemorySegment pipe = arena.allocate(JAVA_INT, 2);
+      Linux.require("pipe2", pipe.address(), Linux.O_CLOEXEC);
+      int reading = pipe.getAtIndex(JAVA_INT, 0);
+      int writing = pipe.getAtIndex(JAVA_INT, 1);
+      pipeEnds.addAll(List.of(reading, writing));
+      if (stream == 0) {
+        input = new BufferedOutputStream(new FileOutputStream("/proc/self/fd/" + writing, true));
+      } else {
+        outputs[stream - 1] = new FileInputStream("/proc/self/fd/" + reading);
+      }
+      Linux.call(
+          "posix_spawn_file_actions_adddup2", actions, stream == 0 ? reading : writing, stream);
+    }
+  }
+
+  private static long strings(Arena arena, List<String> strings) {
+    LongStream pointers = strings.stream().mapToLong(each -> arena.allocateFrom(each).address());
+    return arena
+        .allocateFrom(JAVA_LONG, LongStream.concat(pointers, LongStream.of(0)).toArray())
+        .address();
+  }
+
+  /** Waits for the end of the process and collects its exit value. Call it once. */
+  void reap() {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment status = arena.allocate(JAVA_INT);
+      int result;
+      do {
+        result = Linux.call("waitpid", pid, status.address());
+      } while (result == -Linux.EINTR);
+      int signal = status.get(JAVA_INT, 0) & 0x7f;
+      exitValue = signal == 0 ? status.get(JAVA_INT, 0) >> 8 & 0xff : 128 + signal;
+    } finally {
+      ended.countDown();
+    }
+  }
+
+  @Override
+  public long pid() {
+    return pid;
+  }
+
+  @Override
+  public ProcessHandle toHandle() {
+    return ProcessHandle.of(pid)
+        .filter(_ -> isAlive())
+        .orElseThrow(() -> new IllegalStateException("process " + pid + " has ended"));
+  }
+
+  @Override
+  public Stream<ProcessHandle> descendants() {
+    return ProcessHandle.of(pid).filter(_ -> isAlive()).stream().flatMap(ProcessHandle::descendants);
+  }
+
+  @Override
+  public OutputStream getOutputStream() {
+    return input;
+  }
+
+  @Override
+  public InputStream getInputStream() {
+    return outputs[0];
+  }
+
+  @Override
+  public InputStream getErrorStream() {
+    return outputs[1];
+  }
+
+  @Override
+  public boolean isAlive() {
+    return ended.getCount() > 0;
+  }
+
+  @Override
+  public int waitFor() throws InterruptedException {
+    ended.await();
+    return exitValue;
+  }
+
+  @Override
+  public boolean waitFor(long timeout, TimeUnit unit) throws InterruptedException {
+    return ended.await(timeout, unit);
+  }
+
+  @Override
+  public int exitValue() {
+    if (isAlive()) {
+      throw new IllegalThreadStateException("process " + pid + " has not ended");
+    }
+    return exitValue;
+  }
+
+  @Override
+  public void destroy() {
+    ProcessHandle.of(pid).filter(_ -> isAlive()).ifPresent(ProcessHandle::destroy);
+  }
+
+  /** Kills the whole process group. */
+  @Override
+  public Process destroyForcibly() {
+    if (isAlive()) {
+      Linux.call("kill", -pid, Linux.SIGKILL);
+    }
+    return this;
+  }
+}

@@ -1,0 +1,310 @@
+package io.mq.ctl.power;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.shared.fault.Direction;
+import io.mq.shared.fault.Effect;
+import io.mq.shared.fault.Effect.FailForce;
+import io.mq.shared.fault.Effect.SlowForce;
+import io.mq.shared.fault.Effect.TornTail;
+import io.mq.shared.fault.FaultSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+@EnabledOnOs(OS.LINUX)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class SupervisorIT {
+
+  @TempDir Path root;
+  private Path data;
+  private SupervisedPython program;
+
+  @BeforeEach
+  void createFolder() throws IOException {
+    data = Files.createDirectory(root.resolve("data"));
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    if (program != null) {
+      program.close();
+    }
+  }
+
+  private void start(String... lines) throws IOException {
+    program = new SupervisedPython(data, false);
+    program.run(lines);
+  }
+
+  private void startStrictly(String... lines) throws IOException {
+    program = new SupervisedPython(data, true);
+    program.run(lines);
+  }
+
+  private void inject(Effect effect) {
+    program.faults.add(
+        List.of(
+            new FaultSpec(
+                effect, Direction.BOTH, new TreeSet<>(), new TreeSet<>(), OptionalLong.of(1), 600_000)));
+  }
+
+  /** Returns a text such as {@code a=1 d/b=2}. */
+  private String files() throws IOException {
+    try (Stream<Path> all = Files.walk(data)) {
+      return all.filter(Files::isRegularFile)
+          .sorted()
+          .map(file -> data.relativize(file) + "=" + text(file))
+          .collect(Collectors.joining(" "));
+    }
+  }
+
+  private static String text(Path file) {
+    return assertDoesNotThrow(() -> Files.readString(file));
+  }
+
+  @Test
+  void a_power_loss_says_what_it_dropped() throws Exception {
+    start("put('a', 'kept', True)", "put('b', 'x' * 41000)", "put('a', 'lost')");
+
+    PowerLoss loss = program.losePower();
+
+    assertEquals("a=kept b=", files());
+    assertEquals(
+        "n1 had not synced `b` since it started; 41 kB were dropped, and 4 bytes of 1 other file.",
+        loss.describe("n1"));
+    assertEquals(137, program.process.waitFor());
+    assertEquals(1, program.supervisor.record(0).syncs().getFirst().count());
+    assertTrue(program.supervisor.losePower(OptionalLong.empty()).isEmpty());
+  }
+
+  @Test
+  void a_power_loss_after_a_sync_drops_nothing() throws Exception {
+    start("put('new', 'kept', True)", "rename('new', 'a')");
+
+    assertEquals("The power loss of n1 dropped nothing.", program.losePower().describe("n1"));
+    assertEquals("a=kept", files());
+  }
+
+  @Test
+  void files_outside_the_data_folder_are_never_touched() throws Exception {
+    start(
+        "put('../plain', '1')",
+        "symlink('../target', 'symbolic'); put('symbolic', '2')",
+        "put('../linked', ''); link('../linked', 'hard'); put('hard', '3')",
+        "put('moved', '4'); rename('moved', '../moved')",
+        "mkdir('../data2'); put('../data2/f', '5')");
+
+    assertTrue(program.losePower().droppedNothing());
+
+    assertEquals(
+        "12345",
+        Stream.of("plain", "target", "linked", "moved", "data2/f")
+            .map(name -> text(root.resolve(name)))
+            .collect(Collectors.joining()));
+  }
+
+  @Test
+  void unsynced_data_survives_a_kill_but_not_a_later_power_loss() throws Exception {
+    start("put('a', 'lost')");
+    program.process.destroyForcibly().waitFor();
+    program.start();
+    program.run("assert path.getsize('a') == 4");
+
+    program.losePower();
+
+    assertEquals("a=", files());
+  }
+
+  @Test
+  void what_a_user_changes_while_the_node_is_down_is_kept() throws Exception {
+    start("put('a', 'old')");
+    program.process.destroyForcibly().waitFor();
+    Files.writeString(data.resolve("a"), "edited");
+    program.start();
+    program.run("pass");
+
+    program.losePower();
+
+    assertEquals("a=edited", files());
+  }
+
+  @Test
+  void a_daemon_that_has_left_the_process_tree_loses_its_power_too() throws Exception {
+    start(
+        "import time; r, w = pipe()",
+        "waitpid(fork() or _exit(fork() and 0 or (setsid(), put('../pid', str(getpid())),"
+            + " put('a', 'lost'), write(w, b'.'), time.sleep(100)) and 0), WNOHANG)",
+        "read(r, 1)");
+
+    program.losePower();
+
+    assertTrue(new Caller(Long.parseLong(text(root.resolve("pid")))).hasEnded());
+    assertEquals("a=", files());
+  }
+
+  @Test
+  void programs_are_told_that_io_uring_does_not_exist() throws Exception {
+    start("assert libc.syscall(425, 1, 0) == -1 and ctypes.get_errno() == errno.ENOSYS");
+
+    assertTrue(program.log.getFirst().startsWith("io_uring would bypass"), program.log.toString());
+  }
+
+  @Test
+  void a_mapping_that_is_too_large_to_follow_is_kept_and_reported() throws Exception {
+    Files.write(data.resolve("big"), new byte[17 << 20]);
+    start("m = mmap.mmap(open('big', O_RDWR), 0); m[0] = 1");
+
+    assertTrue(program.losePower().droppedNothing());
+
+    assertEquals(1, Files.readAllBytes(data.resolve("big"))[0]);
+    assertEquals(
+        "it maps more than 16 MiB of `big` for writing",
+        program.supervisor.record(0).unmodelled().getFirst());
+  }
+
+  @Test
+  void the_oldest_files_count_as_synced_when_there_are_too_many() throws Exception {
+    start("for i in range(%d): put(str(i), 'x')".formatted(PageCache.MAX_FILES + 1));
+
+    assertEquals(PageCache.MAX_FILES, program.losePower().files());
+    assertEquals("x", text(data.resolve("0")));
+  }
+
+  @Test
+  void a_failed_fsync_loses_its_pages_and_is_reported_to_each_descriptor_once() throws Exception {
+    start(
+        "put('a', 'old', True)", "one = open('a', O_RDWR); two = open('a', O_RDWR)", "write(one, b'new')");
+    inject(new FailForce(1));
+
+    assertEquals("EIO", program.attempt("fsync(one)"));
+    program.run("put('../other', 'x', True)");
+    program.faults.clearAll();
+
+    program.run("fsync(one)");
+    assertEquals("EIO", program.attempt("fsync(two)"));
+    program.run("fsync(two)");
+    assertEquals("a=old", files());
+  }
+
+  @Test
+  void a_slow_fsync_has_synced_nothing_until_it_returns() throws Exception {
+    inject(startWithSlowDisk());
+    program.send("put('a', 'lost', True)");
+    while (!files().equals("a=lost")) {
+      Thread.sleep(5);
+    }
+
+    program.losePower();
+
+    assertNull(program.answer());
+    assertEquals("a=", files());
+  }
+
+  @Test
+  void a_slow_fsync_returns_when_the_fault_ends() throws Exception {
+    inject(startWithSlowDisk());
+    program.send("put('a', 'kept', True)");
+    program.faults.clearAll();
+
+    assertEquals("ok", program.answer());
+    assertTrue(program.losePower().droppedNothing());
+  }
+
+  private Effect startWithSlowDisk() throws IOException {
+    start("pass");
+    return new SlowForce(60_000, 0);
+  }
+
+  @Test
+  void a_torn_tail_leaves_the_start_of_a_write() throws Exception {
+    start("put('a', '01', True)");
+    inject(new TornTail());
+
+    assertNull(program.attempt("put('a', '23456789')"));
+
+    PowerLoss loss = program.supervisor.record(0).losses().getFirst();
+    assertEquals("a=0123456789".substring(0, 12 - (int) loss.bytes()), files());
+    assertTrue(loss.bytes() > 0 && loss.bytes() < 8, loss.toString());
+    assertTrue(program.faults.isEmpty());
+  }
+
+  @Test
+  void a_torn_tail_can_wait_for_the_third_fsync() throws Exception {
+    start("pass");
+    inject(new TornTail(3));
+    program.run("put('a', '1', True)", "put('a', '2', True)");
+
+    assertNull(program.attempt("put('a', '3', True)"));
+
+    assertEquals("power loss at an fsync", program.supervisor.record(0).losses().getFirst().cause());
+    assertTrue(files().matches("a=123?"), files());
+  }
+
+  @Test
+  void strict_mode_drops_names_whose_directory_was_not_synced() throws Exception {
+    startStrictly(
+        "mkdir('d'); put('d/kept', '1', True); sync_dir('d'); sync_dir('.')",
+        "put('d/lost', '2', True)",
+        "mkdir('e'); put('e/lost', '3', True); sync_dir('e')");
+
+    PowerLoss loss = program.losePower();
+
+    assertEquals("d/kept=1", files());
+    assertFalse(Files.exists(data.resolve("e")));
+    assertEquals(
+        "n1 had not synced the directory of `d/lost`; 2 names were undone.", loss.describe("n1"));
+  }
+
+  @Test
+  void strict_mode_brings_back_what_was_renamed_replaced_or_deleted() throws Exception {
+    startStrictly(
+        "for n in 'abcd': put(n, n, True)",
+        "sync_dir('.')",
+        "put('new', 'new', True); rename('new', 'a')",
+        "rename('b', 't'); rename('c', 'b'); rename('t', 'c')",
+        "link('d', 'e'); unlink('d')");
+
+    program.losePower();
+
+    assertEquals("a=a b=b c=c d=d", files());
+  }
+
+  @Test
+  void strict_mode_never_loses_a_file_between_two_directories() throws Exception {
+    startStrictly(
+        "mkdir('d'); put('a', '1', True); sync_dir('.')", "rename('a', 'd/a'); sync_dir('.')");
+
+    program.losePower();
+
+    assertEquals("d/a=1", files());
+  }
+
+  @Test
+  void a_program_that_does_not_exist_is_named() throws Exception {
+    start("pass");
+
+    IOException e =
+        assertThrows(
+            IOException.class, () -> program.supervisor.start(new ProcessBuilder("/no/such")));
+
+    assertEquals("cannot run /no/such: no such file", e.getMessage());
+  }
+}
