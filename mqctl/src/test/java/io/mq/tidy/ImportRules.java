@@ -104,7 +104,10 @@ final class ImportRules {
           headless("io.mq.ctl.fault"),
           headless("io.mq.ctl.trigger"),
           headless("io.mq.ctl.proxy"),
-          new Rule("io.mq.ctl.proxy", List.of(), List.of("io\\.mq\\.ctl\\.(?!proxy\\.).*")),
+          new Rule(
+              "io.mq.ctl.proxy", List.of(), List.of("io\\.mq\\.ctl\\.(?!proxy\\.|power\\.).*")),
+          headless("io.mq.ctl.power"),
+          new Rule("io.mq.ctl.power", List.of(), List.of("io\\.mq\\.ctl\\.(?!power\\.).*")),
           headless("io.mq.ctl.doctor"),
           new Rule(
               "io.mq.ctl.doctor",

@@ -3,9 +3,11 @@ package io.mq.ctl.cli;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.NodeSelector;
+import io.mq.ctl.cluster.ProgramDisks;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Link;
 import io.mq.ctl.fault.Shape;
+import io.mq.ctl.power.FileDamage;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.Durations;
 import io.mq.shared.fault.Effect;
@@ -80,7 +82,8 @@ final class FaultAddCommand extends CommandGroup {
   private enum Unit {
     TIME,
     RATE,
-    BYTES;
+    BYTES,
+    N;
 
     /** Returns the value as in the JSON of an effect. */
     Object parse(String option, String text) throws ConfigException {
@@ -90,7 +93,7 @@ final class FaultAddCommand extends CommandGroup {
               text.startsWith("-")
                   ? -Durations.parseMillis(text.substring(1))
                   : Durations.parseMillis(text);
-          case BYTES -> Long.parseLong(text);
+          case BYTES, N -> Long.parseLong(text);
           case RATE ->
               text.endsWith("%")
                   ? Double.parseDouble(text.substring(0, text.length() - 1)) / 100
@@ -165,7 +168,16 @@ final class FaultAddCommand extends CommandGroup {
               "Flip bits in some writes, which the next start detects",
               "n2 --rate 1%%",
               rate("1%", "Share of writes to damage")),
-          new Kind(Effect.Type.TORN_TAIL, "Cut the power in the middle of the next write", "n2"),
+          new Kind(
+              Effect.Type.TORN_TAIL,
+              "Cut the power in the middle of the next write",
+              "n2",
+              new Parameter(
+                  "--at-fsync",
+                  "atFsync",
+                  Unit.N,
+                  "0",
+                  "Cut it at the Nth fsync instead, if not 0")),
           new Kind(
               Effect.Type.CLOCK_DRIFT,
               "Make timers run too fast or too slow",
@@ -202,7 +214,7 @@ final class FaultAddCommand extends CommandGroup {
       }
       add.addSubcommand(kind.type().toString(), spec);
     }
-    return add;
+    return add.addSubcommand(new Truncate());
   }
 
   /** The options that all kinds of faults have. */
@@ -260,11 +272,46 @@ final class FaultAddCommand extends CommandGroup {
       Effect effect = effect();
       Cluster cluster = cluster();
       List<NodeId> selected = select(cluster, nodes);
+      if (kind.type() == Effect.Type.BIT_FLIP && cluster.state().program().isPresent()) {
+        return damage(this, cluster, selected, FileDamage.BIT_FLIP, seed);
+      }
       return inject(
           cluster.state(),
           FaultPlan.ofNodes(effect, selected, options(Set.of())),
           "Injected " + effect.describe() + " on " + names(selected));
     }
+  }
+
+  @Command(
+      name = "truncate",
+      description = {
+        "Cut off the end of a file of a stopped node",
+        "",
+        "For other programs than mqnode. The field damage of the cluster file says",
+        "which files it may choose."
+      },
+      footer = "  mqctl fault add truncate n2 --seed 1")
+  private static final class Truncate extends NodesCommand {
+
+    @Option(
+        names = "--seed",
+        paramLabel = "NUMBER",
+        description = "Seed of random choices (default: random)")
+    Long seed;
+
+    @Override
+    ExitCode run(Cluster cluster, List<NodeId> selected) {
+      return damage(this, cluster, selected, FileDamage.TRUNCATE, seed);
+    }
+  }
+
+  private static ExitCode damage(
+      BaseCommand command, Cluster cluster, List<NodeId> nodes, FileDamage damage, Long seed) {
+    RandomGenerator random = seed == null ? new SplittableRandom() : new SplittableRandom(seed);
+    new ProgramDisks(cluster)
+        .damage(nodes, damage, random)
+        .forEach((node, what) -> command.note(node + " " + what + "."));
+    return ExitCode.OK;
   }
 
   /** A fault of the messages between nodes. */

@@ -1,12 +1,15 @@
 package io.mq.ctl.cli;
 
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.NodeHealth;
+import io.mq.ctl.cluster.ProgramDisks;
 import io.mq.ctl.cluster.Threads;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -109,9 +112,26 @@ final class NodeCommands extends CommandGroup {
       },
       footer = {"  mqctl power-loss n2", "  mqctl power-loss all"})
   static final class PowerLoss extends NodesCommand {
+
+    @Option(
+        names = "--seed",
+        paramLabel = "NUMBER",
+        description = "Discard only a random part, for other programs than mqnode")
+    Long seed;
+
     @Override
     ExitCode run(Cluster cluster, List<NodeId> selected) {
-      return report("Cut the power of", selected, cluster.losePower(selected));
+      if (cluster.state().program().isEmpty()) {
+        if (seed != null) {
+          throw ClusterException.usage("mqnode always discards all unsynced data; omit --seed.");
+        }
+        return report("Cut the power of", selected, cluster.losePower(selected));
+      }
+      OptionalLong part = seed == null ? OptionalLong.empty() : OptionalLong.of(seed);
+      var losses = new ProgramDisks(cluster).losePower(selected, part);
+      ExitCode result = report("Cut the power of", selected, List.copyOf(losses.keySet()));
+      losses.forEach((node, loss) -> note(loss.describe(node.toString())));
+      return result;
     }
   }
 

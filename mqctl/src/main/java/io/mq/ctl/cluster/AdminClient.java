@@ -263,8 +263,7 @@ public final class AdminClient implements AutoCloseable {
     return node.proxiedAdminUrl().isEmpty() && host.state(node) == RunState.PAUSED;
   }
 
-  private JsonObject exchange(NodeRecord node, HttpRequest call, int timeoutMillis)
-      throws IOException {
+  JsonObject exchange(NodeRecord node, HttpRequest call, int timeoutMillis) throws IOException {
     HttpResponse answer =
         http.send(node.adminUrl(), call.with("Authorization", "Bearer " + token), timeoutMillis);
     if (!answer.isSuccess()) {

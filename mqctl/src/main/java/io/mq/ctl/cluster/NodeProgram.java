@@ -48,6 +48,9 @@ public interface NodeProgram {
     command.addAll(command(folder, state, node));
     Map<String, String> variables = new LinkedHashMap<>(secrets(state));
     variables.putAll(environment(state, node));
+    if (ProgramDisks.settings(state).isSupervised()) {
+      return ProgramDisks.start(folder, state, node, command, variables);
+    }
     return DetachedProcess.start(
         node.id().toString(),
         command,
@@ -65,6 +68,9 @@ public interface NodeProgram {
   static NodeProgram find(Map<String, String> environment, Optional<OtherProgram> other) {
     if (other.isPresent()) {
       Needs.requireFiles(other.get(), environment);
+      if (other.get().disks().isSupervised()) {
+        ProgramDisks.requireMeans();
+      }
       return new Other(other.get());
     }
     String named = environment.getOrDefault("MQNODE", "");

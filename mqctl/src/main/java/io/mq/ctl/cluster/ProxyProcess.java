@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.ProcessIdentity.Signal;
+import io.mq.ctl.power.Supervisor;
 import io.mq.ctl.proxy.ProxyConfig;
 import io.mq.ctl.proxy.Sockets;
 import io.mq.shared.config.OtherProgram.PeerPort;
@@ -20,7 +21,9 @@ final class ProxyProcess {
   private static final int LOG_LINES = 4;
 
   /** Delays buffer up to 64 MiB, and each direction of a connection up to 256 KiB. */
-  private static final String JAVA_OPTIONS = "-Xms16m -Xmx192m -XX:+ExitOnOutOfMemoryError";
+  private static final long HEAP_MIB = 192;
+
+  private static final String JAVA_OPTIONS = "-Xms16m -Xmx%dm -XX:+ExitOnOutOfMemoryError";
 
   private static final String NEEDS_LINUX =
       "they need Linux, whose /proc tells which node has opened a connection";
@@ -48,7 +51,7 @@ final class ProxyProcess {
                 NodeProgram.installed("mqctl").toString(),
                 "proxies",
                 folder.proxyConfigFile().toString()),
-            Map.of("MQ_JAVA_OPTS", JAVA_OPTIONS),
+            Map.of("MQ_JAVA_OPTS", JAVA_OPTIONS.formatted(heapMib(state))),
             folder.path(),
             folder.proxyLogFile());
     folder.save(state.withProxies(Optional.of(process)));
@@ -66,6 +69,11 @@ final class ProxyProcess {
                   process.isAlive() ? "did not start in time" : "exited during startup",
                   String.join("\n  ", log.tail(offset, LOG_LINES))));
     }
+  }
+
+  private static long heapMib(ClusterState state) {
+    int supervisors = ProgramDisks.settings(state).isSupervised() ? state.nodes().size() : 0;
+    return HEAP_MIB + supervisors * 2 * (Supervisor.MAX_MEMORY_BYTES >> 20);
   }
 
   private static ProxyConfig config(ClusterFolder folder, ClusterState state) {

@@ -171,8 +171,8 @@ final class CallDecoder {
     int mode = (int) arg(1) & ~FALLOC_KEEP_SIZE;
     if (call == Syscall.FTRUNCATE) {
       truncate(file.path(), arg(1));
-    } else if (mode == 0) {
-      calls.add(new Resize(file, Long.MAX_VALUE));
+    } else if (mode == 0 && arg(2) >= 0) {
+      calls.add(new Resize(file, Math.max(file.size(), end(arg(2), arg(3)))));
     } else if ((mode == FALLOC_PUNCH_HOLE || mode == FALLOC_ZERO_RANGE) && arg(2) >= 0) {
       calls.add(new Write(file, arg(2), end(arg(2), arg(3)), List.of()));
     } else {

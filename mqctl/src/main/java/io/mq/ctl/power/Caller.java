@@ -149,7 +149,8 @@ final class Caller {
     if (!own.equals(name)) {
       return proc.resolve(own);
     }
-    String start = name.startsWith("/") ? "root" : directory == AT_FDCWD ? "cwd" : "fd/" + directory;
+    String start =
+        name.startsWith("/") ? "root" : directory == AT_FDCWD ? "cwd" : "fd/" + directory;
     return Path.of(proc.toString(), start, name);
   }
 

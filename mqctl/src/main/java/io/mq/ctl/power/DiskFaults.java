@@ -1,11 +1,16 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.power.DiskRecord.Hits;
 import io.mq.shared.fault.ActiveFault;
+import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.DiskEffect;
 import io.mq.shared.fault.Effect.FailForce;
+import io.mq.shared.fault.Effect.FullDisk;
 import io.mq.shared.fault.Effect.SlowForce;
 import io.mq.shared.fault.Effect.TornTail;
 import io.mq.shared.fault.FaultTable;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
@@ -25,6 +30,7 @@ final class DiskFaults {
 
   private final FaultTable table;
   private final Map<ActiveFault, State> states = new WeakHashMap<>();
+  private final Map<Effect.Type, Long> hits = new EnumMap<>(Effect.Type.class);
 
   DiskFaults(FaultTable table) {
     this.table = table;
@@ -32,6 +38,21 @@ final class DiskFaults {
 
   private State state(ActiveFault fault) {
     return states.computeIfAbsent(fault, State::new);
+  }
+
+  /** Counts a call that an effect has affected. */
+  void count(Effect.Type effect) {
+    hits.merge(effect, 1L, Long::sum);
+  }
+
+  List<Hits> hits() {
+    return hits.entrySet().stream()
+        .map(each -> new Hits(each.getKey().toString(), each.getValue()))
+        .toList();
+  }
+
+  boolean isFull() {
+    return !table.withEffect(FullDisk.class).isEmpty();
   }
 
   boolean isSlow() {

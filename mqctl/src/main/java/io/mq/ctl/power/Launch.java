@@ -48,7 +48,10 @@ final class Launch {
    * @param onEnd runs when the first process has ended
    */
   Process start(
-      Architecture architecture, boolean withNames, BiConsumer<Launch, Held> handler, Runnable onEnd)
+      Architecture architecture,
+      boolean withNames,
+      BiConsumer<Launch, Held> handler,
+      Runnable onEnd)
       throws IOException {
     Thread.ofPlatform().daemon().name("supervisor").start(() -> serve(handler));
     // Only platform threads wait for the filtered one: waking a virtual thread can start a thread.

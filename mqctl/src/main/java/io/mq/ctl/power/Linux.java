@@ -26,6 +26,7 @@ final class Linux {
   static final int EINTR = 4;
   static final int EIO = 5;
   static final int EINVAL = 22;
+  static final int ENOSPC = 28;
   static final int ENOSYS = 38;
   static final int SIGKILL = 9;
   static final int O_ACCMODE = 3;
@@ -42,7 +43,8 @@ final class Linux {
   private static final int ARGUMENTS = 6;
   private static final Linker LINKER = Linker.nativeLinker();
   private static final MemoryLayout STATE = Linker.Option.captureStateLayout();
-  private static final long ERRNO = STATE.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
+  private static final long ERRNO =
+      STATE.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
   private static final Map<String, MemorySegment> FUNCTIONS = new ConcurrentHashMap<>();
   private static final MethodHandle CALL =
       LINKER.downcallHandle(

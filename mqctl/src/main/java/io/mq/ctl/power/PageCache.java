@@ -93,7 +93,9 @@ final class PageCache {
     change(file, model -> model.beforeResize(size));
   }
 
-  /** Stores to memory cannot be seen, so a mapped part counts as about to be written at all times. */
+  /**
+   * Stores to memory cannot be seen, so a mapped part counts as about to be written at all times.
+   */
   void beforeMap(Target file, long from, long to) throws IOException {
     Entry entry = follow(file);
     if (entry != null) {

@@ -42,7 +42,8 @@ public final class Requirements {
 
   private static Optional<String> missingOnLinux() {
     if (!Linux.has(SpawnedProcess.CLOSE_FROM)) {
-      return Optional.of(NEED + "glibc 2.34 or later, but the C library lacks " + SpawnedProcess.CLOSE_FROM);
+      return Optional.of(
+          NEED + "glibc 2.34 or later, but the C library lacks " + SpawnedProcess.CLOSE_FROM);
     }
     return hasOwnProc()
         ? Optional.empty()

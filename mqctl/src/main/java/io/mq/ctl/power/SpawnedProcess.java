@@ -42,7 +42,9 @@ final class SpawnedProcess extends Process {
   private final List<Integer> pipeEnds = new ArrayList<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private OutputStream input = OutputStream.nullOutputStream();
-  private final InputStream[] outputs = {InputStream.nullInputStream(), InputStream.nullInputStream()};
+  private final InputStream[] outputs = {
+    InputStream.nullInputStream(), InputStream.nullInputStream()
+  };
   private volatile int pid;
   private volatile int exitValue;
 
@@ -162,7 +164,8 @@ final class SpawnedProcess extends Process {
 
   @Override
   public Stream<ProcessHandle> descendants() {
-    return ProcessHandle.of(pid).filter(_ -> isAlive()).stream().flatMap(ProcessHandle::descendants);
+    return ProcessHandle.of(pid).filter(_ -> isAlive()).stream()
+        .flatMap(ProcessHandle::descendants);
   }
 
   @Override

@@ -13,10 +13,12 @@ import io.mq.ctl.power.FileCall.Target;
 import io.mq.ctl.power.FileCall.Write;
 import io.mq.ctl.power.Listener.Held;
 import io.mq.ctl.power.Syscall.Architecture;
+import io.mq.shared.fault.Effect;
+import io.mq.shared.fault.Effect.BitFlip;
+import io.mq.shared.fault.Effect.DiskEffect;
 import io.mq.shared.fault.FaultTable;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -104,6 +106,11 @@ public final class Supervisor implements AutoCloseable {
     var _ = timer.scheduleWithFixedDelay(() -> tidy(cache::forgetDeleted), 1, 1, TimeUnit.SECONDS);
   }
 
+  /** Returns true for the effects that a supervisor injects. */
+  public static boolean injects(Effect effect) {
+    return effect instanceof DiskEffect && !(effect instanceof BitFlip);
+  }
+
   /** Starts the program as {@link ProcessBuilder#start} would, in a session of its own. */
   public Process start(ProcessBuilder builder) throws IOException {
     Launch launch = new Launch(builder);
@@ -166,6 +173,7 @@ public final class Supervisor implements AutoCloseable {
     return new DiskRecord(
         syncs.stream().filter(each -> each.atMillis() >= sinceMillis).toList(),
         losses.stream().filter(each -> each.atMillis() >= sinceMillis).toList(),
+        faults.hits(),
         List.copyOf(unmodelled));
   }
 
@@ -201,8 +209,14 @@ public final class Supervisor implements AutoCloseable {
       throws IOException {
     for (FileCall call : calls) {
       if (call instanceof AsynchronousIo(String name)) {
-        log.accept(name + " would bypass the supervisor, so the program is told that Linux lacks it");
+        log.accept(
+            name + " would bypass the supervisor, so the program is told that Linux lacks it");
         launch.listener().fail(held, Linux.ENOSYS);
+        return true;
+      }
+      if (faults.isFull() && grows(call)) {
+        faults.count(Effect.Type.FULL_DISK);
+        launch.listener().fail(held, Linux.ENOSPC);
         return true;
       }
       if (call instanceof Write write && cache.contains(write.file())) {
@@ -214,15 +228,18 @@ public final class Supervisor implements AutoCloseable {
       if (call instanceof SyncAll || (call instanceof Sync sync && cache.contains(sync.file()))) {
         long delayMillis = mayDelay ? faults.syncDelayMillis() : 0;
         if (delayMillis > 0) {
+          faults.count(Effect.Type.SLOW_FORCE);
           delay(launch, held, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis));
           return true;
         }
         Optional<RandomGenerator> part = faults.cutsPowerAtSync();
         if (part.isPresent()) {
+          faults.count(Effect.Type.TORN_TAIL);
           cut("power loss at an fsync", part, List::of);
           return true;
         }
         if (call instanceof Sync sync && fails(held, sync)) {
+          faults.count(Effect.Type.FAIL_FORCE);
           launch.listener().fail(held, Linux.EIO);
           return true;
         }
@@ -230,6 +247,14 @@ public final class Supervisor implements AutoCloseable {
       }
     }
     return false;
+  }
+
+  private boolean grows(FileCall call) throws IOException {
+    return switch (call) {
+      case Write(Target file, _, long to, _) -> to > file.size() && cache.contains(file);
+      case Resize(Target file, long size) -> size > file.size() && cache.contains(file);
+      default -> false;
+    };
   }
 
   private void follow(Held held, FileCall call) throws IOException {
@@ -324,6 +349,7 @@ public final class Supervisor implements AutoCloseable {
         return false;
       }
       byte[] start = new Caller(held.thread()).gather(write.source(), (int) kept);
+      faults.count(Effect.Type.TORN_TAIL);
       cut("torn write", Optional.empty(), () -> cache.tear(write, file, start));
       return true;
     }
@@ -367,7 +393,10 @@ public final class Supervisor implements AutoCloseable {
         if (mapping.isWritable()
             && path.startsWith(folder)
             && Caller.target(path).filter(file -> !cache.followsMapping(file)).isPresent()) {
-          note("it writes `" + folder.relativize(path) + "` through a mapping that was not followed");
+          note(
+              "it writes `"
+                  + folder.relativize(path)
+                  + "` through a mapping that was not followed");
         }
       }
     } catch (IOException | InvalidPathException e) {

@@ -2,9 +2,12 @@ package io.mq.ctl.proxy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.mq.ctl.power.PowerLoss;
+import io.mq.ctl.power.Supervisor;
 import io.mq.ctl.proxy.ProxiedNode.Status;
 import io.mq.shared.fault.FaultJson;
 import io.mq.shared.fault.FaultJson.Renewal;
+import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -16,13 +19,16 @@ import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Serves the admin API of mqnode on behalf of nodes that run another program: {@code
- * /n1/admin/state}, {@code /n1/admin/faults} and {@code /n1/admin/events}.
+ * /n1/admin/state}, {@code /n1/admin/faults} and {@code /n1/admin/events}. Nodes under a supervisor
+ * also have {@code start}, {@code power-loss}, {@code sync} and {@code disk}.
  */
 final class AdminServer implements AutoCloseable {
 
@@ -37,14 +43,17 @@ final class AdminServer implements AutoCloseable {
   private final String noNetworkFaults;
   private final Map<String, ProxiedNode> nodes = new LinkedHashMap<>();
   private final LinkFaults faults;
+  private final SupervisedDisks disks;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final HttpServer server;
 
-  AdminServer(ProxyConfig plan, List<ProxiedNode> proxied, LinkFaults faults) throws IOException {
+  AdminServer(ProxyConfig plan, List<ProxiedNode> proxied, LinkFaults faults, SupervisedDisks disks)
+      throws IOException {
     token = "Bearer " + plan.token();
     noNetworkFaults = plan.noNetworkFaults();
     proxied.forEach(each -> nodes.put(each.id().toString(), each));
     this.faults = faults;
+    this.disks = disks;
     InetAddress address = InetAddress.getLoopbackAddress();
     server = HttpServer.create(new InetSocketAddress(address, plan.controlPort()), 0);
     server.setExecutor(threads);
@@ -81,6 +90,19 @@ final class AdminServer implements AutoCloseable {
         }
         case "DELETE faults" ->
             answer(exchange, clearFaults(node, exchange.getRequestURI().getQuery()));
+        case "POST start" -> respond(exchange, 200, Map.of("pid", disks.start(node.id())));
+        case "POST power-loss" -> {
+          Optional<PowerLoss> loss = supervisor(node).losePower(number(exchange, "seed"));
+          respond(exchange, 200, loss.map(Json::fields).orElse(Map.of()));
+        }
+        case "POST sync" -> {
+          supervisor(node).sync();
+          respond(exchange, 200, Map.of());
+        }
+        case "GET disk" -> {
+          long since = number(exchange, "since").orElse(0);
+          respond(exchange, 200, Json.fields(supervisor(node).record(since)));
+        }
         default -> throw new Refusal(409, "nodes that run another program do not support this");
       }
     } catch (Refusal e) {
@@ -88,6 +110,28 @@ final class AdminServer implements AutoCloseable {
     } catch (IllegalArgumentException | IOException e) {
       respond(exchange, 400, Map.of("detail", String.valueOf(e.getMessage())));
     }
+  }
+
+  private Supervisor supervisor(ProxiedNode node) throws Refusal {
+    return disks
+        .of(node.id())
+        .orElseThrow(
+            () ->
+                new Refusal(
+                    409,
+                    "faults of the disk need a cluster that was created with disk_faults: true in"
+                        + " its file"));
+  }
+
+  /** Returns the only parameter of a request, if it has one. */
+  private static OptionalLong number(HttpExchange exchange, String name) throws Refusal {
+    String query = exchange.getRequestURI().getQuery();
+    if (query != null && !query.matches(name + "=-?[0-9]+")) {
+      throw new Refusal(400, "the only parameter is the number " + name + "; got " + query);
+    }
+    return query == null
+        ? OptionalLong.empty()
+        : OptionalLong.of(Long.parseLong(query.substring(name.length() + 1)));
   }
 
   private boolean isAuthorized(String header) {
@@ -114,6 +158,11 @@ final class AdminServer implements AutoCloseable {
   }
 
   private List<FaultView> addFaults(ProxiedNode node, String request) throws IOException, Refusal {
+    List<FaultSpec> specs = FaultJson.readRequest(request);
+    if (specs.stream().allMatch(spec -> Supervisor.injects(spec.effect()))) {
+      var _ = supervisor(node);
+      return faults.of(node.id()).add(specs);
+    }
     if (noNetworkFaults != null) {
       throw new Refusal(409, "network faults are impossible: " + noNetworkFaults);
     }
@@ -123,7 +172,7 @@ final class AdminServer implements AutoCloseable {
           "no traffic between the nodes passes the proxies, so the fault would have no effect;"
               + " mqctl doctor -f FILE finds the right peers_dial");
     }
-    return faults.add(node.id(), FaultJson.readRequest(request));
+    return faults.add(node.id(), specs);
   }
 
   /** Clears the fault {@code ?id=f1}, or all. */

@@ -21,6 +21,7 @@ public final class ProxyServer implements AutoCloseable {
   private final List<ProxiedNode> nodes = new ArrayList<>();
   private final List<LinkProxy> links = new ArrayList<>();
   private LinkFaults faults;
+  private SupervisedDisks disks;
   private AdminServer admin;
   private Thread bypassWatch;
 
@@ -57,7 +58,8 @@ public final class ProxyServer implements AutoCloseable {
                         line ->
                             log.accept("client for the status of " + node.id() + ": " + line))));
       }
-      server.admin = new AdminServer(plan, server.nodes, server.faults);
+      server.disks = new SupervisedDisks(plan.nodes(), server.faults, server::logFault);
+      server.admin = new AdminServer(plan, server.nodes, server.faults, server.disks);
       if (!plan.client().isEmpty()) {
         server.bypassWatch =
             Thread.ofPlatform()
@@ -102,6 +104,9 @@ public final class ProxyServer implements AutoCloseable {
   public void close() throws IOException {
     if (admin != null) {
       admin.close();
+    }
+    if (disks != null) {
+      disks.close();
     }
     if (bypassWatch != null) {
       bypassWatch.interrupt();

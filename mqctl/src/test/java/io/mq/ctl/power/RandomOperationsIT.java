@@ -148,7 +148,9 @@ final class RandomOperationsIT {
       call(
           "O_RDWR",
           "m = mmap.mmap(fd, 0); m[at:at + len(b)] = b; "
-              + (isSynced ? "m.flush(at // mmap.PAGESIZE * mmap.PAGESIZE, at % mmap.PAGESIZE + len(b)); " : "")
+              + (isSynced
+                  ? "m.flush(at // mmap.PAGESIZE * mmap.PAGESIZE, at % mmap.PAGESIZE + len(b)); "
+                  : "")
               + "m.close()");
       file.write(at, bytes);
       if (isSynced) {
@@ -162,7 +164,9 @@ final class RandomOperationsIT {
       call("O_RDONLY", oneOf("sync()", "libc.syncfs(fd)"));
       promises.values().forEach(Promise::sync);
     } else {
-      call("O_RDONLY", oneOf("fsync(fd)", "fdatasync(fd)", "waitpid(fork() or _exit(fsync(fd) or 0), 0)"));
+      call(
+          "O_RDONLY",
+          oneOf("fsync(fd)", "fdatasync(fd)", "waitpid(fork() or _exit(fsync(fd) or 0), 0)"));
       file.sync();
     }
   }

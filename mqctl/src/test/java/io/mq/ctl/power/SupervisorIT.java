@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.FailForce;
+import io.mq.shared.fault.Effect.FullDisk;
 import io.mq.shared.fault.Effect.SlowForce;
 import io.mq.shared.fault.Effect.TornTail;
 import io.mq.shared.fault.FaultSpec;
@@ -63,7 +64,12 @@ final class SupervisorIT {
     program.faults.add(
         List.of(
             new FaultSpec(
-                effect, Direction.BOTH, new TreeSet<>(), new TreeSet<>(), OptionalLong.of(1), 600_000)));
+                effect,
+                Direction.BOTH,
+                new TreeSet<>(),
+                new TreeSet<>(),
+                OptionalLong.of(1),
+                600_000)));
   }
 
   /** Returns a text such as {@code a=1 d/b=2}. */
@@ -191,7 +197,9 @@ final class SupervisorIT {
   @Test
   void a_failed_fsync_loses_its_pages_and_is_reported_to_each_descriptor_once() throws Exception {
     start(
-        "put('a', 'old', True)", "one = open('a', O_RDWR); two = open('a', O_RDWR)", "write(one, b'new')");
+        "put('a', 'old', True)",
+        "one = open('a', O_RDWR); two = open('a', O_RDWR)",
+        "write(one, b'new')");
     inject(new FailForce(1));
 
     assertEquals("EIO", program.attempt("fsync(one)"));
@@ -234,6 +242,19 @@ final class SupervisorIT {
   }
 
   @Test
+  void on_a_full_disk_files_can_be_overwritten_but_not_grow() throws Exception {
+    start("put('a', 'old')");
+    inject(new FullDisk());
+
+    assertEquals("ENOSPC", program.attempt("put('a', 'more')"));
+    assertEquals("ENOSPC", program.attempt("posix_fallocate(open('a', O_WRONLY), 0, 9)"));
+    program.run("write(open('a', O_WRONLY), b'new')", "put('../other', 'x')");
+
+    assertEquals("a=new", files());
+    assertEquals(2, program.supervisor.record(0).hits(Effect.Type.FULL_DISK));
+  }
+
+  @Test
   void a_torn_tail_leaves_the_start_of_a_write() throws Exception {
     start("put('a', '01', True)");
     inject(new TornTail());
@@ -254,7 +275,8 @@ final class SupervisorIT {
 
     assertNull(program.attempt("put('a', '3', True)"));
 
-    assertEquals("power loss at an fsync", program.supervisor.record(0).losses().getFirst().cause());
+    assertEquals(
+        "power loss at an fsync", program.supervisor.record(0).losses().getFirst().cause());
     assertTrue(files().matches("a=123?"), files());
   }
 

@@ -44,6 +44,8 @@ public final class ClusterFileReader {
           "keeps_data",
           "files",
           "needs",
+          "disk_faults",
+          "damage",
           "client",
           "peer",
           "one_by_one",
@@ -244,6 +246,7 @@ public final class ClusterFileReader {
             isTrue(root, "keeps_data"),
             texts(root, "files"),
             texts(root, "needs"),
+            DiskSettings.read(root),
             system(root)));
   }
 

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param keepsData whether a killed node has its data when it starts again
  * @param files templates of files in a node's data folder, written before its first start, by name
  * @param needs programs and files that must exist, and how to get them
+ * @param disks which faults of the disk its nodes can have
  * @param system more settings if it does not speak the RRMQ API
  */
 public record OtherProgram(
@@ -31,6 +32,7 @@ public record OtherProgram(
     boolean keepsData,
     Map<String, String> files,
     Map<String, String> needs,
+    DiskSettings disks,
     Optional<OtherSystem> system) {
 
   /** The port that the nodes of another program use among each other. */
@@ -80,6 +82,7 @@ public record OtherProgram(
         false,
         Map.of(),
         Map.of(),
+        DiskSettings.NONE,
         Optional.empty());
   }
 
@@ -111,6 +114,7 @@ public record OtherProgram(
         keepsData,
         fill(files, here),
         fill(needs, here),
+        disks,
         system.map(other -> other.withCommands(words -> absolute(words, folder, here))));
   }
 
@@ -128,7 +132,14 @@ public record OtherProgram(
 
   /** Returns a copy whose nodes use another port among each other. */
   public OtherProgram with(PeerPort other) {
-    return new OtherProgram(command, ipPrefix, other, env, cwd, keepsData, files, needs, system);
+    return new OtherProgram(
+        command, ipPrefix, other, env, cwd, keepsData, files, needs, disks, system);
+  }
+
+  /** Returns a copy with other settings for its disks. */
+  public OtherProgram with(DiskSettings other) {
+    return new OtherProgram(
+        command, ipPrefix, peersDial, env, cwd, keepsData, files, needs, other, system);
   }
 
   /** Returns the fields of a cluster file. */
@@ -152,6 +163,7 @@ public record OtherProgram(
     if (!needs.isEmpty()) {
       fields.put("needs", needs);
     }
+    fields.putAll(disks.fields());
     system.ifPresent(other -> fields.putAll(other.fields()));
     return fields;
   }

@@ -1,0 +1,75 @@
+package io.mq.ctl.proxy;
+
+import io.mq.ctl.power.Supervisor;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/**
+ * The supervisors of a cluster that asks for disk faults. They live with the proxies, and so
+ * outlive both the nodes and the command that started them. Thread-safe.
+ */
+final class SupervisedDisks implements AutoCloseable {
+
+  private final Map<NodeId, Path> folders = new TreeMap<>();
+  private final Map<NodeId, Supervisor> supervisors = new TreeMap<>();
+  private final LinkFaults faults;
+  private final BiConsumer<NodeId, String> log;
+
+  SupervisedDisks(List<ProxyConfig.Node> nodes, LinkFaults faults, BiConsumer<NodeId, String> log) {
+    nodes.stream()
+        .filter(node -> node.folder() != null)
+        .forEach(node -> folders.put(node.id(), Path.of(node.folder())));
+    this.faults = faults;
+    this.log = log;
+  }
+
+  /** Starts a node as its {@link NodeStart} says, and returns its pid. */
+  synchronized long start(NodeId node) throws IOException {
+    Path file = folders.get(node).resolve(NodeStart.FILE);
+    NodeStart start = Json.parse(Files.readString(file)).as(NodeStart.class);
+    Files.delete(file);
+    if (!supervisors.containsKey(node)) {
+      supervisors.put(
+          node,
+          new Supervisor(
+              Path.of(start.data()),
+              start.isStrict(),
+              faults.of(node),
+              line -> log.accept(node, line)));
+    }
+    ProcessBuilder builder =
+        new ProcessBuilder(start.command())
+            .directory(folders.get(node).toFile())
+            .redirectInput(new File("/dev/null"))
+            .redirectOutput(Redirect.appendTo(new File(start.log())))
+            .redirectErrorStream(true);
+    builder.environment().clear();
+    for (String variable : start.environment()) {
+      String[] parts = variable.split("=", 2);
+      builder.environment().put(parts[0], parts[1]);
+    }
+    return supervisors.get(node).start(builder).pid();
+  }
+
+  /** Returns the supervisor of a node, if it was started under one. */
+  synchronized Optional<Supervisor> of(NodeId node) {
+    return Optional.ofNullable(supervisors.get(node));
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    for (Supervisor supervisor : supervisors.values()) {
+      supervisor.close();
+    }
+  }
+}
