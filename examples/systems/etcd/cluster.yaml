@@ -18,3 +18,4 @@ peer: "{node}=http://{ip}:{peer_port}"
 client: [python3, client.py]
 keeps_data: true
 workload: lin-kv
+damage: data/member/wal/*.wal

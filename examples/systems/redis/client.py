@@ -1,11 +1,13 @@
 """Turns mqctl's requests (docs/systems.md) into calls of Redis' client library redis-py.
 
 Each node is a Sentinel, which tells where the primary is, and a Redis server at the same IP address.
+With --alone, the only node is a Redis server.
 """
 
 import json
 import sys
 
+from redis import Redis
 from redis.exceptions import RedisError
 from redis.sentinel import MasterNotFoundError, Sentinel
 
@@ -24,8 +26,10 @@ class Refused(Exception):
 
 
 def connect(node):
+    host, port = addresses[node].split(":")
+    if node not in sentinels and "--alone" in sys.argv:
+        sentinels[node], primaries[node] = None, Redis(host, int(port), decode_responses=True)
     if node not in sentinels:
-        host, port = addresses[node].split(":")
         sentinels[node] = Sentinel([(host, int(port))], socket_timeout=2)
         # Stays connected until the server closes the connection, as applications do.
         primaries[node] = sentinels[node].master_for("mq", socket_timeout=None, decode_responses=True)
@@ -48,6 +52,9 @@ def answer(node, body):
     sentinel, redis = connect(node)
     key = body.get("key")
     match body["type"]:
+        case "status" if sentinel is None:
+            redis.dbsize()  # Fails while the server loads its data.
+            return {"role": "leader"}
         case "status":
             return status(node, sentinel)
         case "create-topic":

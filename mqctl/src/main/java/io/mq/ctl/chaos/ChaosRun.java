@@ -121,6 +121,9 @@ public final class ChaosRun {
       }
       system.keepLogs(folder.logs());
     }
+    if (!facts.disks().records().isEmpty()) {
+      Files.writeString(folder.syncs(), Json.write(facts.disks().syncs()) + "\n");
+    }
     RunVerdict verdict = RunVerdict.judge(folder, facts, settings.minimumAcknowledged());
     Map<String, Object> json = new LinkedHashMap<>(verdict.asMap());
     json.put("run", spec.asMap(folder.schedule().toString()));
@@ -192,8 +195,9 @@ public final class ChaosRun {
       }
       monitor.finish();
       List<Breach> breaches = new ArrayList<>(monitor.breaches());
+      DiskFindings disks = DiskFindings.collect(system, clock, nemesis.results());
       recovery
-          .filter(Recovery::hasStalled)
+          .filter(each -> each.hasStalled() && disks.refusing().isEmpty())
           .ifPresent(each -> breaches.addFirst(stalled(each, healedNanos)));
       return new Facts(
           schedule,
@@ -203,7 +207,8 @@ public final class ChaosRun {
           recovery,
           drained,
           load.chokedAt(),
-          interrupted);
+          interrupted,
+          disks);
     }
 
     private Breach stalled(Recovery failed, long healedNanos) {
@@ -227,6 +232,8 @@ public final class ChaosRun {
         if (!prepare()) {
           return;
         }
+        // Scripts that set a node up rarely sync, and are not on trial.
+        system.disks().ifPresent(Disks::sync);
         progress.start();
         load.start();
         nemesis.run(settings.patience().idleMillis());

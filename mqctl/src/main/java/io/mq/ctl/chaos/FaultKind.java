@@ -7,6 +7,7 @@ import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -105,17 +106,19 @@ public record FaultKind(
    * @param clear ends the fault; called again later if it fails
    * @param needsQuorum whether {@code clear} can only succeed while the cluster has a leader
    * @param evidence the traffic that it has affected, once it is cleared; empty if not counted
+   * @param hasActed whether it has affected anything, once it is cleared
    */
   public record Injected(
       String detail,
       List<NodeId> victims,
       Runnable clear,
       boolean needsQuorum,
-      Supplier<Optional<FaultEvidence>> evidence) {
+      Supplier<Optional<FaultEvidence>> evidence,
+      BooleanSupplier hasActed) {
 
     /** Creates a fault that is not one of the network. */
     public Injected(String detail, List<NodeId> victims, Runnable clear, boolean needsQuorum) {
-      this(detail, victims, clear, needsQuorum, Optional::empty);
+      this(detail, victims, clear, needsQuorum, Optional::empty, () -> true);
     }
 
     /** Creates a fault that can be cleared without a leader. */
@@ -125,7 +128,12 @@ public record FaultKind(
 
     /** Returns the same fault with another way to end it. */
     public Injected withClear(Runnable other) {
-      return new Injected(detail, victims, other, needsQuorum, evidence);
+      return new Injected(detail, victims, other, needsQuorum, evidence, hasActed);
+    }
+
+    /** Returns the same fault, which counts only if a condition holds once it is cleared. */
+    Injected countingIf(BooleanSupplier condition) {
+      return new Injected(detail, victims, clear, needsQuorum, evidence, condition);
     }
   }
 }

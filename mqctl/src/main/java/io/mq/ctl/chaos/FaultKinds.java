@@ -19,7 +19,7 @@ public final class FaultKinds {
       List.of("minority | rest", "leader | rest", "majority | rest");
 
   private static final List<String> RESTARTS =
-      List.of("kill", "terminate", "restart", "crash-loop", "power-loss");
+      List.of("kill", "terminate", "restart", "crash-loop", "power-loss", "torn-tail");
 
   /** Faults of processes. */
   public static final List<FaultKind> PROCESS =

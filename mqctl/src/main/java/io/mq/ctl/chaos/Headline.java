@@ -17,8 +17,15 @@ import java.util.stream.Stream;
 /**
  * The first sentence of a verdict: what it took, what happened, and how often. For example, {@code
  * No fault needed: two overlapping gets took the same message (523 doubled, 477 lost).}
+ *
+ * @param knownCause what it took, if that is known from more than the history
  */
-record Headline(HistoryVerdict history, Timeline timeline, Violation worst) {
+record Headline(
+    HistoryVerdict history, Timeline timeline, Violation worst, Optional<String> knownCause) {
+
+  Headline(HistoryVerdict history, Timeline timeline, Violation worst) {
+    this(history, timeline, worst, Optional.empty());
+  }
 
   String sentence() {
     return title() + (counts().isEmpty() ? "" : " (" + counts() + ")") + ".";
@@ -26,7 +33,7 @@ record Headline(HistoryVerdict history, Timeline timeline, Violation worst) {
 
   /** Returns the sentence without its counts and its full stop. */
   String title() {
-    return cause() + ": " + pattern();
+    return knownCause.orElseGet(this::cause) + ": " + pattern();
   }
 
   private String cause() {

@@ -250,7 +250,7 @@ final class Nemesis {
     Result result =
         new Result(
             plan,
-            ended.injected().victims(),
+            ended.injected().hasActed().getAsBoolean() ? ended.injected().victims() : List.of(),
             "",
             ended.beganNanos(),
             ended.injected().evidence().get(),

@@ -21,6 +21,7 @@ import java.util.Locale;
  * schedule.yaml   planned faults; repeat them with --schedule
  * events.jsonl    events and states of the nodes
  * logs/n1.log     output of each node
+ * syncs.json      when each node synced, if it ran under the supervisor
  * verdict.json    the verdict
  * report.html     the report
  * </pre>
@@ -85,6 +86,10 @@ public record RunFolder(Path path) {
 
   public Path history() {
     return path.resolve("history.jsonl");
+  }
+
+  public Path syncs() {
+    return path.resolve("syncs.json");
   }
 
   public Path schedule() {

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos;
 
+import io.mq.ctl.chaos.DiskFindings.Blame;
 import io.mq.ctl.chaos.InvariantChecker.Breach;
 import io.mq.ctl.chaos.InvariantChecker.Kind;
 import io.mq.ctl.chaos.Timeline.Leader;
@@ -72,6 +73,7 @@ public record RunVerdict(
    * @param drained empty if the run did not get that far
    * @param chokedAt operations per second at which the system became slow without any fault
    * @param interrupted when the run was interrupted, if it was
+   * @param disks what happened on the disks of other programs
    */
   record Facts(
       Schedule schedule,
@@ -81,7 +83,8 @@ public record RunVerdict(
       Optional<Recovery> recovery,
       Optional<Drained> drained,
       OptionalInt chokedAt,
-      Optional<String> interrupted) {
+      Optional<String> interrupted,
+      DiskFindings disks) {
 
     /** Counts the faults that had an effect, by kind. */
     Map<String, Integer> effectiveFaults() {
@@ -188,8 +191,10 @@ public record RunVerdict(
           .ifPresent(worst -> evidence.add("also " + new Verdict.Violated(worst).reason()));
     } else if (history.worst().isPresent()) {
       Violation worst = history.worst().get();
-      Headline headline = new Headline(history, timeline, worst);
-      Optional<String> caveat = facts.slowCatchUp(worst);
+      Optional<Blame> blame = facts.disks().blame(worst, facts.faults());
+      Headline headline = new Headline(history, timeline, worst, blame.map(Blame::cause));
+      Optional<String> caveat = blame.map(Blame::explanation).or(() -> facts.slowCatchUp(worst));
+      blame.map(Blame::details).ifPresent(hints::addAll);
       reason = headline.sentence() + caveat.map(text -> " " + text).orElse("");
       summary =
           new Summary(
@@ -276,6 +281,14 @@ public record RunVerdict(
     if (facts.interrupted().isPresent()) {
       return facts.interrupted();
     }
+    boolean isDataWhole =
+        facts.drained().filter(each -> each.problem().isEmpty()).isPresent()
+            && !(history.report().verdict() instanceof Verdict.Undecided);
+    Optional<String> ofDisks =
+        facts.disks().refusal(isDataWhole).or(() -> facts.disks().doubt(facts.schedule()));
+    if (ofDisks.isPresent()) {
+      return ofDisks;
+    }
     Optional<Recovery> failedRecovery = facts.recovery().filter(each -> !each.succeeded());
     if (failedRecovery.isPresent()) {
       return Optional.of("the cluster " + describe(failedRecovery.get()));
@@ -304,7 +317,8 @@ public record RunVerdict(
   }
 
   private static String remarks(HistoryVerdict history, Facts facts) {
-    return (!facts.schedule().faults().isEmpty() && history.history().doneDuringFaults() == 0
+    return facts.disks().summary().map(text -> "; " + text).orElse("")
+        + (!facts.schedule().faults().isEmpty() && history.history().doneDuringFaults() == 0
             ? "; nothing was acknowledged while a fault was active"
             : "")
         + facts.recovery().map(it -> "; recovered in " + it.millis() + " ms").orElse("");
@@ -332,6 +346,7 @@ public record RunVerdict(
     if (!facts.schedule().faults().isEmpty()) {
       lines.add("acknowledged while a fault was active: " + history.history().doneDuringFaults());
     }
+    lines.addAll(facts.disks().counts());
     if (facts.comparisons() > 0) {
       lines.add("comparisons of committed entries between nodes: " + facts.comparisons());
     }
@@ -376,6 +391,7 @@ public record RunVerdict(
     map.put("operations", (long) history.history().operations().size());
     map.put("faults", new LinkedHashMap<>(facts.effectiveFaults()));
     map.put("network_faults", facts.counted().stream().map(RunVerdict::asMap).toList());
+    map.put("disk_losses", facts.disks().lossesAsMaps());
     map.put("stretches_compared", (long) facts.comparisons());
     facts
         .recovery()

@@ -67,6 +67,8 @@ public interface SystemUnderTest extends AutoCloseable {
      * @throws ClusterException if the system does not support it
      */
     FaultKind fault(String name) {
+      String why =
+          DiskFaults.requirement(name).isEmpty() ? noNetworkFaults : DiskFaults.requirement(name);
       return faults.stream()
           .flatMap(kind -> kind.named(name).stream())
           .findFirst()
@@ -77,7 +79,7 @@ public interface SystemUnderTest extends AutoCloseable {
                           .formatted(
                               String.join(", ", faults.stream().map(FaultKind::name).toList()),
                               name,
-                              noNetworkFaults.isEmpty() ? "" : " (" + noNetworkFaults + ")")));
+                              why.isEmpty() ? "" : " (" + why + ")")));
     }
 
     /**
@@ -175,6 +177,11 @@ public interface SystemUnderTest extends AutoCloseable {
 
   /** Clears all faults that {@link #inject} has injected, even those of an earlier run. */
   void heal();
+
+  /** Returns the disks, unless the nodes inject faults into them on their own. */
+  default Optional<Disks> disks() {
+    return Optional.empty();
+  }
 
   /** Returns what a selector of a schedule means now: a node may have been replaced. */
   default String current(String selector) {

@@ -102,7 +102,8 @@ public final class Target {
           onChange.accept(active);
         },
         false,
-        injection.evidence());
+        injection.evidence(),
+        () -> true);
   }
 
   /** Returns false while another stopped node could make the system lose data. */

@@ -1,6 +1,7 @@
 package io.mq.ctl.cli;
 
 import io.mq.ctl.chaos.ChaosRun;
+import io.mq.ctl.chaos.DiskFaults;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.Schedule;
 import io.mq.ctl.chaos.SystemUnderTest;
@@ -71,7 +72,11 @@ final class ChaosLauncher {
       List<String> program = commandOf(spec.maelstrom().get());
       try (SystemUnderTest system =
           MaelstromSystem.start(
-              program, size, settings.workload().workload(), schedule.seed().orElse(seed))) {
+              program,
+              size,
+              settings.workload().workload(),
+              schedule.seed().orElse(seed),
+              DiskFaults.needSupervisor(schedule))) {
         return run(system, schedule);
       }
     }
@@ -83,12 +88,13 @@ final class ChaosLauncher {
       }
     }
     // Reports mistakes in the schedule before any node is started.
+    Optional<ClusterFile> supervised = temporary.map(ChaosLauncher::supervised);
     Schedule schedule =
         plan(
             planner,
             Systems.traits(
                 temporary.get().nodes().size(),
-                temporary.get().program(),
+                supervised.get().program(),
                 settings.workload().workload()));
     String name =
         command
@@ -103,7 +109,12 @@ final class ChaosLauncher {
           command
               .context()
               .clusters()
-              .up(name, temporary, Optional.empty(), START_MILLIS, Progress.NONE);
+              .up(
+                  name,
+                  DiskFaults.needSupervisor(schedule) ? supervised : temporary,
+                  Optional.empty(),
+                  START_MILLIS,
+                  Progress.NONE);
       try (SystemUnderTest system = Systems.open(cluster, settings.workload().workload())) {
         return run(system, schedule);
       }
@@ -143,6 +154,12 @@ final class ChaosLauncher {
           "--maelstrom needs a command, with all its quotes closed; got \"" + text + "\".");
     }
     return words;
+  }
+
+  private static ClusterFile supervised(ClusterFile file) {
+    return file.program()
+        .map(other -> file.with(other.with(other.disks().supervised())))
+        .orElse(file);
   }
 
   private static Schedule plan(Planner planner, Traits system) throws ConfigException {

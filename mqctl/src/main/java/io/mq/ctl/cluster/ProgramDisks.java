@@ -156,7 +156,7 @@ public final class ProgramDisks {
 
   private static JsonObject ask(ClusterState state, NodeId node, String method, String route)
       throws IOException {
-    try (AdminClient admin = new AdminClient(state.adminToken())) {
+    try (AdminClient admin = new AdminClient(state)) {
       return admin.exchange(
           state.node(node), HttpRequest.of(method, "/admin/" + route), TIMEOUT_MILLIS);
     }
@@ -227,7 +227,7 @@ public final class ProgramDisks {
                   String.join(", ", all.stream().map(NodeId::toString).toList())));
     }
     for (NodeId node : nodes) {
-      if (state.node(node).isRunning()) {
+      if (state.host().isAlive(state.node(node))) {
         throw ClusterException.usage(
             "%s damages only stopped nodes; run mqctl kill %s first.".formatted(damage, node));
       }

@@ -44,6 +44,7 @@ final class PageCache {
     long mappedFrom = Long.MAX_VALUE;
 
     long mappedTo;
+    long changedNanos = System.nanoTime();
 
     /** When the file had last been changed at the end of the program, in case that is known. */
     Object changeTime;
@@ -58,6 +59,7 @@ final class PageCache {
   private final Consumer<String> unmodelled;
   private final SequencedMap<Object, Entry> entries = new LinkedHashMap<>();
   private final SequencedMap<Object, Long> syncTimes = new LinkedHashMap<>();
+  private Long allSyncedNanos;
   private long memory;
 
   /**
@@ -128,6 +130,7 @@ final class PageCache {
   private void change(Target file, Update update) throws IOException {
     Entry entry = follow(file);
     if (entry != null) {
+      entry.changedNanos = System.nanoTime();
       update(file.key(), entry, update);
     }
   }
@@ -167,12 +170,22 @@ final class PageCache {
     return entry;
   }
 
-  /** Counts {@code [from, to)} of a file as synced. */
-  void synced(Object key, long from, long to) throws IOException {
+  /** Notes that the program has synced a file. */
+  void noteSync(Object key) {
     syncTimes.putLast(key, System.nanoTime());
     if (syncTimes.size() > MAX_SYNC_TIMES) {
       syncTimes.pollFirstEntry();
     }
+  }
+
+  /** Notes that the program has synced all files. */
+  void noteSyncOfAll() {
+    syncTimes.clear();
+    allSyncedNanos = System.nanoTime();
+  }
+
+  /** Counts {@code [from, to)} of a file as synced. */
+  void synced(Object key, long from, long to) throws IOException {
     Entry entry = entries.get(key);
     if (entry == null) {
       return;
@@ -221,12 +234,11 @@ final class PageCache {
     for (Object key : inOrder) {
       Entry entry = entries.get(key);
       if (mayChange(entry.pin, names.get(key))) {
-        long size = entry.pin.size();
         memory -= entry.model.memory();
         long bytes = loss.apply(entry.model);
         memory += entry.model.memory();
-        if (bytes > 0 || entry.pin.size() != size) {
-          lost.add(describe(key, names.get(key).first(), bytes));
+        if (bytes > 0) {
+          lost.add(describe(key, names.get(key).first(), bytes, entry.changedNanos));
         }
       }
     }
@@ -242,15 +254,16 @@ final class PageCache {
     forget(write.file().key());
     file.write(write.from(), start);
     long dropped = write.to() - write.from() - start.length;
-    return List.of(describe(write.file().key(), file.name(), dropped));
+    return List.of(describe(write.file().key(), file.name(), dropped, System.nanoTime()));
   }
 
-  private PowerLoss.File describe(Object key, Path name, long bytes) {
-    Long synced = syncTimes.get(key);
+  private PowerLoss.File describe(Object key, Path name, long bytes, long changedNanos) {
+    Long synced = syncTimes.getOrDefault(key, allSyncedNanos);
     return new PowerLoss.File(
         folder.relativize(name).toString(),
         bytes,
-        synced == null ? -1 : (System.nanoTime() - synced) / 1_000_000);
+        synced == null ? -1 : (System.nanoTime() - synced) / 1_000_000,
+        (System.nanoTime() - changedNanos) / 1_000_000);
   }
 
   /** Returns true if the file is writable, and has a name in the data folder and none outside. */

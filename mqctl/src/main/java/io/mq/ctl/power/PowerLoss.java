@@ -1,5 +1,6 @@
 package io.mq.ctl.power;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -11,7 +12,7 @@ import java.util.Locale;
  * @param cause such as {@code power loss}
  * @param bytes dropped from all files
  * @param files the number of files that lost bytes
- * @param largest the files that lost the most, in that order
+ * @param listed some of these files; the one that probably matters most comes first
  * @param names how many names in directories were dropped or brought back
  * @param firstName one of these names, or empty
  */
@@ -20,35 +21,51 @@ public record PowerLoss(
     String cause,
     long bytes,
     int files,
-    List<File> largest,
+    List<File> listed,
     int names,
     String firstName) {
 
-  private static final int MAX_LISTED_FILES = 8;
+  private static final int MAX_LISTED_FILES = 4;
+  private static final long ACTIVE_MILLIS = 250;
 
   /**
    * A file that lost bytes.
    *
    * @param name relative to the data folder
    * @param unsyncedMillis the time since its last sync, or -1 if it was never synced
+   * @param idleMillis the time since it was last written
    */
-  public record File(String name, long bytes, long unsyncedMillis) {}
+  public record File(String name, long bytes, long unsyncedMillis, long idleMillis) {
+
+    /** Returns a text such as {@code `a.log`: 41 kB, not synced since it started}. */
+    public String describe() {
+      return "`%s`: %s, not synced %s".formatted(name, size(bytes), since());
+    }
+
+    private String since() {
+      return unsyncedMillis < 0 ? "since it started" : "for " + unsyncedMillis + " ms";
+    }
+  }
 
   static PowerLoss of(String cause, List<File> files, List<String> names) {
+    // What a node has acknowledged last is in a file that it was still writing, such as its log.
+    long active = files.stream().mapToLong(File::idleMillis).min().orElse(0) + ACTIVE_MILLIS;
     return new PowerLoss(
         System.currentTimeMillis(),
         cause,
         files.stream().mapToLong(File::bytes).sum(),
         files.size(),
         files.stream()
-            .sorted(Comparator.comparingLong(File::bytes).reversed())
+            .sorted(
+                Comparator.comparing((File file) -> file.idleMillis() > active)
+                    .thenComparingLong(file -> -file.bytes()))
             .limit(MAX_LISTED_FILES)
             .toList(),
         names.size(),
         names.isEmpty() ? "" : names.getFirst());
   }
 
-  /** Returns true if all files are as they would be after {@code kill -9}. */
+  /** Returns true if no data was dropped, although preallocated space may have been. */
   public boolean droppedNothing() {
     return files == 0 && names == 0;
   }
@@ -64,15 +81,13 @@ public record PowerLoss(
     if (files == 0) {
       return ofNames;
     }
-    File file = largest.getFirst();
+    File file = listed.getFirst();
     String text =
         "%s had not synced `%s` %s; %s dropped%s."
             .formatted(
                 node,
                 file.name(),
-                file.unsyncedMillis() < 0
-                    ? "since it started"
-                    : "for " + file.unsyncedMillis() + " ms",
+                file.since(),
                 size(file.bytes()) + (file.bytes() == 1 ? " was" : " were"),
                 files == 1
                     ? ""
@@ -80,6 +95,16 @@ public record PowerLoss(
                         .formatted(
                             size(bytes - file.bytes()), files - 1, files == 2 ? "file" : "files"));
     return names == 0 ? text : text + " " + ofNames;
+  }
+
+  /** Returns what some losses have dropped together, such as {@code 41 kB} or {@code nothing}. */
+  public static String total(Collection<PowerLoss> losses) {
+    long bytes = losses.stream().mapToLong(PowerLoss::bytes).sum();
+    int names = losses.stream().mapToInt(PowerLoss::names).sum();
+    if (names == 0) {
+      return bytes == 0 ? "nothing" : size(bytes);
+    }
+    return (bytes == 0 ? "" : size(bytes) + " and ") + names + (names == 1 ? " name" : " names");
   }
 
   private static String size(long bytes) {

@@ -156,13 +156,6 @@ final class SpawnedProcess extends Process {
   }
 
   @Override
-  public ProcessHandle toHandle() {
-    return ProcessHandle.of(pid)
-        .filter(_ -> isAlive())
-        .orElseThrow(() -> new IllegalStateException("process " + pid + " has ended"));
-  }
-
-  @Override
   public Stream<ProcessHandle> descendants() {
     return ProcessHandle.of(pid).filter(_ -> isAlive()).stream()
         .flatMap(ProcessHandle::descendants);

@@ -268,6 +268,7 @@ public final class Supervisor implements AutoCloseable {
       case ChangeNames(List<Path> paths) when isStrict -> names.beforeChange(paths);
       case RemoveDirectory(Path path) -> names.beforeRemovalOfDirectory(path);
       case Sync sync -> {
+        cache.noteSync(sync.file().key());
         settle(sync);
         if (sync.isWithChange()) {
           running.put(held.thread(), sync);
@@ -276,7 +277,10 @@ public final class Supervisor implements AutoCloseable {
           settle(running.pollFirstEntry().getValue());
         }
       }
-      case SyncAll() -> sync();
+      case SyncAll() -> {
+        cache.noteSyncOfAll();
+        sync();
+      }
       case Write _, Resize _, MapWritable _, ChangeNames _, AsynchronousIo _ -> {}
     }
   }
@@ -427,7 +431,7 @@ public final class Supervisor implements AutoCloseable {
       losses.removeFirst();
     }
     losses.addLast(loss);
-    log.accept(loss.describe("the node"));
+    log.accept("had a " + loss.cause() + ", which dropped " + PowerLoss.total(List.of(loss)));
     return loss;
   }
 

@@ -70,6 +70,11 @@ record ReportData(String journal, String run) {
     run.put("counts", counts(verdict));
     run.put("findings", findings.stream().map(ReportData::asMap).toList());
     run.put("messages", List.of(messages.sorted().size(), messages.total()));
+    run.put(
+        "syncs",
+        Files.exists(folder.syncs())
+            ? Json.parse(Files.readString(folder.syncs())).fields()
+            : Map.of());
     addOperations(run, history);
     return new ReportData(readable(journal), readable(Json.write(run).replace("<", "\\u003c")));
   }

@@ -35,7 +35,12 @@ final class AnySystem extends ClusterSystem {
             ? FaultKinds.ALL
             : Stream.of(FaultKinds.PROCESS, FaultKinds.CLIENT).flatMap(List::stream).toList();
     return new Traits(
-        nodes, faults, program.keepsData(), Selectable.NONE, noNetworkFaults.orElse(""), 1);
+        nodes,
+        ClusterDisks.addTo(faults, program),
+        program.keepsData(),
+        Selectable.NONE,
+        noNetworkFaults.orElse(""),
+        1);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.mq.ctl.systems;
 
+import io.mq.ctl.chaos.Disks;
 import io.mq.ctl.chaos.SystemUnderTest;
 import io.mq.ctl.cluster.AdminClient;
 import io.mq.ctl.cluster.Cluster;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -113,6 +115,11 @@ abstract class ClusterSystem implements SystemUnderTest {
   @Override
   public final Injection inject(FaultPlan plan) {
     return leasedFaults.inject(plan);
+  }
+
+  @Override
+  public final Optional<Disks> disks() {
+    return cluster.state().program().map(_ -> new ClusterDisks(cluster));
   }
 
   @Override

@@ -44,7 +44,7 @@ final class MaelstromNetwork implements AutoCloseable {
 
   /** Delivers messages to nodes. */
   interface Receiver {
-    void deliver(NodeId node, String message);
+    void deliver(String from, NodeId node, String message);
   }
 
   private record Request(NodeId node, CompletableFuture<JsonObject> answer) {}
@@ -117,7 +117,7 @@ final class MaelstromNetwork implements AutoCloseable {
     message.put("body", body);
     String line = Json.write(message);
     recorder.record(line, false, 0);
-    receiver.deliver(to, line);
+    receiver.deliver(from, to, line);
   }
 
   /**
@@ -165,14 +165,14 @@ final class MaelstromNetwork implements AutoCloseable {
     if (passage.delayMillis() > 0) {
       var _ =
           delays.schedule(
-              () -> arrive(to, body, line), passage.delayMillis(), TimeUnit.MILLISECONDS);
+              () -> arrive(from, to, body, line), passage.delayMillis(), TimeUnit.MILLISECONDS);
     } else {
-      arrive(to, body, line);
+      arrive(from, to, body, line);
     }
   }
 
-  private void arrive(NodeId node, JsonObject body, String line) {
-    receiver.deliver(node, line);
+  private void arrive(NodeId from, NodeId node, JsonObject body, String line) {
+    receiver.deliver(from.toString(), node, line);
     observe(node, body, false);
   }
 

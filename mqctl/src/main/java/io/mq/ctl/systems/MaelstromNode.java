@@ -30,6 +30,7 @@ final class MaelstromNode {
   private static final Pattern REASON = Pattern.compile("(?i).*(panic|error|exception).*");
 
   private static final int MAX_TRACE_LINES = 100;
+  private static final long STOP_MILLIS = 8_000;
 
   /** A node may wait for others before it answers init, so their messages are not held longer. */
   private static final long MAX_HOLD_MILLIS = 10_000;
@@ -38,6 +39,7 @@ final class MaelstromNode {
   private final List<String> command;
   private final Path log;
   private final Consumer<String> output;
+  private final Consumer<String> flooded;
   private final Consumer<String> crashed;
   private volatile Process process;
   private volatile OutputLines printed = new OutputLines();
@@ -47,19 +49,21 @@ final class MaelstromNode {
    * Prepares a node.
    *
    * @param output gets each line that it writes
-   * @param crashed gets the reason when the process ends without being stopped, or floods its
-   *     output
+   * @param flooded gets the reason when a line is too long
+   * @param crashed gets the reason when the process ends without being stopped
    */
   MaelstromNode(
       NodeId id,
       List<String> command,
       Path log,
       Consumer<String> output,
+      Consumer<String> flooded,
       Consumer<String> crashed) {
     this.id = id;
     this.command = command;
     this.log = log;
     this.output = output;
+    this.flooded = flooded;
     this.crashed = crashed;
   }
 
@@ -73,9 +77,14 @@ final class MaelstromNode {
         .strip();
   }
 
-  void start() throws IOException {
+  /** Starts a process, under a supervisor or not. */
+  interface Starter {
+    Process start(ProcessBuilder builder) throws IOException;
+  }
+
+  void start(Starter starter) throws IOException {
     Process started =
-        new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
+        starter.start(new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())));
     BlockingQueue<String> lines = new ArrayBlockingQueue<>(MAX_UNREAD);
     unread = lines;
     printed = new OutputLines();
@@ -125,7 +134,7 @@ final class MaelstromNode {
   private void read(Process process, CountDownLatch spoke) {
     try (InputStream in = process.getInputStream()) {
       if (!printed.read(in, output.andThen(_ -> spoke.countDown()))) {
-        crashed.accept(
+        flooded.accept(
             "%s printed more than %d MiB without a newline"
                 .formatted(id, OutputLines.MAX_LINE_BYTES >> 20));
       }
@@ -151,16 +160,26 @@ final class MaelstromNode {
     return current != null && current.isAlive();
   }
 
-  /** Kills the process and returns true if it ran. */
-  boolean stop() {
-    boolean ran = isRunning();
+  /** Stops the process, waits for its end, and returns true if it ran. */
+  boolean stop(boolean gracefully) {
     Process stopped = process;
+    Optional<ProcessIdentity> running = process();
     process = null;
-    if (ran) {
-      stopped.descendants().forEach(ProcessHandle::destroyForcibly);
-      stopped.destroyForcibly();
+    if (running.isEmpty()) {
+      return false;
     }
-    return ran;
+    try {
+      if (!gracefully
+          || !LocalHost.signal(running, Signal.TERM)
+          || !stopped.waitFor(STOP_MILLIS, TimeUnit.MILLISECONDS)) {
+        LocalHost.signal(running, Signal.KILL);
+        stopped.waitFor(STOP_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      LocalHost.signal(running, Signal.KILL);
+      Thread.currentThread().interrupt();
+    }
+    return true;
   }
 
   /** Pauses or resumes the process and returns true if it ran. */
@@ -172,6 +191,7 @@ final class MaelstromNode {
   Optional<ProcessIdentity> process() {
     return Optional.ofNullable(process)
         .filter(Process::isAlive)
-        .flatMap(running -> LocalHost.identify(running.toHandle()));
+        .flatMap(running -> ProcessHandle.of(running.pid()))
+        .flatMap(LocalHost::identify);
   }
 }

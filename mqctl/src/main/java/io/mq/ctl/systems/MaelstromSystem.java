@@ -1,5 +1,7 @@
 package io.mq.ctl.systems;
 
+import io.mq.ctl.chaos.DiskFaults;
+import io.mq.ctl.chaos.Disks;
 import io.mq.ctl.chaos.FaultKind;
 import io.mq.ctl.chaos.FaultKinds;
 import io.mq.ctl.chaos.SystemUnderTest;
@@ -19,6 +21,7 @@ import io.mq.ctl.cluster.NodeHealth.Condition;
 import io.mq.ctl.cluster.NodeStatus;
 import io.mq.ctl.cluster.ProcessIdentity;
 import io.mq.ctl.cluster.ProcessIdentity.Signal;
+import io.mq.ctl.cluster.ProgramDisks;
 import io.mq.ctl.cluster.SystemStatus;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.systems.RaftRoles.Role;
@@ -32,12 +35,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -49,7 +56,7 @@ import java.util.stream.Stream;
 
 /**
  * Nodes that were written for Maelstrom. Their messages pass through a {@link MaelstromNetwork}.
- * They keep everything in memory, so they are paused but not killed.
+ * Each has a folder that survives a restart: see {@link MaelstromDisks}.
  */
 public final class MaelstromSystem implements SystemUnderTest {
 
@@ -71,15 +78,19 @@ public final class MaelstromSystem implements SystemUnderTest {
   private final Path folder;
   private final Map<NodeId, MaelstromNode> nodes = new TreeMap<>();
   private final MaelstromNetwork network;
+  private final MaelstromDisks disks;
   private final PauseGuard pauseGuard = new PauseGuard();
   private final AtomicInteger otherClients = new AtomicInteger(WorkloadPlan.MAX_CLIENTS);
 
   /** The first thing that each node did wrong. Kept, because it may precede {@link #follow}. */
   private final Map<NodeId, String> failures = new ConcurrentSkipListMap<>();
 
+  private final Set<NodeId> everStarted = new TreeSet<>();
+  private final Set<NodeId> restarting = ConcurrentHashMap.newKeySet();
   private volatile Consumer<NodeEvent> events = _ -> {};
 
-  private MaelstromSystem(List<String> command, int size, Workload workload, long seed)
+  private MaelstromSystem(
+      List<String> command, int size, Workload workload, long seed, boolean isSupervised)
       throws IOException {
     this.workload = workload;
 
@@ -93,35 +104,46 @@ public final class MaelstromSystem implements SystemUnderTest {
               command,
               folder.resolve(id + ".log"),
               line -> send(id, line),
-              reason -> fail(id, reason)));
+              reason -> fail(id, reason),
+              reason -> ended(id, reason)));
     }
+    this.disks = new MaelstromDisks(folder, nodes(), isSupervised);
     this.network =
         new MaelstromNetwork(
             nodes.keySet(),
             seed,
             folder.resolve("messages.jsonl"),
-            (node, message) -> nodes.get(node).send(message),
+            this::deliver,
             this::changeRole);
   }
 
   /** Returns the traits of a system with this number of nodes. */
   public static Traits traits(int nodes) {
     List<FaultKind> kinds =
-        Stream.of(FaultKinds.PROCESS, FaultKinds.NETWORK, FaultKinds.CLIENT)
+        Stream.of(
+                FaultKinds.PROCESS,
+                FaultKinds.NETWORK,
+                FaultKinds.CLIENT,
+                DiskFaults.SUPERVISED,
+                DiskFaults.DAMAGE)
             .flatMap(List::stream)
-            .filter(kind -> !FaultKinds.PROCESS.contains(kind) || kind.name().equals("pause"))
             .toList();
-    return new Traits(nodes, kinds, false, Selectable.ANY, "", 0);
+    return new Traits(nodes, kinds, true, Selectable.ANY, "", 0);
   }
 
   /**
    * Starts nodes. One that breaks the protocol does not fail this call, but the run.
    *
+   * @param isSupervised whether they can lose their power
    * @throws ClusterException if a node does not answer
    */
-  public static MaelstromSystem start(List<String> command, int size, Workload workload, long seed)
+  public static MaelstromSystem start(
+      List<String> command, int size, Workload workload, long seed, boolean isSupervised)
       throws IOException {
-    MaelstromSystem system = new MaelstromSystem(command, size, workload, seed);
+    if (isSupervised) {
+      ProgramDisks.requireMeans();
+    }
+    MaelstromSystem system = new MaelstromSystem(command, size, workload, seed, isSupervised);
     try {
       system.start(system.nodes());
       return system;
@@ -160,9 +182,28 @@ public final class MaelstromSystem implements SystemUnderTest {
   @Override
   public void start(List<NodeId> wanted) {
     List<NodeId> started = wanted.stream().filter(id -> !nodes.get(id).isRunning()).toList();
+    started.stream().filter(everStarted::contains).forEach(restarting::add);
+    everStarted.addAll(started);
+    try {
+      launch(started);
+    } finally {
+      started.forEach(restarting::remove);
+    }
+  }
+
+  /** A node that restarts hears nothing from clients and other nodes before it knows who it is. */
+  private void deliver(String from, NodeId to, String message) {
+    if (!restarting.contains(to)
+        || from.equals(STARTER)
+        || MaelstromServices.NAMES.contains(from)) {
+      nodes.get(to).send(message);
+    }
+  }
+
+  private void launch(List<NodeId> started) {
     for (NodeId id : started) {
       try {
-        nodes.get(id).start();
+        nodes.get(id).start(builder -> disks.start(id, builder));
       } catch (IOException e) {
         throw ClusterException.failed("cannot start " + id + ": " + e.getMessage().strip() + ".");
       }
@@ -204,6 +245,9 @@ public final class MaelstromSystem implements SystemUnderTest {
       throws IOException {
     boolean lackedNewline = false;
     for (long waited = 0; waited < START_MILLIS; waited += NEWLINE_MILLIS) {
+      if (disks.excuses(node) && !nodes.get(node).isRunning()) {
+        throw new IOException("it has ended");
+      }
       if (failures.containsKey(node) && !answer.isDone()) {
         throw new IOException(failures.get(node));
       }
@@ -278,6 +322,14 @@ public final class MaelstromSystem implements SystemUnderTest {
     }
   }
 
+  private void ended(NodeId node, String reason) {
+    if (disks.excuses(node)) {
+      network.failRequests(node, reason);
+    } else {
+      fail(node, reason);
+    }
+  }
+
   private void fail(NodeId node, String reason) {
     if (failures.putIfAbsent(node, reason) == null) {
       events.accept(event(node, "failure", reason, Role.UNKNOWN));
@@ -343,7 +395,7 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   @Override
   public List<NodeId> stop(List<NodeId> stopped, boolean gracefully) {
-    return stopped.stream().filter(id -> nodes.get(id).stop()).toList();
+    return stopped.stream().filter(id -> nodes.get(id).stop(gracefully)).toList();
   }
 
   @Override
@@ -359,12 +411,18 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   @Override
   public Injection inject(FaultPlan plan) {
-    return network.inject(plan);
+    return disks.inject(plan).orElseGet(() -> network.inject(plan));
+  }
+
+  @Override
+  public Optional<Disks> disks() {
+    return Optional.of(disks);
   }
 
   @Override
   public void heal() {
     network.heal();
+    disks.heal();
   }
 
   @Override
@@ -396,16 +454,16 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   @Override
   public void close() {
-    nodes.values().forEach(MaelstromNode::stop);
+    nodes.values().forEach(node -> node.stop(false));
     pauseGuard.close();
     try {
       network.close();
-      try (Stream<Path> files = Files.list(folder)) {
-        for (Path file : files.toList()) {
+      disks.close();
+      try (Stream<Path> files = Files.walk(folder)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(file);
         }
       }
-      Files.delete(folder);
     } catch (IOException e) {
       throw ClusterException.failed("cannot remove " + folder + ": " + e.getMessage() + ".");
     }

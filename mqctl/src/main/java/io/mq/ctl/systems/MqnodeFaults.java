@@ -1,5 +1,6 @@
 package io.mq.ctl.systems;
 
+import io.mq.ctl.chaos.DiskFaults;
 import io.mq.ctl.chaos.FaultKind;
 import io.mq.ctl.chaos.FaultKind.Injected;
 import io.mq.ctl.chaos.FaultKinds;
@@ -20,7 +21,6 @@ import io.mq.shared.fault.Effect.Duplicate;
 import io.mq.shared.fault.Effect.FailForce;
 import io.mq.shared.fault.Effect.FullDisk;
 import io.mq.shared.fault.Effect.Reorder;
-import io.mq.shared.fault.Effect.SlowForce;
 import io.mq.shared.fault.Effect.TornTail;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.MessageType;
@@ -68,7 +68,7 @@ final class MqnodeFaults {
               Effect.Type.REORDER,
               FaultKinds.LINKS,
               random -> new Reorder(random.rate(10, 50), Reorder.DEFAULT_DELAY_MILLIS)),
-          FaultKind.ofEffect(Effect.Type.SLOW_FORCE, NODES, MqnodeFaults::slowDisk),
+          FaultKind.ofEffect(Effect.Type.SLOW_FORCE, NODES, DiskFaults::slowDisk),
           FaultKind.ofEffect(Effect.Type.FULL_DISK, NODES, _ -> new FullDisk()),
           FaultKind.ofEffect(Effect.Type.FAIL_FORCE, NODE, _ -> new FailForce(1)).thenStart(),
           FaultKind.ofEffect(Effect.Type.TORN_TAIL, NODE, _ -> new TornTail()).thenStart(),
@@ -108,11 +108,6 @@ final class MqnodeFaults {
     return random
         .lasting(change.equals("add") ? "new" : random.leaderOrNode())
         .with("change", change);
-  }
-
-  private static Effect slowDisk(RandomFault random) {
-    long millis = random.generator().nextLong(20, 400);
-    return new SlowForce(millis, random.generator().nextLong(millis));
   }
 
   private static Injected powerLoss(PlannedFault plan, Target target, Mqnode system) {

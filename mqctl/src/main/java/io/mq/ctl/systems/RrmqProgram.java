@@ -36,7 +36,7 @@ final class RrmqProgram extends ClusterSystem {
   }
 
   static Traits traits(int nodes, OtherProgram program) {
-    return new Traits(nodes, FaultKinds.ALL, program.keepsData());
+    return new Traits(nodes, ClusterDisks.addTo(FaultKinds.ALL, program), program.keepsData());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.mq.ctl.systems;
 
+import io.mq.ctl.chaos.DiskFaults;
 import io.mq.ctl.chaos.FaultKind;
 import io.mq.ctl.chaos.SystemUnderTest;
 import io.mq.ctl.chaos.SystemUnderTest.Traits;
@@ -13,6 +14,7 @@ import io.mq.shared.config.OtherProgram;
 import io.mq.shared.config.OtherSystem;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Chooses the system under test by the program that the nodes of a cluster run. */
 public final class Systems {
@@ -78,6 +80,9 @@ public final class Systems {
 
   /** Returns the names of all faults that some system supports. */
   public static List<String> faults() {
-    return Mqnode.traits(1).faults().stream().map(FaultKind::name).toList();
+    return Stream.concat(Mqnode.traits(1).faults().stream(), DiskFaults.DAMAGE.stream())
+        .map(FaultKind::name)
+        .distinct()
+        .toList();
   }
 }

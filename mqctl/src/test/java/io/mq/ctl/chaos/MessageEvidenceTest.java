@@ -26,7 +26,8 @@ class MessageEvidenceTest {
           Optional.empty(),
           Optional.empty(),
           OptionalInt.empty(),
-          Optional.empty());
+          Optional.empty(),
+          DiskFindings.NONE);
 
   @TempDir Path path;
   private RunFolder folder;

@@ -68,7 +68,8 @@ class RunVerdictTest {
         Optional.of(recovery),
         Optional.of(new Drained(0, "")),
         OptionalInt.empty(),
-        Optional.empty());
+        Optional.empty(),
+        DiskFindings.NONE);
   }
 
   private static Facts sound() {
@@ -179,7 +180,8 @@ class RunVerdictTest {
             known.recovery(),
             known.drained(),
             OptionalInt.empty(),
-            Optional.empty());
+            Optional.empty(),
+            DiskFindings.NONE);
 
     RunVerdict verdict = RunVerdict.judge(folder, facts, 1);
 

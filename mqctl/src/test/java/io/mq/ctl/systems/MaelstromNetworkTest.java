@@ -46,7 +46,7 @@ class MaelstromNetworkTest {
             List.of(N0, N1),
             1,
             folder.resolve("messages.jsonl"),
-            (node, message) -> delivered.add(node + " " + type(message)),
+            (_, node, message) -> delivered.add(node + " " + type(message)),
             (node, role) -> roles.add(node + " " + role.name() + " " + role.term()));
   }
 

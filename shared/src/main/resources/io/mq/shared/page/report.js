@@ -64,6 +64,7 @@ class Report {
     byId('schedule').textContent = run.schedule;
     const [messages, all] = run.messages;
     byId('sampled').textContent = [
+      Object.keys(run.syncs).length ? 'Ticks below the line of a node are its fsyncs.' : '',
       run.sampled > 1 ? `The timeline shows one in ${run.sampled} operations.` : '',
       messages < all ? `Of ${all.toLocaleString('en')} messages, the page has the ${messages.toLocaleString('en')} nearest to ${
         run.findings.length ? 'the findings' : 'the faults'}; logs/messages.jsonl has all.` : '',

@@ -19,6 +19,9 @@ const BAR_ROWS = 5;
 const BAND = BAR_ROW * BAR_ROWS;
 const SCALE = 30;
 
+/** Syncs are counted in periods of so many milliseconds. */
+const SYNC_PERIOD = 100;
+
 /** Room at the right for the mark of the present. */
 const EDGE = 8;
 
@@ -92,7 +95,7 @@ function words({who, what, text, outcome, says}) {
 }
 
 export class RunTimeline extends Timeline {
-  /** @param {{operations: !Array, findings: !Array, workload: number}} run */
+  /** @param {{operations: !Array, findings: !Array, workload: number, syncs: !Object<string, !Array<!Array<number>>>}} run */
   constructor(lanes, whole, run) {
     super(lanes, whole);
     this.run = run;
@@ -238,6 +241,7 @@ export class RunTimeline extends Timeline {
     this.flags = [];
     for (const name of this.recording.nodes) {
       this.drawLane(context, name, this.to);
+      this.drawSyncs(context, name);
       const leads = this.segments[name].find(({role, from, to}) => role === 'leader' && from < this.from && to > this.from);
       if (leads) this.drawFlag(context, this.left, this.y(name), leads.term);
       context.fillStyle = this.colours.ink;
@@ -249,6 +253,19 @@ export class RunTimeline extends Timeline {
       if (flag.y === last.y && flag.x - last.x < 22) continue;
       super.drawFlag(context, flag.x, flag.y, flag.term);
       last = flag;
+    }
+  }
+
+  /** Below the lane of a node, a tick for each period in which it synced; more syncs make it longer. */
+  drawSyncs(context, name) {
+    const y = this.y(name) + 6;
+    context.fillStyle = this.colours.soft;
+    for (const [from, count] of this.run.syncs[name] || []) {
+      const part = this.clip(from, from + SYNC_PERIOD * 0.7, 1);
+      if (!part) continue;
+      const [x, width] = part;
+      context.fillRect(x, y, width, Math.min(9, 3 + Math.log2(count)));
+      this.spots.push({x, width, y, height: 9, text: `${name} synced ${count === 1 ? 'once' : `${count} times`} in ${SYNC_PERIOD} ms.`});
     }
   }
 
