@@ -81,9 +81,10 @@ public final class DiskFaults {
 
   /** Replicas hide a missing fsync unless they all lose their power, so that comes most often. */
   private static PlannedFault planPowerLoss(RandomFault random) {
-    String victims = random.oneOf(List.of("all", "all", "minority", ""));
+    String victims =
+        random.oneOf(List.of("all", "all", random.system().nodes() < 3 ? "" : "minority", ""));
     return random
-        .lasting(victims.isEmpty() || random.system().nodes() < 3 ? random.leaderOrNode() : victims)
+        .lasting(victims.isEmpty() ? random.leaderOrNode() : victims)
         .with(DROP, random.oneOf(List.of("all", "all", "some")));
   }
 

@@ -23,8 +23,6 @@ final class ProxyProcess {
   /** Delays buffer up to 64 MiB, and each direction of a connection up to 256 KiB. */
   private static final long HEAP_MIB = 192;
 
-  private static final String JAVA_OPTIONS = "-Xms16m -Xmx%dm -XX:+ExitOnOutOfMemoryError";
-
   private static final String NEEDS_LINUX =
       "they need Linux, whose /proc tells which node has opened a connection";
 
@@ -51,7 +49,8 @@ final class ProxyProcess {
                 NodeProgram.installed("mqctl").toString(),
                 "proxies",
                 folder.proxyConfigFile().toString()),
-            Map.of("MQ_JAVA_OPTS", JAVA_OPTIONS.formatted(heapMib(state))),
+            Map.of(
+                "MQ_JAVA_OPTS", "-Xms16m -Xmx" + heapMib(state) + "m -XX:+ExitOnOutOfMemoryError"),
             folder.path(),
             folder.proxyLogFile());
     folder.save(state.withProxies(Optional.of(process)));
@@ -73,7 +72,7 @@ final class ProxyProcess {
 
   private static long heapMib(ClusterState state) {
     int supervisors = ProgramDisks.settings(state).isSupervised() ? state.nodes().size() : 0;
-    return HEAP_MIB + supervisors * 2 * (Supervisor.MAX_MEMORY_BYTES >> 20);
+    return HEAP_MIB + supervisors * 2L * (Supervisor.MAX_MEMORY_BYTES >> 20);
   }
 
   private static ProxyConfig config(ClusterFolder folder, ClusterState state) {

@@ -156,7 +156,7 @@ final class Caller {
 
   /** Reads an array of {@code struct iovec}. */
   List<Buffer> buffers(long address, long count) throws IOException {
-    ByteBuffer vector = read(address, 2 * Long.BYTES * Math.clamp((int) count, 0, MAX_BUFFERS));
+    ByteBuffer vector = read(address, 2 * Long.BYTES * Math.clamp(count, 0, MAX_BUFFERS));
     List<Buffer> buffers = new ArrayList<>();
     while (vector.hasRemaining()) {
       buffers.add(new Buffer(vector.getLong(), vector.getLong()));
