@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -44,7 +45,11 @@ final class PageCache {
     long mappedFrom = Long.MAX_VALUE;
 
     long mappedTo;
-    long changedNanos = System.nanoTime();
+
+    /** Where the last write began, and whether an earlier one began after its successor. */
+    long lastFrom;
+
+    boolean hasGoneBack;
 
     /** When the file had last been changed at the end of the program, in case that is known. */
     Object changeTime;
@@ -88,11 +93,19 @@ final class PageCache {
   }
 
   void beforeWrite(Target file, long from, long to) throws IOException {
-    change(file, model -> model.beforeWrite(from, to));
+    Entry entry = follow(file);
+    if (entry != null) {
+      entry.hasGoneBack |= from < entry.lastFrom;
+      entry.lastFrom = from;
+      update(file.key(), entry, model -> model.beforeWrite(from, to));
+    }
   }
 
   void beforeResize(Target file, long size) throws IOException {
-    change(file, model -> model.beforeResize(size));
+    Entry entry = follow(file);
+    if (entry != null) {
+      update(file.key(), entry, model -> model.beforeResize(size));
+    }
   }
 
   /**
@@ -125,14 +138,6 @@ final class PageCache {
 
   private interface Update {
     boolean apply(UnsyncedFile model) throws IOException;
-  }
-
-  private void change(Target file, Update update) throws IOException {
-    Entry entry = follow(file);
-    if (entry != null) {
-      entry.changedNanos = System.nanoTime();
-      update(file.key(), entry, update);
-    }
   }
 
   private boolean update(Object key, Entry entry, Update update) throws IOException {
@@ -226,7 +231,7 @@ final class PageCache {
   }
 
   private List<PowerLoss.File> lose(List<Object> keys, Loss loss) throws IOException {
-    Map<Object, TreeSet<Path>> names = names();
+    Map<Object, SortedSet<Path>> names = names();
     List<Object> inOrder = new ArrayList<>(keys);
     inOrder.removeIf(key -> !entries.containsKey(key) || !names.containsKey(key));
     inOrder.sort(Comparator.comparing(key -> names.get(key).first()));
@@ -238,7 +243,7 @@ final class PageCache {
         long bytes = loss.apply(entry.model);
         memory += entry.model.memory();
         if (bytes > 0) {
-          lost.add(describe(key, names.get(key).first(), bytes, entry.changedNanos));
+          lost.add(describe(key, names.get(key).first(), bytes, !entry.hasGoneBack && entry.mappedTo == 0));
         }
       }
     }
@@ -254,16 +259,16 @@ final class PageCache {
     forget(write.file().key());
     file.write(write.from(), start);
     long dropped = write.to() - write.from() - start.length;
-    return List.of(describe(write.file().key(), file.name(), dropped, System.nanoTime()));
+    return List.of(describe(write.file().key(), file.name(), dropped, true));
   }
 
-  private PowerLoss.File describe(Object key, Path name, long bytes, long changedNanos) {
+  private PowerLoss.File describe(Object key, Path name, long bytes, boolean isSequential) {
     Long synced = syncTimes.getOrDefault(key, allSyncedNanos);
     return new PowerLoss.File(
         folder.relativize(name).toString(),
         bytes,
         synced == null ? -1 : (System.nanoTime() - synced) / 1_000_000,
-        (System.nanoTime() - changedNanos) / 1_000_000);
+        isSequential);
   }
 
   /** Returns true if the file is writable, and has a name in the data folder and none outside. */
@@ -276,8 +281,8 @@ final class PageCache {
   }
 
   /** Returns the names that files have in the data folder, without following symbolic links. */
-  private Map<Object, TreeSet<Path>> names() throws IOException {
-    Map<Object, TreeSet<Path>> names = new HashMap<>();
+  private Map<Object, SortedSet<Path>> names() throws IOException {
+    Map<Object, SortedSet<Path>> names = new HashMap<>();
     Files.walkFileTree(
         folder,
         new SimpleFileVisitor<>() {

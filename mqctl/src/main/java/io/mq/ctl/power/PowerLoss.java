@@ -26,16 +26,21 @@ public record PowerLoss(
     String firstName) {
 
   private static final int MAX_LISTED_FILES = 4;
-  private static final long ACTIVE_MILLIS = 250;
+
+  /** Acknowledgements usually rest on a log, and on a file that the program syncs at times. */
+  private static final Comparator<File> BY_RELEVANCE =
+      Comparator.comparing((File file) -> !file.isSequential())
+          .thenComparing(file -> file.unsyncedMillis() < 0)
+          .thenComparingLong(file -> -file.bytes());
 
   /**
    * A file that lost bytes.
    *
    * @param name relative to the data folder
    * @param unsyncedMillis the time since its last sync, or -1 if it was never synced
-   * @param idleMillis the time since it was last written
+   * @param isSequential whether it was written from front to back, as a log is
    */
-  public record File(String name, long bytes, long unsyncedMillis, long idleMillis) {
+  public record File(String name, long bytes, long unsyncedMillis, boolean isSequential) {
 
     /** Returns a text such as {@code `a.log`: 41 kB, not synced since it started}. */
     public String describe() {
@@ -48,18 +53,13 @@ public record PowerLoss(
   }
 
   static PowerLoss of(String cause, List<File> files, List<String> names) {
-    // What a node has acknowledged last is in a file that it was still writing, such as its log.
-    long active = files.stream().mapToLong(File::idleMillis).min().orElse(0) + ACTIVE_MILLIS;
     return new PowerLoss(
         System.currentTimeMillis(),
         cause,
         files.stream().mapToLong(File::bytes).sum(),
         files.size(),
         files.stream()
-            .sorted(
-                Comparator.comparing((File file) -> file.idleMillis() > active)
-                    .thenComparingLong(file -> -file.bytes()))
-            .limit(MAX_LISTED_FILES)
+            .sorted(BY_RELEVANCE).limit(MAX_LISTED_FILES)
             .toList(),
         names.size(),
         names.isEmpty() ? "" : names.getFirst());

@@ -88,17 +88,30 @@ final class SupervisorIT {
 
   @Test
   void a_power_loss_says_what_it_dropped() throws Exception {
-    start("put('a', 'kept', True)", "put('b', 'x' * 41000)", "put('a', 'lost')");
+    start("put('a', 'kept', True)", "put('b', 'x' * 41000)", "put('c', 'lost')");
 
     PowerLoss loss = program.losePower();
 
-    assertEquals("a=kept b=", files());
+    assertEquals("a=kept b= c=", files());
     assertEquals(
         "n1 had not synced `b` since it started; 41 kB were dropped, and 4 bytes of 1 other file.",
         loss.describe("n1"));
     assertEquals(137, program.process.waitFor());
     assertEquals(1, program.supervisor.record(0).syncs().getFirst().count());
     assertTrue(program.supervisor.losePower(OptionalLong.empty()).isEmpty());
+  }
+
+  @Test
+  void a_log_is_named_before_larger_files() throws Exception {
+    start(
+        "put('log', 'kept', True); put('log', 'lost')",
+        "put('trace', 'x' * 100)",
+        "put('table', 'x' * 100, True); fd = open('table', O_WRONLY)",
+        "pwrite(fd, b'y' * 50, 50); pwrite(fd, b'y' * 50, 0)");
+
+    List<PowerLoss.File> files = program.losePower().listed();
+
+    assertEquals(List.of("log", "trace", "table"), files.stream().map(PowerLoss.File::name).toList());
   }
 
   @Test
