@@ -3,6 +3,7 @@ package io.mq.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.DiskFaults;
 import io.mq.ctl.chaos.FaultKind;
 import io.mq.ctl.chaos.FaultKinds;
 import io.mq.ctl.cli.ExitCode;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The tables in {@code docs/} match the code. */
@@ -90,7 +92,11 @@ class ReferenceTablesTest {
         Systems.faults().stream().sorted().toList(),
         listed.stream().map(cell -> cell.replaceAll("[`*]", "")).sorted().toList());
     assertEquals(
-        FaultKinds.ALL.stream().map(FaultKind::name).sorted().toList(),
+        Stream.of(FaultKinds.ALL, DiskFaults.SUPERVISED, DiskFaults.DAMAGE)
+            .flatMap(List::stream)
+            .map(FaultKind::name)
+            .sorted()
+            .toList(),
         listed.stream()
             .filter(cell -> cell.endsWith("*"))
             .map(cell -> cell.replaceAll("[`*]", ""))

@@ -119,7 +119,8 @@ final class ImportRules {
           headless("io.mq.ctl.chaos"),
           new Rule(
               "io.mq.ctl.chaos",
-              List.of("java\\..*", "io\\.mq\\.(shared|ctl\\.(chaos|cluster|fault|trigger))\\..*"),
+              List.of(
+                  "java\\..*", "io\\.mq\\.(shared|ctl\\.(chaos|cluster|fault|power|trigger))\\..*"),
               List.of("io\\.mq\\.ctl\\.cluster\\.(Cluster|AdminClient)")),
           headless("io.mq.ctl.systems"),
           headless("io.mq.ctl.report"),

@@ -287,7 +287,8 @@ public final class ChaosRun {
                 generator,
                 i -> load.client("recovery" + (i + 1), true, i),
                 patience.recoveryMillis(),
-                2 * patience.idleMillis());
+                2 * patience.idleMillis(),
+                () -> !DiskFindings.refusing(system, nemesis.results()).isEmpty());
         recovery = Optional.of(result);
         log(
             result.succeeded()

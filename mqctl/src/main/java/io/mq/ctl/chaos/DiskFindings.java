@@ -73,23 +73,34 @@ record DiskFindings(
     if (system.disks().isEmpty()) {
       return NONE;
     }
-    Map<NodeId, String> refusing = new TreeMap<>();
-    List<NodeId> down =
-        system.status().nodes().stream()
-            .filter(node -> node.condition() == Condition.DOWN)
-            .map(NodeStatus::id)
-            .toList();
-    faults.stream()
-        .filter(fault -> DiskFaults.changesFiles(fault.plan().kind()))
-        .flatMap(fault -> fault.victims().stream())
-        .filter(down::contains)
-        .forEach(node -> refusing.put(node, system.lastOutput(node)));
+    Map<NodeId, String> refusing = refusing(system, faults);
     long startMillis = clock.start().toEpochMilli();
     try {
       return new DiskFindings(startMillis, system.disks().get().records(startMillis), refusing, "");
     } catch (ClusterException e) {
       return new DiskFindings(startMillis, Map.of(), refusing, e.getMessage());
     }
+  }
+
+  /**
+   * Returns the nodes that have ended again after a fault changed their files, with their last
+   * words.
+   */
+  static Map<NodeId, String> refusing(SystemUnderTest system, List<Nemesis.Result> faults) {
+    Map<NodeId, String> refusing = new TreeMap<>();
+    List<NodeId> suspects =
+        faults.stream()
+            .filter(fault -> DiskFaults.changesFiles(fault.plan().kind()))
+            .flatMap(fault -> fault.victims().stream())
+            .toList();
+    if (!suspects.isEmpty() && system.disks().isPresent()) {
+      for (NodeStatus node : system.status().nodes()) {
+        if (node.condition() == Condition.DOWN && suspects.contains(node.id())) {
+          refusing.put(node.id(), system.lastOutput(node.id()));
+        }
+      }
+    }
+    return refusing;
   }
 
   private long nanos(PowerLoss loss) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 
@@ -74,16 +75,19 @@ record Recovery(long millis, boolean isServing, String problem, boolean isStarve
    *
    * @param clients connects the client of the node with that index
    * @param stallMillis after which to give up if all nodes are up and nothing is acknowledged
+   * @param isHopeless whether some node will never be back, so that waiting for all is pointless
    */
   static Recovery await(
       SystemUnderTest system,
       Generator generator,
       IntFunction<RecordedClient> clients,
       long timeoutMillis,
-      long stallMillis)
+      long stallMillis,
+      BooleanSupplier isHopeless)
       throws InterruptedException {
     try (StarvationMeter meter = StarvationMeter.start()) {
-      return await(system, generator, clients, timeoutMillis, stallMillis, meter::lostMillis);
+      return await(
+          system, generator, clients, timeoutMillis, stallMillis, isHopeless, meter::lostMillis);
     }
   }
 
@@ -94,6 +98,7 @@ record Recovery(long millis, boolean isServing, String problem, boolean isStarve
       IntFunction<RecordedClient> clients,
       long timeoutMillis,
       long stallMillis,
+      BooleanSupplier isHopeless,
       LongSupplier lost)
       throws InterruptedException {
     long startNanos = System.nanoTime();
@@ -121,7 +126,9 @@ record Recovery(long millis, boolean isServing, String problem, boolean isStarve
       long millis = millisSince(startNanos);
       // However late it is, each node is asked once.
       boolean askedAll = isServing || i + 1 >= nodes;
-      if (problem.isEmpty() || (askedAll && !isServing && upMillis >= stallMillis)) {
+      if (problem.isEmpty()
+          || ((isServing || millis >= stallMillis) && isHopeless.getAsBoolean())
+          || (askedAll && !isServing && upMillis >= stallMillis)) {
         return new Recovery(millis, isServing, problem.orElse(""));
       }
       if (askedAll

@@ -1,8 +1,8 @@
 /**
  * Job: injects faults into a system while clients use it, and judges the recorded history.
  *
- * <p>Import rule: the JDK, {@code shared}, {@code ctl.cluster}, {@code ctl.fault} and {@code
- * ctl.trigger}; never picocli, JLine or OkHttp, and no particular system.
+ * <p>Import rule: the JDK, {@code shared}, {@code ctl.cluster}, {@code ctl.fault}, {@code
+ * ctl.power} and {@code ctl.trigger}; never picocli, JLine or OkHttp, and no particular system.
  *
  * <p>{@link io.mq.ctl.chaos.ChaosRun} runs a {@link io.mq.ctl.chaos.Schedule}: {@link
  * io.mq.ctl.chaos.Nemesis} injects its faults, {@link io.mq.ctl.chaos.Load} runs the clients,

@@ -67,18 +67,7 @@ final class ChaosLauncher {
   ChaosRun.Result run(long seed, Planner planner)
       throws IOException, ConfigException, InterruptedException {
     if (spec.maelstrom().isPresent()) {
-      int size = spec.nodes().orElse(Clusters.DEFAULT_SIZE);
-      Schedule schedule = plan(planner, MaelstromSystem.traits(size));
-      List<String> program = commandOf(spec.maelstrom().get());
-      try (SystemUnderTest system =
-          MaelstromSystem.start(
-              program,
-              size,
-              settings.workload().workload(),
-              schedule.seed().orElse(seed),
-              DiskFaults.needSupervisor(schedule))) {
-        return run(system, schedule);
-      }
+      return runMaelstrom(spec.maelstrom().get(), seed, planner);
     }
     Optional<ClusterFile> temporary = temporaryCluster();
     if (temporary.isEmpty()) {
@@ -130,6 +119,22 @@ final class ChaosLauncher {
               open(name).down(true, STOP_MILLIS, Progress.NONE);
             }
           });
+    }
+  }
+
+  private ChaosRun.Result runMaelstrom(String text, long seed, Planner planner)
+      throws IOException, ConfigException {
+    int size = spec.nodes().orElse(Clusters.DEFAULT_SIZE);
+    Schedule schedule = plan(planner, MaelstromSystem.traits(size));
+    List<String> program = commandOf(text);
+    try (SystemUnderTest system =
+        MaelstromSystem.start(
+            program,
+            size,
+            settings.workload().workload(),
+            schedule.seed().orElse(seed),
+            DiskFaults.needSupervisor(schedule))) {
+      return run(system, schedule);
     }
   }
 

@@ -243,7 +243,9 @@ final class PageCache {
         long bytes = loss.apply(entry.model);
         memory += entry.model.memory();
         if (bytes > 0) {
-          lost.add(describe(key, names.get(key).first(), bytes, !entry.hasGoneBack && entry.mappedTo == 0));
+          lost.add(
+              describe(
+                  key, names.get(key).first(), bytes, !entry.hasGoneBack && entry.mappedTo == 0));
         }
       }
     }

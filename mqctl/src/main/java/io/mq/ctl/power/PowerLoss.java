@@ -58,9 +58,7 @@ public record PowerLoss(
         cause,
         files.stream().mapToLong(File::bytes).sum(),
         files.size(),
-        files.stream()
-            .sorted(BY_RELEVANCE).limit(MAX_LISTED_FILES)
-            .toList(),
+        files.stream().sorted(BY_RELEVANCE).limit(MAX_LISTED_FILES).toList(),
         names.size(),
         names.isEmpty() ? "" : names.getFirst());
   }

@@ -78,6 +78,9 @@ public final class Supervisor implements AutoCloseable {
    */
   private final SequencedMap<Integer, Sync> running = new LinkedHashMap<>();
 
+  /** The last launch, until its end has been noted. */
+  private Launch newest;
+
   /** Set when a call could not be understood: it may have been a sync. */
   private boolean isBlind;
 
@@ -115,6 +118,8 @@ public final class Supervisor implements AutoCloseable {
   public Process start(ProcessBuilder builder) throws IOException {
     Launch launch = new Launch(builder);
     synchronized (this) {
+      ended(newest);
+      newest = launch;
       launches.removeIf(Launch::isOver);
       if (isBlind) {
         cache.clear();
@@ -130,7 +135,8 @@ public final class Supervisor implements AutoCloseable {
   }
 
   private synchronized void ended(Launch launch) {
-    if (launches.isEmpty() || launches.getLast().equals(launch)) {
+    if (newest != null && newest.equals(launch)) {
+      newest = null;
       tidy(cache::programEnded);
     }
   }

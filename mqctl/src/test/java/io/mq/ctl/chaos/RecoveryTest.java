@@ -23,7 +23,13 @@ class RecoveryTest {
         new Load(WorkloadPlan.DEFAULT, system, workload, 1, RunClock.startNow(), recorder)) {
       assertTrue(workload.prepare(load.client("setup", true, 0)));
       return Recovery.await(
-          system, workload, i -> load.client("r" + i, true, i), timeoutMillis, 50, lostMillis);
+          system,
+          workload,
+          i -> load.client("r" + i, true, i),
+          timeoutMillis,
+          50,
+          () -> false,
+          lostMillis);
     }
   }
 

@@ -38,23 +38,23 @@ class ScheduleTest {
           Effect.Type.SLOW_FORCE, List.of("leader"), _ -> new Effect.SlowForce(5, 0));
 
   private static final Traits FIVE = Systems.traits(5, Optional.empty(), QueueWorkload.QUEUE);
+  private static final List<String> KINDS = FIVE.faults().stream().map(FaultKind::name).toList();
 
   @Test
   void same_seed_generates_the_same_schedule() {
-    Schedule first = ScheduleGenerator.generate(7, Systems.faults(), FIVE, 1_000, 60_000);
+    Schedule first = ScheduleGenerator.generate(7, KINDS, FIVE, 1_000, 60_000);
 
-    assertEquals(first, ScheduleGenerator.generate(7, Systems.faults(), FIVE, 1_000, 60_000));
+    assertEquals(first, ScheduleGenerator.generate(7, KINDS, FIVE, 1_000, 60_000));
     assertNotEquals(
-        first.faults(),
-        ScheduleGenerator.generate(8, Systems.faults(), FIVE, 1_000, 60_000).faults());
+        first.faults(), ScheduleGenerator.generate(8, KINDS, FIVE, 1_000, 60_000).faults());
   }
 
   @Test
   void schedule_contains_all_kinds_and_ends_in_time() {
-    Schedule schedule = ScheduleGenerator.generate(1, Systems.faults(), FIVE, 2_000, 80_000);
+    Schedule schedule = ScheduleGenerator.generate(1, KINDS, FIVE, 2_000, 80_000);
 
     assertEquals(
-        Systems.faults().stream().sorted().toList(),
+        KINDS.stream().sorted().toList(),
         schedule.faults().stream().map(PlannedFault::kind).distinct().sorted().toList());
     assertTrue(
         schedule.faults().stream().allMatch(f -> f.atMillis() >= 2_000 && f.atMillis() < 80_000));
@@ -62,7 +62,7 @@ class ScheduleTest {
 
   @Test
   void only_network_faults_are_restricted_to_messages() {
-    Schedule schedule = ScheduleGenerator.generate(1, Systems.faults(), FIVE, 500, 200_000);
+    Schedule schedule = ScheduleGenerator.generate(1, KINDS, FIVE, 500, 200_000);
 
     Map<String, List<Boolean>> restricted =
         schedule.faults().stream()
@@ -88,7 +88,7 @@ class ScheduleTest {
 
   @Test
   void reads_what_it_writes() throws ConfigException {
-    Schedule drawn = ScheduleGenerator.generate(3, Systems.faults(), FIVE, 1_500, 30_000);
+    Schedule drawn = ScheduleGenerator.generate(3, KINDS, FIVE, 1_500, 30_000);
 
     assertEquals(drawn, ScheduleFile.parse(ScheduleFile.write(drawn)));
   }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -99,7 +100,10 @@ class CommandTreeTest {
     CommandSpec add =
         model().subcommands().get("fault").getSubcommands().get("add").getCommandSpec();
     assertEquals(
-        Arrays.stream(Effect.Type.values()).map(Effect.Type::toString).toList(),
+        Stream.concat(
+                Arrays.stream(Effect.Type.values()).map(Effect.Type::toString),
+                Stream.of("truncate"))
+            .toList(),
         List.copyOf(add.subcommands().keySet()));
   }
 

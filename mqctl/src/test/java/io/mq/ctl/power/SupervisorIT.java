@@ -111,7 +111,8 @@ final class SupervisorIT {
 
     List<PowerLoss.File> files = program.losePower().listed();
 
-    assertEquals(List.of("log", "trace", "table"), files.stream().map(PowerLoss.File::name).toList());
+    assertEquals(
+        List.of("log", "trace", "table"), files.stream().map(PowerLoss.File::name).toList());
   }
 
   @Test
