@@ -59,9 +59,9 @@ public final class Replica {
   private final AdmissionControl admission;
   private final FormatUpgrade upgrade;
   private final DiskHealth disk;
+  private final Snapshots snapshots;
   private final List<Request> batch = new ArrayList<>();
   private final Checkpoints checkpoints = new Checkpoints();
-  private Optional<SnapshotEvent.Received> installing = Optional.empty();
   private LogIndex appliedIndex = LogIndex.ZERO;
   private long appliedTimeMillis;
   private long tick;
@@ -101,6 +101,8 @@ public final class Replica {
     this.admission = new AdmissionControl(environment, settings, core, this::appliedIndex);
     this.roles = new RoleChanges(core, environment, proposals, compaction, electionTicks);
     this.disk = new DiskHealth(core, environment, compaction);
+    this.snapshots =
+        new Snapshots(core, environment, compaction, disk, this::step, this::isLogFull);
     this.members = new MemberChanges(core, environment::observe);
     this.upgrade = new FormatUpgrade(self, settings.build(), core);
   }
@@ -134,7 +136,7 @@ public final class Replica {
 
   private void tidyUp() {
     admission.tick(queues);
-    compactLog();
+    snapshots.compactLog();
     disk.tick(tick).ifPresent(successor -> transfer(Optional.of(successor), _ -> {}));
     if (routing.serves()) {
       admission
@@ -200,15 +202,6 @@ public final class Replica {
     return admission.isLogFull(core.logMemoryBytes(), queues, snapshot, waiting.size());
   }
 
-  private void compactLog() {
-    if (compaction.newest().isAfter(core.logStart())) {
-      LogIndex upTo = compaction.upTo(core.status().followers(), core.logStart(), isLogFull());
-      if (upTo.isAfter(core.logStart())) {
-        step(new Input.Compact(upTo));
-      }
-    }
-  }
-
   /** Runs a command. Calls {@code client} exactly once. */
   public void execute(Command command, Consumer<Answer> client) {
     execute(command, AnswerMemory.UNLIMITED, client);
@@ -266,15 +259,11 @@ public final class Replica {
     if (routing.admit(() -> backUp(operator), onFailure)) {
       read(
           () -> {
-            List<Entry> recent = entriesAfter(core.logStart());
+            List<Entry> recent = snapshots.entries(core.logStart(), appliedIndex);
             operator.accept(new AdminOutcome.Done<>(deliveries.backup(queues.freeze(), recent)));
           },
           onFailure);
     }
-  }
-
-  private List<Entry> entriesAfter(LogIndex index) {
-    return core.entriesFrom(index.next(), Math.toIntExact(appliedIndex.value() - index.value()));
   }
 
   /** See {@link ReplicaPort#transfer}. */
@@ -309,16 +298,7 @@ public final class Replica {
     if (core.role() != RoleName.LEADER || batch.size() >= proposals.size()) {
       proposeAll();
     }
-    if (compaction.isDue(appliedIndex, tick, isLogFull(), queues.diskBytes())
-        || (!environment.hasRoom()
-            && compaction.wouldFreeDisk(
-                appliedIndex, tick, environment.reclaimableLogBytes(), queues.diskBytes()))) {
-      SnapshotPoint point = core.snapshotPoint(appliedIndex);
-      if (!point.configuration().voters().isEmpty()) { // empty while this node is joining
-        compaction.begun(tick, queues.memoryBytes(), queues.diskBytes());
-        environment.snapshots().take(point, queues.freeze(), entriesAfter(compaction.newest()));
-      }
-    }
+    snapshots.takeIfDue(queues, appliedIndex, tick);
   }
 
   /** Takes a snapshot, or waits for the one being taken. */
@@ -328,34 +308,7 @@ public final class Replica {
 
   /** Handles a result from {@link ReplicaEnvironment#snapshots}. */
   public void handle(SnapshotEvent event) {
-    switch (event) {
-      case SnapshotEvent.Taken(LogIndex index, boolean leavesSparse) -> {
-        if (compaction.finished(index, leavesSparse, tick)) {
-          environment.startLogAfter(core.snapshotPoint(index), true);
-          compactLog();
-          environment.observe(new ReplicaEvent.SnapshotTaken(index));
-        }
-      }
-      case SnapshotEvent.NotTaken() -> {
-        compaction.failed(tick);
-        environment.observe(new ReplicaEvent.SnapshotNotTaken());
-      }
-      case SnapshotEvent.Postponed() -> compaction.postponed(tick);
-      case SnapshotEvent.OfDisk ofDisk -> disk.handle(ofDisk, tick);
-      case SnapshotEvent.Sending(NodeId to, LogIndex index) -> compaction.sendingBegun(to, index);
-      case SnapshotEvent.Sent(NodeId to, LogIndex index, boolean complete) -> {
-        environment.observe(new ReplicaEvent.SnapshotSent(to, index, complete));
-        compaction.sendingEnded(to, complete);
-        step(new Input.SnapshotSent(to, index, complete));
-      }
-      case SnapshotEvent.Unusable(NodeId from, String what) ->
-          environment.observe(new ReplicaEvent.SnapshotUnusable(from, what));
-      case SnapshotEvent.Received received -> {
-        installing = Optional.of(received);
-        step(new Input.InstallSnapshot(received.from(), received.term(), received.point()));
-        installing = Optional.empty();
-      }
-    }
+    snapshots.handle(event, tick);
   }
 
   private void proposeAll() {
@@ -487,14 +440,11 @@ public final class Replica {
 
     @Override
     public void restore(SnapshotPoint point) {
-      SnapshotEvent.Received received = installing.orElseThrow();
-      queues = received.state();
+      queues = snapshots.offeredQueues();
       appliedIndex = point.index();
       appliedTimeMillis = point.timeMillis();
-      compaction.installed(point.index(), queues.diskBytes());
       checkpoints.restored();
-      environment.startLogAfter(point, false);
-      environment.observe(new ReplicaEvent.SnapshotInstalled(received.from(), point));
+      snapshots.installed(point);
     }
 
     @Override
@@ -515,9 +465,7 @@ public final class Replica {
 
     @Override
     public void sendSnapshot(NodeId follower) {
-      environment.observe(new ReplicaEvent.SnapshotSending(follower));
-      compaction.sendingBegun(follower, compaction.newest());
-      environment.snapshots().send(follower, core.term());
+      snapshots.send(follower);
     }
 
     @Override
