@@ -73,17 +73,19 @@ final class ImportRules {
               "io.mq.node.storage",
               List.of(),
               List.of(
-                  "io\\.mq\\.node\\.(runtime|api|peer|admin|main|sim|queue)\\..*",
+                  "io\\.mq\\.node\\.(replica|loop|snapshot|link|api|peer|admin|main|sim|queue)\\..*",
                   "java\\.net\\..*",
                   "io\\.javalin\\..*",
                   "okhttp3\\..*")),
           new Rule(
-              "io.mq.node.runtime",
+              "io.mq.node.loop",
               List.of(),
               List.of(
                   "io\\.mq\\.node\\.(api|peer|admin|main|sim)\\..*",
                   "io\\.javalin\\..*",
                   "okhttp3\\..*")),
+          deterministic("io.mq.node.replica"),
+          deterministic("io.mq.node.snapshot"),
           http("io.mq.node.api"),
           http("io.mq.node.sqs"),
           http("io.mq.node.peer"),
@@ -135,7 +137,19 @@ final class ImportRules {
         List.of("java\\.util\\.(Timer|Random|Scanner|concurrent).*"));
   }
 
-  /** The HTTP side reaches the replica through the runtime's port and never the files. */
+  /** The simulator runs these, so they leave threads and clocks to the loop. */
+  private static Rule deterministic(String packageName) {
+    return new Rule(
+        packageName,
+        List.of(),
+        List.of(
+            "java\\.time\\.(Clock|Instant)",
+            "java\\.util\\.concurrent\\.(?!atomic).*",
+            "io\\.javalin\\..*",
+            "okhttp3\\..*"));
+  }
+
+  /** The HTTP side reaches the replica through the loop's port and never the files. */
   private static Rule http(String packageName) {
     return new Rule(
         packageName,

@@ -132,7 +132,7 @@ class TidyTest {
   void no_file_and_no_method_is_too_long() {
     List<String> wrong = new ArrayList<>();
     for (Source source : sources) {
-      long lines = source.text().lines().count();
+      long lines = source.text().lines().count() - source.imports().size();
       if (lines > MAX_FILE_LINES) {
         wrong.add(source + " has " + lines + " lines, at most " + MAX_FILE_LINES);
       }

@@ -1,6 +1,6 @@
 package io.mq.node.admin;
 
-import io.mq.node.runtime.ReplicaEvent;
+import io.mq.node.replica.ReplicaEvent;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Checkpoint;
 import io.mq.shared.wire.NodeEvent;

@@ -3,7 +3,7 @@ package io.mq.node.admin;
 import io.mq.node.http.ApiException;
 import io.mq.node.http.HttpRequest;
 import io.mq.node.http.HttpResponse;
-import io.mq.node.runtime.ReplicaPort;
+import io.mq.node.loop.ReplicaPort;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.Checkpoint;
 import io.mq.shared.wire.ErrorCode;

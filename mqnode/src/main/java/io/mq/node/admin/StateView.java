@@ -1,11 +1,11 @@
 package io.mq.node.admin;
 
+import io.mq.node.link.AddressBook;
+import io.mq.node.link.MemberAddress;
+import io.mq.node.loop.ReplicaPort;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.RaftStatus;
-import io.mq.node.runtime.AddressBook;
-import io.mq.node.runtime.MemberAddress;
-import io.mq.node.runtime.ReplicaPort;
-import io.mq.node.runtime.ReplicaStatus;
+import io.mq.node.replica.ReplicaStatus;
 import io.mq.shared.fault.FaultTable;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;

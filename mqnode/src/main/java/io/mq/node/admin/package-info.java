@@ -3,6 +3,6 @@
  * membership, leadership and faults of this node.
  *
  * <p>Import rule: the JDK, {@code shared.*}, {@code node.http}, {@code node.fault}, the status and
- * configuration of {@code node.raft}, and the ports of {@code node.runtime}; no files.
+ * configuration of {@code node.raft}, and the ports of {@code node.loop}; no files.
  */
 package io.mq.node.admin;

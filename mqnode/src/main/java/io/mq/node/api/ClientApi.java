@@ -4,7 +4,7 @@ import io.mq.node.http.HttpServer;
 import io.mq.node.http.Limits;
 import io.mq.node.http.ListeningPort;
 import io.mq.node.http.Route;
-import io.mq.node.runtime.ReplicaPort;
+import io.mq.node.loop.ReplicaPort;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;

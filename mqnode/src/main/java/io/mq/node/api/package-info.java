@@ -4,6 +4,6 @@
  *
  * <p>Import rule: the JDK, {@code shared.*}, {@code node.http}, Jackson's streaming API, the
  * commands and results of {@code node.queue}, the status of {@code node.raft}, and the ports of
- * {@code node.runtime}; no files.
+ * {@code node.loop}; no files.
  */
 package io.mq.node.api;

@@ -1,7 +1,7 @@
 package io.mq.node.convert;
 
-import io.mq.node.storage.DirectoryLockedException;
-import io.mq.node.storage.FileDisk;
+import io.mq.node.storage.disk.DirectoryLockedException;
+import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.wire.DataLayout;
 import java.io.IOException;
 import java.io.PrintWriter;

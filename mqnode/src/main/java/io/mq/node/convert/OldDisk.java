@@ -1,9 +1,9 @@
 package io.mq.node.convert;
 
 import io.mq.node.raft.Frame;
-import io.mq.node.storage.Disk;
-import io.mq.node.storage.DiskFile;
-import io.mq.node.storage.FileDisk;
+import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFile;
+import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.wire.DataLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@ package io.mq.node.convert;
 
 import io.mq.node.convert.OldTopic.Delivered;
 import io.mq.node.queue.BackupLoader;
-import io.mq.node.queue.Receipt;
-import io.mq.node.queue.Result;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.mq.node.convert;
 
 import io.mq.node.queue.BackupLoader;
-import io.mq.node.queue.Message;
-import io.mq.node.queue.Receipt;
-import io.mq.node.queue.Result;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
 import io.mq.shared.backup.BackupMessage;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,10 +1,9 @@
 package io.mq.node.fault;
 
-import io.mq.node.storage.Disk;
-import io.mq.node.storage.DiskFile;
-import io.mq.node.storage.ForwardingDisk;
 import io.mq.node.storage.LogEnd;
-import io.mq.node.storage.PowerLossDisk;
+import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFile;
+import io.mq.node.storage.disk.ForwardingDisk;
 import io.mq.shared.fault.ActiveFault;
 import io.mq.shared.fault.Effect.BitFlip;
 import io.mq.shared.fault.Effect.DiskEffect;

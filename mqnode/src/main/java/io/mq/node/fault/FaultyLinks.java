@@ -1,8 +1,8 @@
 package io.mq.node.fault;
 
-import io.mq.node.runtime.LinkEvents;
-import io.mq.node.runtime.Links;
-import io.mq.node.runtime.Receiver;
+import io.mq.node.link.LinkEvents;
+import io.mq.node.link.Links;
+import io.mq.node.link.Receiver;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.FaultTable;
 import io.mq.shared.fault.Timers;

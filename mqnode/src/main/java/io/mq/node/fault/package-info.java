@@ -3,6 +3,6 @@
  * disk and clock. Only nodes started with {@code --allow-faults} use the wrappers.
  *
  * <p>Import rule: the JDK, {@code shared.fault}, {@code shared.id}, {@code node.codec} for message
- * types, and the ports of {@code node.runtime} and {@code node.storage}; no HTTP.
+ * types, and the ports of {@code node.link} and {@code node.storage}; no HTTP.
  */
 package io.mq.node.fault;

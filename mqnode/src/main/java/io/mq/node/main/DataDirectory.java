@@ -1,15 +1,15 @@
 package io.mq.node.main;
 
 import io.mq.node.raft.Configuration;
-import io.mq.node.runtime.DiskRecovery;
-import io.mq.node.storage.Disk;
-import io.mq.node.storage.FileDisk;
+import io.mq.node.snapshot.DiskRecovery;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.LogRefusedException;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.Origin;
 import io.mq.node.storage.SegmentedLog;
+import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;

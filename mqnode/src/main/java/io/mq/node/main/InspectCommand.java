@@ -1,7 +1,7 @@
 package io.mq.node.main;
 
-import io.mq.node.storage.FileDisk;
-import io.mq.node.storage.LogInspector;
+import io.mq.node.storage.disk.FileDisk;
+import io.mq.node.storage.inspect.LogInspector;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;

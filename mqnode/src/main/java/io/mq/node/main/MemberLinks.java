@@ -1,11 +1,11 @@
 package io.mq.node.main;
 
 import io.mq.node.http.ApiException;
+import io.mq.node.link.AddressBook;
 import io.mq.node.peer.PeerEndpoint;
 import io.mq.node.peer.PeerLinks;
 import io.mq.node.raft.Configuration;
-import io.mq.node.runtime.AddressBook;
-import io.mq.node.runtime.ReplicaEvent.MembersChanged;
+import io.mq.node.replica.ReplicaEvent.MembersChanged;
 import io.mq.node.storage.KnownPeers;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;

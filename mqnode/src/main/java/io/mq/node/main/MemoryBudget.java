@@ -1,6 +1,6 @@
 package io.mq.node.main;
 
-import io.mq.node.runtime.ReplicaSettings;
+import io.mq.node.replica.ReplicaSettings;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.config.NodeSnapshots;

@@ -1,10 +1,10 @@
 package io.mq.node.main;
 
+import io.mq.node.link.Links;
+import io.mq.node.loop.ReplicaPort;
+import io.mq.node.loop.WriteAheadLog;
 import io.mq.node.raft.Rules;
-import io.mq.node.runtime.Build;
-import io.mq.node.runtime.Links;
-import io.mq.node.runtime.ReplicaPort;
-import io.mq.node.runtime.WriteAheadLog;
+import io.mq.node.replica.Build;
 
 /**
  * The parts of a node that tests can replace: with broken ones, to check that the tools detect the

@@ -1,6 +1,6 @@
 package io.mq.node.offline;
 
-import io.mq.node.storage.FileDisk;
+import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.backup.BackupWriter;
 import java.io.IOException;
 import java.io.PrintWriter;

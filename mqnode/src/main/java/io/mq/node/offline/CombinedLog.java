@@ -5,7 +5,7 @@ import io.mq.node.raft.Entry;
 import io.mq.node.raft.Quorum;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.Identity;
-import io.mq.node.storage.SnapshotFile;
+import io.mq.node.storage.snapshot.SnapshotFile;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.mq.node.offline;
 
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Frame;
-import io.mq.node.storage.Remains;
+import io.mq.node.storage.inspect.Remains;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package io.mq.node.offline;
 
-import io.mq.node.queue.Body;
-import io.mq.node.queue.BodyRef;
-import io.mq.node.queue.Command;
-import io.mq.node.queue.CommandCodec;
-import io.mq.node.queue.Message;
 import io.mq.node.queue.QueueState;
-import io.mq.node.queue.Result;
-import io.mq.node.queue.StoredMessage;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.CommandCodec;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.raft.Entry;
-import io.mq.node.runtime.SnapshotFiles;
+import io.mq.node.snapshot.SnapshotFiles;
 import io.mq.shared.backup.BackupContent;
 import io.mq.shared.backup.BackupId;
 import io.mq.shared.backup.BackupMessage;

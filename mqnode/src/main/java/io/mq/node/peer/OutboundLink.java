@@ -1,6 +1,6 @@
 package io.mq.node.peer;
 
-import io.mq.node.runtime.LinkEvents;
+import io.mq.node.link.LinkEvents;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import java.nio.ByteBuffer;

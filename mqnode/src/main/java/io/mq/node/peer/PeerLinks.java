@@ -1,8 +1,8 @@
 package io.mq.node.peer;
 
-import io.mq.node.runtime.LinkEvents;
-import io.mq.node.runtime.Links;
-import io.mq.node.runtime.Receiver;
+import io.mq.node.link.LinkEvents;
+import io.mq.node.link.Links;
+import io.mq.node.link.Receiver;
 import io.mq.shared.client.NoDelaySocketFactory;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;

@@ -1,6 +1,6 @@
 package io.mq.node.peer;
 
-import io.mq.node.runtime.Receiver;
+import io.mq.node.link.Receiver;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;

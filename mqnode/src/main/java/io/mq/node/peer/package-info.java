@@ -8,6 +8,6 @@
  * not report when they close.
  *
  * <p>Import rule: the JDK, {@code shared.id}, {@code shared.wire}, {@code node.http}, OkHttp,
- * Javalin, and the link ports of {@code node.runtime}; no Raft, no files.
+ * Javalin, and the link ports of {@code node.link}; no Raft, no files.
  */
 package io.mq.node.peer;

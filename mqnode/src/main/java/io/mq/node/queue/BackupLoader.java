@@ -2,6 +2,15 @@ package io.mq.node.queue;
 
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.TopicQueue.Clock;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.DeadLetter;
+import io.mq.node.queue.command.Fingerprint;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.TopicSettings;
 import io.mq.shared.backup.BackupContent;
 import io.mq.shared.backup.BackupId;
 import io.mq.shared.backup.BackupMessage;

@@ -1,7 +1,9 @@
 package io.mq.node.queue;
 
-import io.mq.node.queue.Result.Reference;
-import io.mq.node.queue.Result.Refusal;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.Result.Reference;
+import io.mq.node.queue.command.Result.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 

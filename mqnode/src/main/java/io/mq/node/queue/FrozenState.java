@@ -1,5 +1,8 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.StoredMessage;
 import io.mq.shared.backup.BackupContent;
 import io.mq.shared.backup.BackupId;
 import java.nio.ByteBuffer;

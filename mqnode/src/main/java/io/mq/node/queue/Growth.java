@@ -1,9 +1,12 @@
 package io.mq.node.queue;
 
-import io.mq.node.queue.Command.InSession;
-import io.mq.node.queue.Command.Put;
-import io.mq.node.queue.Command.TopicCommand;
-import io.mq.node.queue.TopicSettings.Deduplication;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Command.InSession;
+import io.mq.node.queue.command.Command.Put;
+import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.queue.command.TopicSettings.Deduplication;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;

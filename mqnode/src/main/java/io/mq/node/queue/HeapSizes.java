@@ -1,5 +1,6 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.TopicSettings;
 import java.util.Map;
 
 /**

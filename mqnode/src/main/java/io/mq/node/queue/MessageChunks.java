@@ -1,5 +1,7 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.Fingerprint;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

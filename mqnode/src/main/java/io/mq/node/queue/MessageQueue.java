@@ -1,5 +1,7 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.Fingerprint;
+import io.mq.node.queue.command.Receipt;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

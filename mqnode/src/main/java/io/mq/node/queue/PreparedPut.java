@@ -1,6 +1,9 @@
 package io.mq.node.queue;
 
-import io.mq.node.queue.TopicSettings.Deduplication;
+import io.mq.node.queue.command.Fingerprint;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.queue.command.TopicSettings.Deduplication;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,5 +1,10 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.DeadLetter;
+import io.mq.node.queue.command.Fingerprint;
+import io.mq.node.queue.command.Hashes;
+import io.mq.node.queue.command.Message;
 import java.util.Optional;
 
 /**

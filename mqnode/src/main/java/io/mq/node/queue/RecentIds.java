@@ -1,5 +1,7 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.Fingerprint;
+import io.mq.node.queue.command.Hashes;
 import java.util.Arrays;
 import java.util.OptionalLong;
 

@@ -1,5 +1,9 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.DeadLetter;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.StoredMessage;
 import io.mq.shared.backup.BackupMessage;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,6 +1,10 @@
 package io.mq.node.queue;
 
-import io.mq.node.queue.Command.InSession;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Command.InSession;
+import io.mq.node.queue.command.Hashes;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,16 @@
 package io.mq.node.queue;
 
 import io.mq.node.queue.QueueState.DamagedException;
-import io.mq.node.queue.Result.Reference;
 import io.mq.node.queue.TimedMessages.Request;
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.TopicQueue.Clock;
+import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.DeadLetter;
+import io.mq.node.queue.command.Fingerprint;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.Result.Reference;
+import io.mq.node.queue.command.TopicSettings;
 import io.mq.shared.wire.Formats;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,9 @@
 package io.mq.node.queue;
 
 import io.mq.node.queue.TimedMessages.Timed;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Fingerprint;
+import io.mq.node.queue.command.Receipt;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

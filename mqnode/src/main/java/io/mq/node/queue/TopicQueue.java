@@ -1,12 +1,19 @@
 package io.mq.node.queue;
 
-import io.mq.node.queue.Command.Lease;
-import io.mq.node.queue.Result.Refusal;
 import io.mq.node.queue.TimedMessages.Request;
 import io.mq.node.queue.TimedMessages.Timed;
-import io.mq.node.queue.TopicSettings.DeadLetters;
-import io.mq.node.queue.TopicSettings.Deduplication;
-import io.mq.node.queue.TopicSettings.Limits;
+import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.Command.Lease;
+import io.mq.node.queue.command.DeadLetter;
+import io.mq.node.queue.command.Fingerprint;
+import io.mq.node.queue.command.Hashes;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.Result.Refusal;
+import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.queue.command.TopicSettings.DeadLetters;
+import io.mq.node.queue.command.TopicSettings.Deduplication;
+import io.mq.node.queue.command.TopicSettings.Limits;
 import io.mq.shared.wire.Formats;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

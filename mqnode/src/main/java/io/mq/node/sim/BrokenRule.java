@@ -1,13 +1,13 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.Command;
+import io.mq.node.queue.command.Command;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Message;
 import io.mq.node.raft.RaftSettings;
 import io.mq.node.raft.Rules;
-import io.mq.node.storage.Disk;
-import io.mq.node.storage.DiskFile;
-import io.mq.node.storage.ForwardingDisk;
+import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFile;
+import io.mq.node.storage.disk.ForwardingDisk;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;

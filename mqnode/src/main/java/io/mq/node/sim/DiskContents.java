@@ -2,8 +2,8 @@ package io.mq.node.sim;
 
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.storage.SnapshotFile;
-import io.mq.node.storage.SnapshotStore;
+import io.mq.node.storage.snapshot.SnapshotFile;
+import io.mq.node.storage.snapshot.SnapshotStore;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.Term;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.mq.node.sim;
 
-import io.mq.node.storage.LogInspector;
+import io.mq.node.storage.inspect.LogInspector;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

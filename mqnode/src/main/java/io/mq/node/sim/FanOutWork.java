@@ -1,13 +1,13 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.Body;
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Command.TopicCommand;
-import io.mq.node.queue.Query;
-import io.mq.node.queue.Receipt;
-import io.mq.node.queue.Result;
-import io.mq.node.queue.Result.Refusal;
-import io.mq.node.queue.TopicSettings;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.Result.Refusal;
+import io.mq.node.queue.command.TopicSettings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

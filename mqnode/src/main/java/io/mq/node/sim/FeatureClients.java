@@ -1,6 +1,6 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.TopicSettings;
+import io.mq.node.queue.command.TopicSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -8,7 +8,7 @@ import io.mq.node.raft.RaftSettings;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.SnapshotPoint;
-import io.mq.node.runtime.Replica;
+import io.mq.node.replica.Replica;
 import io.mq.shared.check.CheckReport;
 import io.mq.shared.check.QueueChecker;
 import io.mq.shared.check.Verdict;

@@ -1,15 +1,15 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.Command.Acknowledge;
-import io.mq.node.queue.Command.Extend;
-import io.mq.node.queue.Command.Lease;
-import io.mq.node.queue.Command.Put;
-import io.mq.node.queue.Command.Return;
-import io.mq.node.queue.DeadLetter;
-import io.mq.node.queue.Message;
-import io.mq.node.queue.Receipt;
-import io.mq.node.queue.Result;
-import io.mq.node.queue.TopicSettings;
+import io.mq.node.queue.command.Command.Acknowledge;
+import io.mq.node.queue.command.Command.Extend;
+import io.mq.node.queue.command.Command.Lease;
+import io.mq.node.queue.command.Command.Put;
+import io.mq.node.queue.command.Command.Return;
+import io.mq.node.queue.command.DeadLetter;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.TopicSettings;
 import io.mq.node.sim.LeaseChecker.Call;
 import java.util.ArrayList;
 import java.util.List;

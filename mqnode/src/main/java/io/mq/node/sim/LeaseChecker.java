@@ -1,13 +1,13 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.Body;
-import io.mq.node.queue.Command.Acknowledge;
-import io.mq.node.queue.Command.Lease;
-import io.mq.node.queue.Command.Put;
-import io.mq.node.queue.Command.Return;
-import io.mq.node.queue.Command.TopicCommand;
-import io.mq.node.queue.Receipt;
-import io.mq.node.queue.Result;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command.Acknowledge;
+import io.mq.node.queue.command.Command.Lease;
+import io.mq.node.queue.command.Command.Put;
+import io.mq.node.queue.command.Command.Return;
+import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

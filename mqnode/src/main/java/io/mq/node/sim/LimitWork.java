@@ -1,13 +1,13 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.Body;
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Command.TopicCommand;
-import io.mq.node.queue.Message;
-import io.mq.node.queue.Result;
-import io.mq.node.queue.Result.Refusal;
-import io.mq.node.queue.TopicSettings;
-import io.mq.node.queue.TopicSettings.Limits;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.Result.Refusal;
+import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.queue.command.TopicSettings.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.Body;
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Query;
-import io.mq.node.queue.Result;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Result;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.journal.JournalEvent.Cell;

@@ -1,8 +1,8 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Feature;
-import io.mq.node.runtime.Build;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Feature;
+import io.mq.node.replica.Build;
 import io.mq.shared.wire.Formats;
 
 /**

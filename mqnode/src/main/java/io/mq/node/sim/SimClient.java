@@ -1,12 +1,12 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Command.TopicCommand;
-import io.mq.node.queue.Query;
-import io.mq.node.queue.Result;
-import io.mq.node.queue.Result.Refusal;
-import io.mq.node.runtime.Answer;
-import io.mq.node.runtime.LogExcerpt;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.Result.Refusal;
+import io.mq.node.replica.Answer;
+import io.mq.node.snapshot.LogExcerpt;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.journal.JournalEvent.Cell;
 import io.mq.shared.wire.ErrorCode;

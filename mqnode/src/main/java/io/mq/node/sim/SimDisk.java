@@ -1,7 +1,7 @@
 package io.mq.node.sim;
 
-import io.mq.node.storage.Disk;
-import io.mq.node.storage.DiskFile;
+import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;

@@ -1,9 +1,9 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.Body;
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Command.TopicCommand;
-import io.mq.node.queue.Result;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Result;
 import io.mq.shared.id.Term;
 import java.util.List;
 import java.util.Optional;

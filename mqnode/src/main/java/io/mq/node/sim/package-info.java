@@ -11,6 +11,19 @@
  * io.mq.node.sim.SimDisk}, {@link io.mq.node.sim.SimLinks} and {@link io.mq.node.sim.Scheduler}.
  * The same seed and program give the same run, to the byte.
  *
+ * <p>Its parts refer back to {@link io.mq.node.sim.Simulation}, so they share one package:
+ *
+ * <ul>
+ *   <li>The environment: {@code Scheduler}, {@code SimNode}, {@code SimProcess} and the simulated
+ *       disk, links and threads.
+ *   <li>Faults: {@code Profile}, {@code FaultInjector}, {@code DiskDamage}, {@code SimOperator} and
+ *       the interventions of users.
+ *   <li>Load: the {@code *Client} classes, and the {@code *Work} that they do.
+ *   <li>Checks: the {@code *Invariants} after each step, and the {@code *Checker} classes at the
+ *       end.
+ *   <li>Explanation: {@code Recorder}, {@code Narrator} and {@code Shrinker}.
+ * </ul>
+ *
  * <p>A run has these phases:
  *
  * <ol>

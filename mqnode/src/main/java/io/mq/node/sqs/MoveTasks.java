@@ -2,9 +2,9 @@ package io.mq.node.sqs;
 
 import io.mq.node.api.ReplicaClient;
 import io.mq.node.http.ApiException;
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Result;
-import io.mq.node.queue.TopicSettings;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.TopicSettings;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.mq.node.sqs;
 
-import io.mq.node.queue.Receipt;
-import io.mq.node.queue.Result.TopicInfo;
-import io.mq.node.queue.TopicSettings;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result.TopicInfo;
+import io.mq.node.queue.command.TopicSettings;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

@@ -1,9 +1,9 @@
 package io.mq.node.sqs;
 
-import io.mq.node.queue.TopicSettings;
-import io.mq.node.queue.TopicSettings.DeadLetters;
-import io.mq.node.queue.TopicSettings.Deduplication;
-import io.mq.node.queue.TopicSettings.Limits;
+import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.queue.command.TopicSettings.DeadLetters;
+import io.mq.node.queue.command.TopicSettings.Deduplication;
+import io.mq.node.queue.command.TopicSettings.Limits;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonLimits;

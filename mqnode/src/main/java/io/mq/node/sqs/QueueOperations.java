@@ -2,9 +2,9 @@ package io.mq.node.sqs;
 
 import io.mq.node.api.ReplicaClient;
 import io.mq.node.http.ApiException;
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Result;
-import io.mq.node.queue.TopicSettings;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.TopicSettings;
 import io.mq.shared.wire.ErrorCode;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.mq.node.sqs;
 
 import io.mq.node.api.ReplicaClient;
 import io.mq.node.http.ApiException;
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Query;
-import io.mq.node.queue.Result.TopicChanged;
-import io.mq.node.queue.Result.TopicInfo;
-import io.mq.node.queue.Result.Topics;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Result.TopicChanged;
+import io.mq.node.queue.command.Result.TopicInfo;
+import io.mq.node.queue.command.Result.Topics;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.shared.wire.ErrorCode;
 import java.util.List;

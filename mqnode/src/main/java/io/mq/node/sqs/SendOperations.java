@@ -2,11 +2,11 @@ package io.mq.node.sqs;
 
 import io.mq.node.api.ReplicaClient;
 import io.mq.node.http.ApiException;
-import io.mq.node.queue.Body;
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Message;
-import io.mq.node.queue.Result;
-import io.mq.node.queue.TopicSettings.Deduplication;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.TopicSettings.Deduplication;
 import io.mq.shared.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -29,16 +29,16 @@ public record Damage(String file, long offset, String what) {
     return FileNames.isKept(file);
   }
 
-  static Damage missing(String file) {
+  public static Damage missing(String file) {
     return new Damage(file, 0, "the file is missing");
   }
 
-  static Damage cutShort(String file, long sizeBytes) {
+  public static Damage cutShort(String file, long sizeBytes) {
     return new Damage(file, sizeBytes, "the file is cut short");
   }
 
   /** Returns the damage of a file whose read has failed, as it does at a bad sector. */
-  static Damage unreadable(String file, long offset, IOException failure) {
+  public static Damage unreadable(String file, long offset, IOException failure) {
     return failure instanceof NoSuchFileException
         ? missing(file)
         : new Damage(file, offset, "the file cannot be read: " + failure.getMessage());

@@ -7,10 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** File names in a data directory. */
-final class FileNames {
+public final class FileNames {
 
-  static final String IDENTITY = "identity";
-  static final String TEMPORARY = ".tmp";
+  public static final String IDENTITY = "identity";
+  public static final String TEMPORARY = ".tmp";
 
   private static final String KEPT = "kept-";
   private static final int SEGMENT_DIGITS = 10;
@@ -19,25 +19,25 @@ final class FileNames {
 
   private FileNames() {}
 
-  static String segment(long number) {
+  public static String segment(long number) {
     return "segment-" + padded(number, SEGMENT_DIGITS) + ".log";
   }
 
   /** Pads with leading zeros. String.format would load locale data at every start. */
-  static String padded(long number, int digits) {
+  public static String padded(long number, int digits) {
     String text = Long.toString(number);
     return "0".repeat(Math.max(0, digits - text.length())) + text;
   }
 
-  static String kept(long number) {
+  public static String kept(long number) {
     return KEPT + padded(number, SEGMENT_DIGITS) + ".log";
   }
 
-  static boolean isKept(String name) {
+  public static boolean isKept(String name) {
     return name.startsWith(KEPT) && name.endsWith(".log");
   }
 
-  static OptionalLong segmentNumber(String name) {
+  public static OptionalLong segmentNumber(String name) {
     Matcher matcher = SEGMENT.matcher(name);
     return matcher.matches()
         ? OptionalLong.of(Long.parseLong(matcher.group(1)))

@@ -1,6 +1,8 @@
 package io.mq.node.storage;
 
 import io.mq.node.raft.Frame;
+import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -12,7 +14,7 @@ import java.util.zip.CRC32C;
  *
  * <p>Thread rule: used by one thread at a time.
  */
-final class FrameCheck {
+public final class FrameCheck {
 
   private static final int BUFFER_BYTES = 64 << 10;
 
@@ -28,32 +30,32 @@ final class FrameCheck {
 
   private Optional<Damage> damage = Optional.empty();
 
-  FrameCheck(Disk disk, StoredFile file) {
+  public FrameCheck(Disk disk, StoredFile file) {
     this.disk = disk;
     this.file = file;
   }
 
   /** Verifies a whole file and returns its first damage. */
-  static Optional<Damage> verify(Disk disk, StoredFile file) {
+  public static Optional<Damage> verify(Disk disk, StoredFile file) {
     FrameCheck check = new FrameCheck(disk, file);
     check.step(Long.MAX_VALUE);
     return check.damage();
   }
 
-  String name() {
+  public String name() {
     return file.name();
   }
 
-  boolean isDone() {
+  public boolean isDone() {
     return damage.isPresent() || position == file.frameBytes();
   }
 
-  Optional<Damage> damage() {
+  public Optional<Damage> damage() {
     return damage;
   }
 
   /** Verifies up to {@code maxBytes} more. Returns how many it has verified. */
-  long step(long maxBytes) {
+  public long step(long maxBytes) {
     long start = position;
     long end = start + Math.min(maxBytes, file.frameBytes() - start);
     ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, end - start));

@@ -2,6 +2,7 @@ package io.mq.node.storage;
 
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Frame;
+import io.mq.node.storage.disk.Disk;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;

@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * <p>After the first damage, entries are only collected in {@code afterDamage}.
  */
-final class LogContents {
+public final class LogContents {
 
   /**
    * One segment.
@@ -23,13 +23,13 @@ final class LogContents {
    * @param last the highest index ever written to it, zero if it has no entries
    * @param tail where its contents end
    */
-  record Segment(long number, LogIndex last, long sizeBytes, SegmentScanner.Tail tail) {}
+  public record Segment(long number, LogIndex last, long sizeBytes, SegmentScanner.Tail tail) {}
 
-  final List<Segment> segments = new ArrayList<>();
-  final List<Damage> damages = new ArrayList<>();
-  final List<Entry> afterDamage = new ArrayList<>();
-  HardState hardState = HardState.INITIAL;
-  boolean hardStateCertain = true;
+  public final List<Segment> segments = new ArrayList<>();
+  public final List<Damage> damages = new ArrayList<>();
+  public final List<Entry> afterDamage = new ArrayList<>();
+  public HardState hardState = HardState.INITIAL;
+  public boolean hardStateCertain = true;
   SnapshotPoint mark = RecordCodec.NO_MARK;
 
   /** The last complete batch of the last segment, needed to write it again. */
@@ -136,7 +136,7 @@ final class LogContents {
   }
 
   /** Returns the entries after the mark, or none if there is a gap. */
-  List<Entry> entries() {
+  public List<Entry> entries() {
     if (hasGapAfterMark()) {
       return List.of();
     }
@@ -145,7 +145,7 @@ final class LogContents {
   }
 
   /** Returns the mark, or empty if the log starts at index 1. */
-  Optional<SnapshotPoint> markIfAny() {
+  public Optional<SnapshotPoint> markIfAny() {
     return mark.index().equals(LogIndex.ZERO) ? Optional.empty() : Optional.of(mark);
   }
 

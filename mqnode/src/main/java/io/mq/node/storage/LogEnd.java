@@ -1,6 +1,8 @@
 package io.mq.node.storage;
 
 import io.mq.node.raft.Frame;
+import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -73,7 +75,7 @@ public final class LogEnd implements Restorable, Closeable {
   /**
    * Returns the damage of a last segment that has shrunk, even if it has lost only unused space.
    */
-  static Optional<Damage> verifySize(Disk disk) throws IOException {
+  public static Optional<Damage> verifySize(Disk disk) throws IOException {
     Optional<Position> end = read(disk);
     String name = FileNames.segment(end.map(Position::segment).orElse(0L));
     try (DiskFile segment = disk.open(name)) {

@@ -1,6 +1,8 @@
 package io.mq.node.storage;
 
 import io.mq.node.storage.LogRefusedException.Reason;
+import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFile;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,16 +49,16 @@ import java.util.TreeMap;
  * One case cannot be detected: the last batches are overwritten, and a power loss has also taken
  * their seal and the last updates of {@code log-end}.
  */
-final class LogReader {
+public final class LogReader {
 
   /** Receives every record and damage as it is read. */
-  interface Listener {
+  public interface Listener {
     void record(String file, int offset, LogRecord record);
 
     void damage(Damage damage);
   }
 
-  static final Listener NO_LISTENER =
+  public static final Listener NO_LISTENER =
       new Listener() {
         @Override
         public void record(String file, int offset, LogRecord record) {}
@@ -83,7 +85,7 @@ final class LogReader {
     this.listener = listener;
   }
 
-  record Result(LogContents contents, LogRecord.Owner owner) {}
+  public record Result(LogContents contents, LogRecord.Owner owner) {}
 
   /**
    * Reads the log of {@code identity}.
@@ -95,7 +97,7 @@ final class LogReader {
   }
 
   /** Reads the log of any owner. */
-  static Result inspect(Disk disk, Listener listener) throws IOException {
+  public static Result inspect(Disk disk, Listener listener) throws IOException {
     return new LogReader(disk, Optional.empty(), listener).read();
   }
 

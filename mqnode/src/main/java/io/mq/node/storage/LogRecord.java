@@ -6,7 +6,7 @@ import io.mq.node.raft.SnapshotPoint;
 import io.mq.shared.id.LogIndex;
 
 /** A record in a file of the log, stored as a checksummed frame (see {@link RecordCodec}). */
-sealed interface LogRecord {
+public sealed interface LogRecord {
 
   /** A log entry, in the same encoding as on the network. */
   record Logged(Entry entry) implements LogRecord {}
@@ -60,7 +60,7 @@ sealed interface LogRecord {
     /**
      * Returns true if the log starts here. Otherwise the previous segment has at least one batch.
      */
-    boolean isBeginning() {
+    public boolean isBeginning() {
       return previousBatch == 0;
     }
   }

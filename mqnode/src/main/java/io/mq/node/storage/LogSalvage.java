@@ -5,6 +5,7 @@ import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.LogRefusedException.Reason;
+import io.mq.node.storage.disk.Disk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.mq.node.storage;
 
+import io.mq.node.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

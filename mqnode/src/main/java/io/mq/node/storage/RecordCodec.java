@@ -5,6 +5,7 @@ import io.mq.node.raft.Entry;
 import io.mq.node.raft.Frame;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.storage.disk.DiskFile;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
@@ -21,11 +22,11 @@ import java.util.Optional;
  * Encodes and decodes {@link LogRecord}s as {@link Frame}s. In every version, header and owner
  * start with a magic number and the layout of the files. Stateless.
  */
-final class RecordCodec {
+public final class RecordCodec {
 
   static final byte BATCH = 2;
   static final byte HARD_STATE = 3;
-  static final byte SEAL = 4;
+  public static final byte SEAL = 4;
   static final byte SEGMENT_HEADER = 5;
   static final byte SNAPSHOT_MARK = 6;
   static final byte OWNER = 7;
@@ -49,7 +50,7 @@ final class RecordCodec {
   private RecordCodec() {}
 
   /** Reads the first frame of a file, unverified. Returns empty if its length is invalid. */
-  static Optional<ByteBuffer> readFirstFrame(DiskFile file) throws IOException {
+  public static Optional<ByteBuffer> readFirstFrame(DiskFile file) throws IOException {
     ByteBuffer head = ByteBuffer.allocate(Frame.HEADER_BYTES);
     if (file.read(0, head) < Frame.HEADER_BYTES
         || head.getInt(0) < 1
@@ -112,7 +113,8 @@ final class RecordCodec {
    *
    * @throws LogRefusedException if it was written by an incompatible version
    */
-  static Optional<LogRecord> decode(ByteBuffer bytes, int offset) throws LogRefusedException {
+  public static Optional<LogRecord> decode(ByteBuffer bytes, int offset)
+      throws LogRefusedException {
     if (isEntryAt(bytes, offset)) {
       return readEntry(bytes, offset);
     }
@@ -186,12 +188,12 @@ final class RecordCodec {
     };
   }
 
-  static void putOwner(ByteBuffer to, long salt, Identity identity, byte[] cluster) {
+  public static void putOwner(ByteBuffer to, long salt, Identity identity, byte[] cluster) {
     to.putLong(MAGIC).putInt(LAYOUT).putLong(salt).putInt(identity.nodeId().number());
     to.putShort((short) cluster.length).put(cluster);
   }
 
-  static LogRecord.Owner getOwner(ByteBuffer from) throws LogRefusedException {
+  public static LogRecord.Owner getOwner(ByteBuffer from) throws LogRefusedException {
     if (from.getLong() != MAGIC) {
       throw new IllegalArgumentException("not a file of this log");
     }
@@ -229,16 +231,16 @@ final class RecordCodec {
     return new HardState(term, vote == 0 ? Optional.empty() : Optional.of(new NodeId(vote)));
   }
 
-  static int markBytes(SnapshotPoint mark) {
+  public static int markBytes(SnapshotPoint mark) {
     return 8 + 8 + 8 + mark.configuration().encode().remaining();
   }
 
-  static void putMark(ByteBuffer to, SnapshotPoint mark) {
+  public static void putMark(ByteBuffer to, SnapshotPoint mark) {
     to.putLong(mark.index().value()).putLong(mark.term().value());
     to.putLong(mark.timeMillis()).put(mark.configuration().encode());
   }
 
-  static SnapshotPoint getMark(ByteBuffer from) {
+  public static SnapshotPoint getMark(ByteBuffer from) {
     LogIndex index = new LogIndex(from.getLong());
     Term term = new Term(from.getLong());
     long timeMillis = from.getLong();

@@ -1,5 +1,7 @@
 package io.mq.node.storage;
 
+import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -62,14 +64,14 @@ public final class RepairMarker {
   }
 
   /** Renames a damaged file so that it is no longer read. */
-  static void setAside(Disk disk, String name) throws IOException {
+  public static void setAside(Disk disk, String name) throws IOException {
     if (disk.list().contains(name)) {
       disk.rename(name, ASIDE + name);
       disk.forceDirectory();
     }
   }
 
-  static boolean isSetAside(String name) {
+  public static boolean isSetAside(String name) {
     return name.startsWith(ASIDE);
   }
 }

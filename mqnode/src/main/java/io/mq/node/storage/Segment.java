@@ -1,6 +1,9 @@
 package io.mq.node.storage;
 
 import io.mq.node.raft.Frame;
+import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFile;
+import io.mq.node.storage.disk.DiskFullException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package io.mq.node.storage;
 
+import io.mq.node.storage.disk.Disk;
 import io.mq.shared.id.LogIndex;
 import java.io.IOException;
 import java.util.HashMap;

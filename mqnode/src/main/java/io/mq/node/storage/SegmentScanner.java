@@ -17,10 +17,10 @@ import java.util.Optional;
  *
  * <p>Pure; used once.
  */
-final class SegmentScanner {
+public final class SegmentScanner {
 
   /** Receives the contents of the segment. */
-  interface Sink {
+  public interface Sink {
     void header(LogRecord.Header header) throws LogRefusedException;
 
     /** A batch starts. Its records follow. */
@@ -44,7 +44,7 @@ final class SegmentScanner {
    * @param continued whether a seal says that there is a next segment
    * @param contentEnd offset after the last non-zero byte
    */
-  record Tail(
+  public record Tail(
       int end,
       long lastBatch,
       int lastBatchStart,
@@ -85,7 +85,7 @@ final class SegmentScanner {
    * @param provenBatch number of the last batch in this segment according to the header of the next
    *     one; 0 for the last segment
    */
-  SegmentScanner(ByteBuffer bytes, long salt, long lastBatch, long provenBatch, Sink sink) {
+  public SegmentScanner(ByteBuffer bytes, long salt, long lastBatch, long provenBatch, Sink sink) {
     this.bytes = bytes;
     this.contentEnd = contentEnd(bytes);
     this.salt = salt;
@@ -95,7 +95,7 @@ final class SegmentScanner {
     this.sink = sink;
   }
 
-  Tail scan() throws LogRefusedException {
+  public Tail scan() throws LogRefusedException {
     readHeader();
     lastBatchStart = position;
     while (true) {

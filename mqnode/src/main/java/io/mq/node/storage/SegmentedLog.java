@@ -5,6 +5,8 @@ import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.LogRefusedException.Reason;
+import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFullException;
 import io.mq.shared.id.LogIndex;
 import java.io.Closeable;
 import java.io.IOException;
@@ -184,12 +186,12 @@ public final class SegmentedLog implements Closeable {
   }
 
   /** Returns the durable part of all segments. Thread-safe. */
-  List<StoredFile> storedFiles() {
+  public List<StoredFile> storedFiles() {
     return segments.files();
   }
 
   /** Returns the small files of the log. */
-  List<Restorable> smallFiles() {
+  public List<Restorable> smallFiles() {
     return List.of(
         () -> SmallFile.restore(disk, FileNames.IDENTITY, RecordCodec.encode(owner)), end);
   }

@@ -1,6 +1,8 @@
 package io.mq.node.storage;
 
 import io.mq.node.raft.Frame;
+import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -8,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Small files that are replaced atomically. Stateless. */
-final class SmallFile {
+public final class SmallFile {
 
   private static final int MAX_BYTES = 1 << 20;
 
@@ -72,7 +74,7 @@ final class SmallFile {
   }
 
   /** Returns the damage of all small files in a directory. */
-  static List<Damage> verifyAll(Disk disk) throws IOException {
+  public static List<Damage> verifyAll(Disk disk) throws IOException {
     List<String> names = disk.list();
     List<String> added =
         List.of(

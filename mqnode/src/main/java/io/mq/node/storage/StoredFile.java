@@ -6,4 +6,4 @@ package io.mq.node.storage;
  * @param frameBytes length of the durable frames at its start, which never change
  * @param sizeBytes its size, including preallocated space; it may have grown since
  */
-record StoredFile(String name, long frameBytes, long sizeBytes) {}
+public record StoredFile(String name, long frameBytes, long sizeBytes) {}

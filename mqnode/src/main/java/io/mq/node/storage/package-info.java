@@ -1,6 +1,6 @@
 /**
- * Job: durable storage of a replica: log, term and vote, and snapshots, in one directory. Detects
- * what a crash or a corrupt disk has left of them.
+ * Job: durable storage of a replica: its log, term and vote, in one directory. Detects what a crash
+ * or a corrupt disk has left of them.
  *
  * <p>Import rule: the JDK, {@code io.mq.shared.id}, the version in {@code io.mq.shared.wire} and
  * the records of {@code io.mq.node.raft}; never HTTP, threads or clocks. Only {@code FileDisk}

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.queue.Body;
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Message;
-import io.mq.node.queue.Result;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.Result;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;

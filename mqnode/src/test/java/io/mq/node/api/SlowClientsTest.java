@@ -3,8 +3,8 @@ package io.mq.node.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.queue.Body;
-import io.mq.node.queue.Command;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
 import io.mq.shared.config.NodeLimits;
 import java.io.IOException;
 import java.net.InetAddress;

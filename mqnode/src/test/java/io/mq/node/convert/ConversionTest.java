@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.offline.ReleaseFiles;
-import io.mq.node.runtime.DiskRecovery;
-import io.mq.node.storage.FileDisk;
+import io.mq.node.snapshot.DiskRecovery;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.Origin;
-import io.mq.node.storage.Remains;
+import io.mq.node.storage.disk.FileDisk;
+import io.mq.node.storage.inspect.Remains;
 import io.mq.shared.wire.DataLayout;
 import java.io.IOException;
 import java.nio.file.Files;

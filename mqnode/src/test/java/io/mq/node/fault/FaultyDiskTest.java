@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.storage.DiskFile;
-import io.mq.node.storage.FileDisk;
+import io.mq.node.storage.disk.DiskFile;
+import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.BitFlip;
 import io.mq.shared.fault.Effect.DiskEffect;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.codec.MessageCodec;
+import io.mq.node.link.LinkEvents;
 import io.mq.node.raft.Message;
 import io.mq.node.raft.RaftSettings;
-import io.mq.node.runtime.LinkEvents;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.Bandwidth;
 import io.mq.shared.fault.Effect.Block;

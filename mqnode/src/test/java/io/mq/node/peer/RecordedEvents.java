@@ -2,7 +2,7 @@ package io.mq.node.peer;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.mq.node.runtime.LinkEvents;
+import io.mq.node.link.LinkEvents;
 import io.mq.shared.id.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,9 @@ package io.mq.node.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Result;
 import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.Fingerprint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

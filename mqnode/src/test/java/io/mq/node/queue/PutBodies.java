@@ -1,6 +1,10 @@
 package io.mq.node.queue;
 
-import io.mq.node.queue.Result.Delivered;
+import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.Result.Delivered;
+import io.mq.node.queue.command.StoredMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -6,6 +6,10 @@ import static io.mq.node.queue.Queues.withId;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.queue.QueueState.DamagedException;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
 import io.mq.shared.wire.Formats;
 import java.util.List;
 import java.util.SplittableRandom;

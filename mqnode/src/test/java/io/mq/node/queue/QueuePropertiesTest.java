@@ -3,6 +3,10 @@ package io.mq.node.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.CommandCodec;
+import io.mq.node.queue.command.Result;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -4,9 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.queue.Command.TopicCommand;
-import io.mq.node.queue.Result.Delivered;
-import io.mq.node.queue.Result.Refusal;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.Result.Delivered;
+import io.mq.node.queue.command.Result.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,12 @@
 package io.mq.node.queue;
 
 import io.mq.node.queue.QueueState.DamagedException;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.CommandCodec;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.TopicSettings;
 import io.mq.shared.wire.Formats;
 import java.util.List;
 import java.util.Optional;

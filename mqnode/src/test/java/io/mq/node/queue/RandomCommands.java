@@ -1,9 +1,16 @@
 package io.mq.node.queue;
 
-import io.mq.node.queue.Command.TopicCommand;
-import io.mq.node.queue.TopicSettings.DeadLetters;
-import io.mq.node.queue.TopicSettings.Deduplication;
-import io.mq.node.queue.TopicSettings.Limits;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Fingerprint;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.queue.command.TopicSettings.DeadLetters;
+import io.mq.node.queue.command.TopicSettings.Deduplication;
+import io.mq.node.queue.command.TopicSettings.Limits;
 import io.mq.shared.wire.Formats;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,17 @@
 package io.mq.node.queue;
 
-import io.mq.node.queue.Command.TopicCommand;
-import io.mq.node.queue.Result.Delivered;
-import io.mq.node.queue.Result.Refusal;
-import io.mq.node.queue.TopicSettings.Deduplication;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.DeadLetter;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.Result.Delivered;
+import io.mq.node.queue.command.Result.Refusal;
+import io.mq.node.queue.command.StoredMessage;
+import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.queue.command.TopicSettings.Deduplication;
 import io.mq.shared.wire.Formats;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.queue.QueueState.DamagedException;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Result;
 import io.mq.shared.wire.Formats;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.queue.QueueState.DamagedException;
-import io.mq.node.queue.Result.Refusal;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.Result.Refusal;
+import io.mq.node.queue.command.TopicSettings;
 import io.mq.shared.backup.BackupReader;
 import io.mq.shared.backup.BackupWriter;
 import io.mq.shared.wire.Formats;

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.queue.QueueState.DamagedException;
-import io.mq.node.queue.Result.Refusal;
+import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.Result.Refusal;
 import io.mq.shared.wire.Formats;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

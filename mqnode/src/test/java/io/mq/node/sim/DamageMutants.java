@@ -1,14 +1,14 @@
 package io.mq.node.sim;
 
-import io.mq.node.runtime.SnapshotEvent;
+import io.mq.node.snapshot.SnapshotEvent;
 import io.mq.node.storage.Damage;
-import io.mq.node.storage.Disk;
-import io.mq.node.storage.DiskFile;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogEnd;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.Recovered;
 import io.mq.node.storage.SegmentedLog;
+import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

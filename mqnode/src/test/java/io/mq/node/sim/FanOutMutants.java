@@ -3,10 +3,10 @@ package io.mq.node.sim;
 import static io.mq.node.sim.QueueMutants.queues;
 import static io.mq.node.sim.QueueMutants.settings;
 
-import io.mq.node.queue.Command;
 import io.mq.node.queue.QueueState;
-import io.mq.node.queue.Result;
-import io.mq.node.queue.TopicSettings;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.TopicSettings;
 import io.mq.shared.wire.Formats;
 import java.util.Collection;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.mq.node.sim;
 import static io.mq.node.sim.QueueMutants.queues;
 import static io.mq.node.sim.QueueMutants.settings;
 
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Command.TopicCommand;
-import io.mq.node.queue.Query;
 import io.mq.node.queue.QueueState;
-import io.mq.node.queue.Result;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Result;
 import java.util.List;
 import java.util.Optional;
 

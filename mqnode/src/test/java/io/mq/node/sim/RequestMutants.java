@@ -1,14 +1,14 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Command.Get;
-import io.mq.node.queue.Command.InSession;
-import io.mq.node.queue.Command.Put;
-import io.mq.node.queue.Command.TopicCommand;
-import io.mq.node.queue.Message;
-import io.mq.node.queue.Result;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Command.Get;
+import io.mq.node.queue.command.Command.InSession;
+import io.mq.node.queue.command.Command.Put;
+import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.Result;
 import io.mq.node.raft.RaftSettings;
-import io.mq.node.runtime.Answer;
+import io.mq.node.replica.Answer;
 import io.mq.shared.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

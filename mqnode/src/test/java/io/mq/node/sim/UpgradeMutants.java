@@ -1,9 +1,9 @@
 package io.mq.node.sim;
 
-import io.mq.node.queue.Command;
-import io.mq.node.queue.Feature;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Feature;
 import io.mq.node.raft.Configuration;
-import io.mq.node.runtime.Build;
+import io.mq.node.replica.Build;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.SortedSet;

@@ -22,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Frame;
 import io.mq.node.raft.Output;
+import io.mq.node.storage.disk.MemoryDisk;
 import io.mq.shared.id.LogIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.raft.Configuration;
+import io.mq.node.storage.disk.DiskFile;
+import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.id.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

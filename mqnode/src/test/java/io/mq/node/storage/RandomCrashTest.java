@@ -15,6 +15,7 @@ import io.mq.node.raft.Frame;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.storage.disk.MemoryDisk;
 import io.mq.shared.id.LogIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -21,6 +21,8 @@ import io.mq.node.raft.Configuration;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.storage.disk.DiskFullException;
+import io.mq.node.storage.disk.MemoryDisk;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;

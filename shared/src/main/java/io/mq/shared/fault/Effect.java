@@ -214,7 +214,8 @@ public sealed interface Effect {
 
     static Effect read(String name, FaultFields parameters) {
       for (Type type : values()) {
-        if (type.toString().equals(name) || type.aliases().contains(name)) {
+        if (type.toString().equals(name)
+            || type.aliases().stream().anyMatch(alias -> alias.equals(name))) {
           return type.reader.apply(parameters);
         }
       }

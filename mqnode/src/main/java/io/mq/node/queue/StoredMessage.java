@@ -1,8 +1,0 @@
-package io.mq.node.queue;
-
-/**
- * A message as it is in the log.
- *
- * @param putMillis log time of its put
- */
-public record StoredMessage(Message message, long putMillis) {}

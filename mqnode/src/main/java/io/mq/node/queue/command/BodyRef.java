@@ -1,0 +1,27 @@
+package io.mq.node.queue.command;
+
+/**
+ * Where a message is: in the log entry of its put.
+ *
+ * @param index index of the entry
+ * @param position position in the put, from 0 on
+ * @param size number of bytes
+ */
+public record BodyRef(long index, int position, int size) {
+
+  /**
+   * Reads messages.
+   *
+   * @param <E> thrown if a message cannot be read
+   */
+  @FunctionalInterface
+  public interface Reader<E extends Exception> {
+    StoredMessage read(BodyRef ref) throws E;
+  }
+
+  /** Receives references. Takes numbers, because a state may have millions of them. */
+  @FunctionalInterface
+  public interface Visitor<E extends Exception> {
+    void accept(long index, int position, int size) throws E;
+  }
+}

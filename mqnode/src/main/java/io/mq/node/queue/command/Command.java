@@ -1,0 +1,301 @@
+package io.mq.node.queue.command;
+
+import io.mq.shared.wire.Formats;
+import java.util.List;
+import java.util.Optional;
+
+/** A change to the replicated queues, sent through the log. */
+public sealed interface Command {
+
+  /** Returns the newest feature that the command uses. */
+  default Feature feature() {
+    return Feature.BASE;
+  }
+
+  /** Returns the command without the {@link InSession} or {@link RetriablePut} around it. */
+  default Command bare() {
+    if (this instanceof InSession in) {
+      return in.command();
+    }
+    return this instanceof RetriablePut retriable ? retriable.put() : this;
+  }
+
+  /** A command for one topic; may be wrapped in an {@link InSession}. */
+  sealed interface TopicCommand extends Command {
+    /** Returns the name of the topic. */
+    String topic();
+  }
+
+  /** Creates an empty topic. */
+  record CreateTopic(String topic, TopicSettings settings) implements TopicCommand {
+    /** Uses the default settings. */
+    public CreateTopic(String topic) {
+      this(topic, TopicSettings.DEFAULT);
+    }
+  }
+
+  /**
+   * Changes the settings of a topic. Messages keep the delays and leases that they have. A new time
+   * to live counts from now if there was none.
+   *
+   * @param expected the current settings. If others were set meanwhile, the command is refused
+   */
+  record ChangeSettings(String topic, TopicSettings expected, TopicSettings settings)
+      implements TopicCommand {}
+
+  /** Deletes a topic with all its messages, leased ones included. */
+  record DeleteTopic(String topic) implements TopicCommand {}
+
+  /** Appends messages to a topic, all or none. */
+  record Put(String topic, List<Message> messages) implements TopicCommand {
+    /** Copies the list. */
+    public Put {
+      messages = List.copyOf(messages);
+    }
+
+    /** Returns a put of messages that have nothing but a body. */
+    public static Put of(String topic, List<Body> bodies) {
+      return new Put(topic, bodies.stream().map(Message::of).toList());
+    }
+  }
+
+  /**
+   * A put whose deduplication ids only identify the attempts at one request. No topic remembers
+   * them. Instead, the request as a whole is remembered for five minutes, in a table that all
+   * topics share. If that table is full, the oldest request is forgotten early: no put is refused.
+   *
+   * @param maxBytes heap limit for the table. The leader sets it, so that all replicas forget alike
+   */
+  record RetriablePut(long maxBytes, Put put) implements Command {
+
+    private static final Feature FEATURE = new Feature("retriable puts", Formats.STRONG_HASHES);
+
+    /** Creates a command without a heap limit. */
+    public RetriablePut(Put put) {
+      this(Long.MAX_VALUE, put);
+    }
+
+    @Override
+    public Feature feature() {
+      return FEATURE;
+    }
+  }
+
+  /** Removes up to {@code max} messages from the head. */
+  record Get(String topic, int max) implements TopicCommand {}
+
+  /**
+   * Leases up to {@code max} messages from the head for {@code leaseMillis} of log time. A message
+   * that is not acknowledged in time returns to its old place (lessons 30 and 34).
+   *
+   * @param leaseMillis {@value #OF_TOPIC} for the duration in the topic's settings
+   * @param requestKey the same in all attempts at one request, or {@link Fingerprint#NONE}. For
+   *     five minutes, a retry renews and returns the leases of the first attempt, except those that
+   *     have ended or were extended
+   */
+  record Lease(String topic, int max, long leaseMillis, Fingerprint requestKey)
+      implements TopicCommand {
+
+    /** Selects the duration in the topic's settings. */
+    public static final long OF_TOPIC = 0;
+
+    private static final Feature RETRIES = new Feature("retried leases", Formats.RETRIED_LEASES);
+
+    /** Creates a command that takes other messages each time. */
+    public Lease(String topic, int max, long leaseMillis) {
+      this(topic, max, leaseMillis, Fingerprint.NONE);
+    }
+
+    /** Returns a copy whose retries are recognized by an id. */
+    public Lease withRequestId(String id) {
+      return new Lease(topic, max, leaseMillis, Fingerprint.of(id, Formats.NEWEST));
+    }
+
+    /** Returns the command with no more of its key than a format of the cluster can store. */
+    public Lease inFormat(int format) {
+      return format >= Formats.STRONG_HASHES
+          ? this
+          : new Lease(topic, max, leaseMillis, Fingerprint.ofWeak(requestKey.weak()));
+    }
+
+    @Override
+    public Feature feature() {
+      return requestKey.equals(Fingerprint.NONE) ? Feature.BASE : RETRIES;
+    }
+  }
+
+  /** Removes leased messages. Stale receipts are rejected individually (lesson 35). */
+  record Acknowledge(String topic, List<Receipt> receipts) implements TopicCommand {
+    /** Copies the list. */
+    public Acknowledge {
+      receipts = List.copyOf(receipts);
+    }
+  }
+
+  /** Returns leased messages to the queue at once. */
+  record Return(String topic, List<Receipt> receipts) implements TopicCommand {
+    /** Copies the list. */
+    public Return {
+      receipts = List.copyOf(receipts);
+    }
+  }
+
+  /** Lets leases end {@code leaseMillis} from now; 0 returns the messages at once. */
+  record Extend(String topic, List<Receipt> receipts, long leaseMillis) implements TopicCommand {
+    /** Copies the list. */
+    public Extend {
+      receipts = List.copyOf(receipts);
+    }
+  }
+
+  /** Removes all messages, leased ones included. */
+  record Purge(String topic) implements TopicCommand {}
+
+  /**
+   * Moves up to {@code max} dead letters out of a topic. Those on lease stay.
+   *
+   * @param target empty for the topics where they were put; those that no longer exist are skipped
+   */
+  record Redrive(String topic, Optional<String> target, int max) implements TopicCommand {}
+
+  /**
+   * Opens a session, whose id is in the result.
+   *
+   * @param idleMillis log time without a command after which the session expires
+   */
+  record OpenSession(long idleMillis) implements Command {}
+
+  /**
+   * Removes messages whose time to live is over from all topics, and recent deduplication ids. The
+   * leader sends it, which also frees the memory of unused topics.
+   */
+  record RemoveExpired() implements Command {}
+
+  /**
+   * Changes the format of the cluster to a newer one. The leader sends it when all members support
+   * that format.
+   */
+  record ChangeFormat(int format) implements Command {
+    @Override
+    public Feature feature() {
+      return new Feature("format " + format, format);
+    }
+  }
+
+  /** Closes a session and forgets its answers. */
+  record CloseSession(long session) implements Command {}
+
+  /**
+   * A command that takes effect only once: a repeat gets the first answer (lesson 33).
+   *
+   * @param sequence chosen by the client, a new one for each new request; 1 or more
+   * @param confirmed answers up to this sequence number may be forgotten; at least {@code sequence
+   *     - }{@value #WINDOW}
+   * @param maxAnswerBytes heap limit for the remembered answers of all sessions. The leader sets
+   *     it, so that all replicas decide alike whatever their heap size
+   * @param waits true if the client keeps waiting while the topic is empty: this is not an answer,
+   *     so it is not remembered, and the same request can take messages later
+   */
+  record InSession(
+      long session,
+      long sequence,
+      long confirmed,
+      long maxAnswerBytes,
+      boolean waits,
+      TopicCommand command)
+      implements Command {
+
+    /** Number of answers that a session remembers if the client confirms none. */
+    public static final int WINDOW = 16;
+
+    /** Confirms answers older than the window. */
+    public InSession {
+      confirmed = Math.max(confirmed, sequence - WINDOW);
+    }
+
+    /** A command whose client does not wait for messages. */
+    public InSession(
+        long session, long sequence, long confirmed, long maxAnswerBytes, TopicCommand command) {
+      this(session, sequence, confirmed, maxAnswerBytes, false, command);
+    }
+
+    /** Confirms only answers older than the window, without a heap limit. */
+    public InSession(long session, long sequence, TopicCommand command) {
+      this(session, sequence, 0, Long.MAX_VALUE, command);
+    }
+
+    @Override
+    public Feature feature() {
+      return command.feature();
+    }
+
+    /** Returns a copy with another command. */
+    public InSession with(TopicCommand other) {
+      return new InSession(session, sequence, confirmed, maxAnswerBytes, waits, other);
+    }
+
+    /** Returns a copy with another limit on remembered answers. */
+    public InSession withMaxAnswerBytes(long bytes) {
+      return new InSession(session, sequence, confirmed, bytes, waits, command);
+    }
+
+    /** Returns a copy whose client keeps waiting while the topic is empty. */
+    public InSession waiting() {
+      return new InSession(session, sequence, confirmed, maxAnswerBytes, true, command);
+    }
+  }
+
+  /** Returns the short form for logs and traces. */
+  default String describe() {
+    return switch (this) {
+      case CreateTopic(String topic, _) -> "create " + topic;
+      case ChangeSettings(String topic, _, _) -> "change " + topic;
+      case DeleteTopic(String topic) -> "delete " + topic;
+      case Put(String topic, List<Message> messages) -> "put " + topic + " " + messages;
+      case RetriablePut(_, Put put) -> put.describe() + " (retriable)";
+      case Get(String topic, int max) -> "get " + topic + " up to " + max;
+      case Lease(String topic, int max, long leaseMillis, _) ->
+          "lease " + topic + " up to " + max + " for " + leaseMillis + " ms";
+      case Acknowledge(String topic, List<Receipt> receipts) -> "ack " + topic + " " + receipts;
+      case Return(String topic, List<Receipt> receipts) -> "return " + topic + " " + receipts;
+      case Extend(String topic, List<Receipt> receipts, long leaseMillis) ->
+          "extend " + topic + " " + receipts + " to " + leaseMillis + " ms";
+      case Purge(String topic) -> "purge " + topic;
+      case Redrive(String topic, Optional<String> target, int max) ->
+          "redrive " + topic + target.map(to -> " to " + to).orElse("") + " up to " + max;
+      case OpenSession(long idleMillis) -> "open session of " + idleMillis + " ms";
+      case CloseSession(long session) -> "close session " + session;
+      case RemoveExpired() -> "remove expired messages";
+      case ChangeFormat(int format) -> "change to format " + format;
+      case InSession in ->
+          in.command().describe() + " (session " + in.session() + " #" + in.sequence() + ")";
+    };
+  }
+
+  /** Returns true if the command adds topics or messages. */
+  default boolean addsContent() {
+    return switch (this) {
+      case Put _, RetriablePut _, CreateTopic _ -> true;
+      case InSession wrapped -> wrapped.command().addsContent();
+      case ChangeSettings _,
+          DeleteTopic _,
+          Get _,
+          Lease _,
+          Acknowledge _,
+          Return _,
+          Extend _,
+          Purge _,
+          Redrive _,
+          RemoveExpired _,
+          ChangeFormat _,
+          OpenSession _,
+          CloseSession _ ->
+          false;
+    };
+  }
+
+  /** Returns the topic that the command acts on, if any. */
+  default Optional<String> affectedTopic() {
+    return bare() instanceof TopicCommand command ? Optional.of(command.topic()) : Optional.empty();
+  }
+}

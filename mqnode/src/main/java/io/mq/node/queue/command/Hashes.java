@@ -1,0 +1,117 @@
+package io.mq.node.queue.command;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/**
+ * 64-bit hashes for {@link QueueState#stateHash}, equal on every platform. Not cryptographic.
+ * Stateless.
+ */
+public final class Hashes {
+
+  private static final long PRIME = 0x9E3779B97F4A7C15L;
+
+  private Hashes() {}
+
+  /** Hashes numbers in order. */
+  public static long of(long... parts) {
+    long hash = PRIME;
+    for (long part : parts) {
+      hash = mix(hash ^ part) + PRIME;
+    }
+    return mix(hash);
+  }
+
+  /** Hashes bytes. */
+  public static long of(byte[] bytes) {
+    long hash = PRIME + bytes.length;
+    ByteBuffer buffer = ByteBuffer.wrap(bytes);
+    while (buffer.remaining() >= Long.BYTES) {
+      hash = mix(hash ^ buffer.getLong()) + PRIME;
+    }
+    long rest = 0;
+    while (buffer.hasRemaining()) {
+      rest = (rest << 8) | (buffer.get() & 0xFF);
+    }
+    return mix(hash ^ rest);
+  }
+
+  /** Hashes an answer that a session remembers. */
+  public static long of(Result result) {
+    return switch (result) {
+      case Result.TopicChanged _ -> 1;
+      case Result.Appended(long first, int count, SortedMap<Integer, Long> duplicates) -> {
+        long hash = of(2, first, count);
+        for (Map.Entry<Integer, Long> duplicate : duplicates.entrySet()) {
+          hash = of(hash, duplicate.getKey(), duplicate.getValue());
+        }
+        yield hash;
+      }
+      case Result.Counted(long messages) -> of(6, messages);
+      case Result.References(List<Result.Reference> messages) -> {
+        long hash = 3;
+        for (Result.Reference message : messages) {
+          Receipt receipt = message.receipt();
+          hash = of(hash, receipt.messageId(), receipt.attempt(), of(message.body()));
+          hash = message.deadLetter().isPresent() ? of(hash, of(message.deadLetter().get())) : hash;
+        }
+        yield hash;
+      }
+      case Result.ReceiptsChecked(List<Receipt> honoured, List<Receipt> stale) ->
+          of(4, of(honoured), of(stale));
+      case Result.Refused(Result.Refusal reason) -> of(5, of(reason.name()));
+      case Result.Messages _,
+          Result.SessionOpened _,
+          Result.SessionClosed _,
+          Result.Topics _,
+          Result.TopicInfo _ ->
+          throw new IllegalStateException("not an answer to a topic command: " + result);
+    };
+  }
+
+  /** Hashes a text. */
+  public static long of(String text) {
+    return of(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Hashes the origin of a dead letter. */
+  public static long of(DeadLetter deadLetter) {
+    return of(of(deadLetter.topic()), deadLetter.messageId(), deadLetter.deliveries());
+  }
+
+  /** Hashes texts in order. */
+  public static long of(SortedMap<String, String> texts) {
+    long hash = texts.size();
+    for (Map.Entry<String, String> text : texts.entrySet()) {
+      hash = of(hash, of(text.getKey()), of(text.getValue()));
+    }
+    return hash;
+  }
+
+  /** Hashes a reference. */
+  public static long of(BodyRef body) {
+    return of(body.index(), (long) body.position() << Integer.SIZE | body.size());
+  }
+
+  private static long of(List<Receipt> receipts) {
+    long hash = receipts.size();
+    for (Receipt receipt : receipts) {
+      hash = of(hash, receipt.messageId(), receipt.attempt());
+    }
+    return hash;
+  }
+
+  /**
+   * The finalizer of SplitMix64 (Steele, Lea, Flood: "Fast splittable pseudorandom number
+   * generators").
+   */
+  private static long mix(long value) {
+    long z = value;
+    z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
+    z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
+    return z ^ (z >>> 31);
+  }
+}

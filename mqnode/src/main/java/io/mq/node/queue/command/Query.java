@@ -1,0 +1,27 @@
+package io.mq.node.queue.command;
+
+/** A read-only request to the queues. */
+public sealed interface Query {
+
+  /** Lists all topics. */
+  record ListTopics() implements Query {}
+
+  /** Returns the statistics of a topic. */
+  record ShowTopic(String topic) implements Query {}
+
+  /** Returns the first {@code max} ready messages without removing them. */
+  record Peek(String topic, int max) implements Query {}
+
+  /** Counts the messages with an id that were delivered before: 1, or 0 if it was removed. */
+  record FindDelivered(String topic, long messageId) implements Query {}
+
+  /** Returns the short form for logs and traces. */
+  default String describe() {
+    return switch (this) {
+      case ListTopics() -> "topics";
+      case ShowTopic(String topic) -> "show " + topic;
+      case Peek(String topic, int max) -> "peek " + topic + " up to " + max;
+      case FindDelivered(String topic, long messageId) -> "find " + topic + " #" + messageId;
+    };
+  }
+}

@@ -1,0 +1,46 @@
+package io.mq.node.replica;
+
+import io.mq.node.queue.command.Result;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.ErrorCode;
+import java.util.Optional;
+
+/** The outcome of a client request. */
+public sealed interface Answer {
+
+  /** The state machine answered. The result may itself be an error. */
+  record Done(Result result) implements Answer {}
+
+  /**
+   * The request got no answer from the state machine.
+   *
+   * @param code also tells whether the request may have taken effect
+   * @param leader the node to ask instead, if known
+   * @param reason for the user; empty if the code says it all
+   */
+  record Failed(ErrorCode code, Optional<NodeId> leader, String reason) implements Answer {
+    /** Creates a failure that its code explains. */
+    public Failed(ErrorCode code, Optional<NodeId> leader) {
+      this(code, leader, "");
+    }
+  }
+
+  /** Returns a failure without a leader to redirect to. */
+  static Answer failed(ErrorCode code) {
+    return new Failed(code, Optional.empty());
+  }
+
+  /** Returns the failure of a node that is not the leader. */
+  static Answer notLeader(Optional<NodeId> leader) {
+    return new Failed(leader.isPresent() ? ErrorCode.NOT_LEADER : ErrorCode.NO_LEADER, leader);
+  }
+
+  /** Returns a short description for logs and traces. */
+  default String describe() {
+    return switch (this) {
+      case Done(Result result) -> result.describe();
+      case Failed(ErrorCode code, Optional<NodeId> leader, _) ->
+          code + leader.map(node -> ", leader " + node).orElse("");
+    };
+  }
+}

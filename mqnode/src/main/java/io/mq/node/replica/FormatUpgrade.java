@@ -1,0 +1,116 @@
+package io.mq.node.replica;
+
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Feature;
+import io.mq.node.raft.RaftCore;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Formats;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Changes the cluster to a newer format once all members support it. Until then, the leader rejects
+ * commands that need it.
+ *
+ * <p>A member that has not connected yet may run any release, so it counts as supporting {@link
+ * Formats#OF_ALL_RELEASES}. A new cluster therefore starts with that format, even if members are
+ * missing.
+ */
+final class FormatUpgrade {
+
+  /** Minimum time between two attempts. */
+  private static final int RETRY_TICKS = 100;
+
+  private final NodeId self;
+  private final Build build;
+  private final RaftCore core;
+
+  /** The newest format of each node that has connected since this node started. */
+  private final Map<NodeId, Integer> newest = new TreeMap<>();
+
+  private long nextTick;
+
+  FormatUpgrade(NodeId self, Build build, RaftCore core) {
+    this.self = self;
+    this.build = build;
+    this.core = core;
+    supports(self, build.newestFormat());
+  }
+
+  void supports(NodeId node, int newestFormat) {
+    Integer before = newest.put(node, newestFormat);
+    if (before == null || before != newestFormat) {
+      nextTick = 0; // This may be the member that the change was waiting for.
+    }
+  }
+
+  /**
+   * Returns the command that changes the format, if it is due.
+   *
+   * @param current the format of the queues
+   */
+  Optional<Command> due(int current, long tick) {
+    // A member being added or removed could miss the check.
+    if (current >= build.newestFormat() || tick < nextTick || !core.isConfigurationSettled()) {
+      return Optional.empty();
+    }
+    nextTick = tick + RETRY_TICKS;
+    for (int format = build.newestFormat(); format > current; format--) {
+      if (build.mayUpgrade(core.configuration(), supporting(format))) {
+        return Optional.of(new Command.ChangeFormat(format));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private SortedSet<NodeId> supporting(int format) {
+    SortedSet<NodeId> supporting = core.configuration().members();
+    supporting.removeIf(node -> newest.getOrDefault(node, Formats.OF_ALL_RELEASES) < format);
+    return supporting;
+  }
+
+  /** Returns the answer to a command that needs a newer format than the current one. */
+  Optional<Answer> rejection(Command command, int current) {
+    Feature feature = build.feature(command);
+    if (feature.format() <= current) {
+      return Optional.empty();
+    }
+    SortedSet<NodeId> lacking = core.configuration().members();
+    lacking.removeAll(supporting(feature.format()));
+    return Optional.of(
+        new Answer.Failed(
+            ErrorCode.NOT_UPGRADED,
+            Optional.empty(),
+            feature.name()
+                + " can be used when all nodes run the new version of mq; "
+                + (lacking.isEmpty() ? "try again in a second" : "upgrade " + names(lacking))));
+  }
+
+  private static String names(SortedSet<NodeId> nodes) {
+    return nodes.stream().map(NodeId::toString).collect(Collectors.joining(" "));
+  }
+
+  /**
+   * Stops a node that is too old for its cluster before it can apply a command in another way than
+   * the others. Only a node that joins during an upgrade gets here.
+   *
+   * @throws IllegalStateException if this version does not support the command
+   */
+  void requireSupport(Command command) {
+    int format = build.feature(command).format();
+    if (format > build.newestFormat()) {
+      throw new IllegalStateException(
+          "the cluster uses format "
+              + format
+              + ", and this version of mq supports formats up to "
+              + build.newestFormat()
+              + "; start "
+              + self
+              + " with the version of the other nodes");
+    }
+  }
+}

@@ -1,0 +1,499 @@
+package io.mq.node.replica;
+
+import io.mq.node.codec.MessageCodec;
+import io.mq.node.codec.MessageEncoder;
+import io.mq.node.codec.SnapshotCodec;
+import io.mq.node.queue.QueueState;
+import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.CommandCodec;
+import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Result;
+import io.mq.node.raft.Configuration;
+import io.mq.node.raft.Entry;
+import io.mq.node.raft.Input;
+import io.mq.node.raft.Output;
+import io.mq.node.raft.Output.Envelope;
+import io.mq.node.raft.Output.Proposal;
+import io.mq.node.raft.Output.ReadAnswer;
+import io.mq.node.raft.OutputHandler;
+import io.mq.node.raft.RaftCore;
+import io.mq.node.raft.RaftStatus.RoleName;
+import io.mq.node.raft.Restored;
+import io.mq.node.raft.Rules;
+import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.snapshot.Backup;
+import io.mq.node.snapshot.LogExcerpt;
+import io.mq.node.snapshot.SnapshotEvent;
+import io.mq.shared.id.LogIndex;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.id.Term;
+import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Formats;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * A replica: the Raft core, the queues, and the clients waiting for answers. Has no threads, clock
+ * or files of its own, so that production and the simulator run the same code.
+ *
+ * <p>Not thread-safe. After one or more events, the caller must call {@link #endBatch()} to propose
+ * the collected commands. Callbacks run during these calls and must not call back into the replica.
+ */
+public final class Replica {
+
+  private final ReplicaSettings settings;
+  private final ReplicaEnvironment environment;
+  private final RaftCore core;
+  private QueueState queues;
+  private final LogCompaction compaction;
+  private final OutputHandler outputs = new OutputHandler(new Effects());
+  private final PendingProposals proposals = new PendingProposals();
+  private final PendingReads reads = new PendingReads();
+  private final Deliveries deliveries;
+  private final WaitingRequests waiting;
+  private final RequestRouting routing;
+  private final MemberChanges members;
+  private final RoleChanges roles;
+  private final AdmissionControl admission;
+  private final FormatUpgrade upgrade;
+  private final DiskHealth disk;
+  private final Snapshots snapshots;
+  private final List<Request> batch = new ArrayList<>();
+  private final Checkpoints checkpoints = new Checkpoints();
+  private LogIndex appliedIndex = LogIndex.ZERO;
+  private long appliedTimeMillis;
+  private long tick;
+  private long forcedSequence;
+  private boolean delaysAcks;
+
+  private record Request(ByteBuffer payload, Consumer<Answer> client) {}
+
+  /**
+   * Creates a replica.
+   *
+   * @param restored the Raft state read from disk
+   * @param queues the state of the newest snapshot
+   * @param random for election timeouts only
+   * @param rules the rules of the Raft core, which tests may break
+   */
+  public Replica(
+      NodeId self,
+      ReplicaSettings settings,
+      Restored restored,
+      QueueState queues,
+      RandomGenerator random,
+      ReplicaEnvironment environment,
+      Rules rules) {
+    this.settings = settings;
+    this.environment = environment;
+    this.queues = queues;
+    this.appliedIndex = restored.snapshot().index();
+    this.appliedTimeMillis = restored.snapshot().timeMillis();
+    this.compaction = new LogCompaction(settings.snapshots(), appliedIndex, queues.diskBytes());
+    this.core = new RaftCore(self, settings.raft(), restored, random, rules);
+    this.deliveries = new Deliveries(core, environment);
+    this.waiting = new WaitingRequests(settings.maxWaitingRequests(), this::execute, this::propose);
+    int electionTicks = settings.raft().electionTicksMax();
+    this.routing =
+        new RequestRouting(core, settings.maxHeldRequests(), waiting, electionTicks, this::isBusy);
+    this.admission = new AdmissionControl(environment, settings, core, this::appliedIndex);
+    this.roles = new RoleChanges(core, environment, proposals, compaction, electionTicks);
+    this.disk = new DiskHealth(core, environment, compaction);
+    this.snapshots =
+        new Snapshots(core, environment, compaction, disk, this::step, this::isLogFull);
+    this.members = new MemberChanges(core, environment::observe);
+    this.upgrade = new FormatUpgrade(self, settings.build(), core);
+  }
+
+  /** Advances the clock by one tick. */
+  public void tick() {
+    tick++;
+    step(new Input.Tick());
+    routing.tick(tick);
+    waiting.tick(tick, core.logTimeMillis(), () -> !isBusy());
+    tidyUp();
+    if (delaysAcks) {
+      persisted(forcedSequence);
+    }
+    roles.tick(tick);
+  }
+
+  /** Returns how many upcoming ticks may be delivered late, since no timer expires in them. */
+  public int quietTicks() {
+    boolean isQuiet = isIdle() && !compaction.isAwaited() && !roles.expectsOutcomes(tick);
+    return isQuiet ? core.quietTicks() : 0;
+  }
+
+  /** Advances the clock by at most {@link #quietTicks}. */
+  public void passQuietTicks(int ticks) {
+    tick += ticks;
+    core.passQuietTicks(ticks);
+    routing.tick(tick);
+    tidyUp();
+  }
+
+  private void tidyUp() {
+    admission.tick(queues);
+    snapshots.compactLog();
+    disk.tick(tick).ifPresent(successor -> transfer(Optional.of(successor), _ -> {}));
+    if (routing.serves()) {
+      admission
+          .dueRemoval(queues, tick, core.logTimeMillis())
+          .or(() -> upgrade.due(queues.format(), tick))
+          .ifPresent(command -> addToBatch(command, _ -> {}));
+    }
+  }
+
+  private void addToBatch(Command command, Consumer<Answer> client) {
+    batch.add(new Request(CommandCodec.encode(command), client));
+  }
+
+  /** Handles a message from a peer whose identity the link has verified. */
+  public void received(NodeId from, ByteBuffer bytes) {
+    if (SnapshotCodec.isSnapshotMessage(bytes)) {
+      environment.snapshots().received(from, bytes);
+      return;
+    }
+    try {
+      step(new Input.Receive(from, MessageCodec.decode(bytes)));
+    } catch (MessageCodec.UnreadableException e) {
+      environment.observe(new ReplicaEvent.MessageUnreadable(from, e.getMessage()));
+    }
+  }
+
+  /** See {@link LinkEvents#supports}. */
+  public void supports(NodeId peer, int newestFormat) {
+    upgrade.supports(peer, newestFormat);
+    disk.supports(peer, newestFormat);
+  }
+
+  /** Reports an established connection to {@code peer}. */
+  public void linkUp(NodeId peer) {
+    step(new Input.LinkUp(peer));
+  }
+
+  /** Reports a closed or failed connection to {@code peer}. */
+  public void linkDown(NodeId peer) {
+    step(new Input.LinkDown(peer));
+  }
+
+  /** Reports that all writes up to {@code sequence} are durable. */
+  public void persisted(long sequence) {
+    forcedSequence = sequence;
+    // A follower with a full log delays acknowledgments until a snapshot lets it compact the log.
+    // Without a leader, it must be able to vote.
+    delaysAcks =
+        core.role() == RoleName.FOLLOWER
+            && core.leader().isPresent()
+            && appliedIndex.isAfter(core.logStart())
+            && isLogFull();
+    if (!delaysAcks) {
+      outputs.forced(sequence);
+      step(new Input.Persisted(sequence));
+    }
+  }
+
+  /** A follower also needs room to load a snapshot beside its queues. */
+  private boolean isLogFull() {
+    long snapshot =
+        core.role() == RoleName.LEADER ? compaction.writingBytes() : settings.maxQueueBytes();
+    return admission.isLogFull(core.logMemoryBytes(), queues, snapshot, waiting.size());
+  }
+
+  /** Runs a command. Calls {@code client} exactly once. */
+  public void execute(Command command, Consumer<Answer> client) {
+    execute(command, AnswerMemory.UNLIMITED, client);
+  }
+
+  /** See {@link ReplicaPort#execute(Command, AnswerMemory)}. */
+  public void execute(Command command, AnswerMemory memory, Consumer<Answer> client) {
+    if (!routing.admit(() -> execute(command, memory, client), client)) {
+      return;
+    }
+    // A command that would change nothing is not logged (lesson 29). A new leader may not have
+    // applied a change of format yet, but a read waits for it.
+    if (queues.preview(command, core.logTimeMillis()).isPresent()
+        || upgrade.rejection(command, queues.format()).isPresent()) {
+      read(
+          () ->
+              queues
+                  .preview(command, core.logTimeMillis())
+                  .ifPresentOrElse(
+                      result -> deliveries.answer(result, client),
+                      () -> propose(command, memory, client)),
+          client);
+    } else {
+      propose(command, memory, client);
+    }
+  }
+
+  /** Like {@link ReplicaPort#execute(Command, AnswerMemory, long)}, unless cancelled. */
+  public void execute(
+      Command command,
+      AnswerMemory memory,
+      long waitMillis,
+      BooleanSupplier isCancelled,
+      Consumer<Answer> client) {
+    long waitTicks = waitMillis / settings.raft().tickMillis() + 1;
+    routing.await(
+        new WaitingRequests.Request(command, tick + waitTicks, memory, isCancelled, client));
+  }
+
+  /** Runs a linearizable query. Calls {@code client} exactly once. */
+  public void query(Query query, AnswerMemory memory, Consumer<Answer> client) {
+    if (routing.admit(() -> query(query, memory, client), client)) {
+      read(() -> queryLocally(query, memory, client), client);
+    }
+  }
+
+  /** Runs a query on this replica's state, which may be stale. */
+  public void queryLocally(Query query, AnswerMemory memory, Consumer<Answer> client) {
+    deliveries.answer(queues.query(query, core.logTimeMillis()), memory, client);
+  }
+
+  /** See {@link ReplicaPort#backUp}. */
+  public void backUp(Consumer<AdminOutcome<Backup>> operator) {
+    Consumer<Answer> onFailure = answer -> operator.accept(AdminOutcome.notDone(answer));
+    if (routing.admit(() -> backUp(operator), onFailure)) {
+      read(
+          () -> {
+            List<Entry> recent = snapshots.entries(core.logStart(), appliedIndex);
+            operator.accept(new AdminOutcome.Done<>(deliveries.backup(queues.freeze(), recent)));
+          },
+          onFailure);
+    }
+  }
+
+  /** See {@link ReplicaPort#transfer}. */
+  public void transfer(Optional<NodeId> target, Consumer<AdminOutcome<NodeId>> operator) {
+    proposeAll(); // Earlier requests still go into this leader's log.
+    roles.transfer(target, operator).ifPresent(this::carryOut);
+  }
+
+  /** See {@link ReplicaPort#startElection}. */
+  public void startElection(Consumer<AdminOutcome<NodeId>> operator) {
+    carryOut(roles.startElection(operator));
+  }
+
+  /** See {@link ReplicaPort#log}. */
+  public void log(LogIndex after, int max, Consumer<AdminOutcome<LogExcerpt>> operator) {
+    operator.accept(new AdminOutcome.Done<>(LogExcerpt.of(core, after, max)));
+  }
+
+  /** See {@link ReplicaPort#changeMembers}. */
+  public void changeMembers(MemberChange change, Consumer<AdminOutcome<Configuration>> operator) {
+    proposeAll(); // Earlier requests come first in the log.
+    members.begin(change, operator).ifPresent(this::carryOut);
+  }
+
+  /** Ends a batch of events: proposes the collected commands, and takes a snapshot if due. */
+  public void endBatch() {
+    if (routing.serves()) {
+      waiting.serve(queues, core.logTimeMillis());
+    }
+    // Commands wait while more than they are being replicated, so that under load few large batches
+    // share messages and fsyncs.
+    if (core.role() != RoleName.LEADER || batch.size() >= proposals.size()) {
+      proposeAll();
+    }
+    snapshots.takeIfDue(queues, appliedIndex, tick);
+  }
+
+  /** Takes a snapshot, or waits for the one being taken. */
+  public void takeSnapshot(Consumer<AdminOutcome<LogIndex>> operator) {
+    compaction.want(appliedIndex, operator);
+  }
+
+  /** Handles a result from {@link ReplicaEnvironment#snapshots}. */
+  public void handle(SnapshotEvent event) {
+    snapshots.handle(event, tick);
+  }
+
+  private void proposeAll() {
+    while (!batch.isEmpty()) {
+      proposeBatch();
+    }
+  }
+
+  private void proposeBatch() {
+    List<Request> requests = List.copyOf(batch);
+    batch.clear();
+    Output output = core.step(new Input.Propose(requests.stream().map(Request::payload).toList()));
+    switch (output.proposal().orElseThrow()) {
+      case Proposal.Appended(LogIndex first, Term term) -> {
+        for (int i = 0; i < requests.size(); i++) {
+          proposals.add(first.plus(i), term, requests.get(i).client());
+        }
+      }
+      case Proposal.NotLeader(Optional<NodeId> leader) ->
+          answerAll(requests, Answer.notLeader(leader));
+      case Proposal.Busy() when core.handingOver().isPresent() -> requests.forEach(this::resubmit);
+      case Proposal.Busy() -> answerAll(requests, Answer.failed(ErrorCode.BUSY));
+    }
+    carryOut(output);
+  }
+
+  private void resubmit(Request request) {
+    if (routing.admit(() -> resubmit(request), request.client())) {
+      batch.add(request);
+    }
+  }
+
+  /** Fails all pending requests. The replica must not be used afterwards. */
+  public void close() {
+    proposals.failAll(ErrorCode.OUTCOME_UNKNOWN);
+    members.close();
+    routing.close();
+    reads.failAll(ErrorCode.STOPPING);
+    deliveries.close();
+    compaction.close();
+    answerAll(batch, Answer.failed(ErrorCode.STOPPING));
+    batch.clear();
+  }
+
+  /** Returns true if no request is pending. */
+  public boolean isIdle() {
+    return pendingRequests() + routing.heldRequests() == 0;
+  }
+
+  private int pendingRequests() {
+    return proposals.size() + reads.size() + deliveries.size() + batch.size();
+  }
+
+  /** Returns the number of requests that wait for messages. */
+  public int waitingRequests() {
+    return waiting.size();
+  }
+
+  /** Returns a snapshot of the replica's state. */
+  public ReplicaStatus status() {
+    return new ReplicaStatus(
+        core.status(),
+        appliedIndex,
+        queues.stateHash(),
+        appliedTimeMillis,
+        pendingRequests() + routing.heldRequests(),
+        queues.messageCount(),
+        queues.putCount(),
+        queues.memoryBytes(),
+        new Formats(queues.format(), settings.build().newestFormat()),
+        admission.refusal(queues.memoryBytes(), isLogFull()),
+        disk.status());
+  }
+
+  /** Returns the index of the last applied entry. */
+  public LogIndex appliedIndex() {
+    return appliedIndex;
+  }
+
+  /** Returns the Raft core, for checks by the simulator and tests. Callers must not step it. */
+  public RaftCore core() {
+    return core;
+  }
+
+  /** Returns the queues, for checks by the simulator and tests. Callers must not change them. */
+  public QueueState queues() {
+    return queues;
+  }
+
+  private boolean isBusy() {
+    return pendingRequests() >= settings.maxPendingRequests();
+  }
+
+  private void propose(Command command, AnswerMemory memory, Consumer<Answer> client) {
+    // The first commands of a new cluster may come before its leader's next tick.
+    upgrade.due(queues.format(), tick).ifPresent(change -> addToBatch(change, _ -> {}));
+    Optional<Answer> rejection =
+        upgrade.rejection(command, queues.format()).or(() -> disk.rejection(command, queues));
+    if (rejection.isPresent()) {
+      client.accept(rejection.get());
+    } else {
+      admission.admit(command, queues, isLogFull(), memory, client, this::addAdmitted);
+    }
+  }
+
+  private void addAdmitted(Command command, Consumer<Answer> client) {
+    addToBatch(command, waiting.proposed(command, queues, client));
+  }
+
+  private void read(Runnable whenReady, Consumer<Answer> client) {
+    step(new Input.Read(reads.begin(whenReady, client)));
+  }
+
+  private void step(Input input) {
+    carryOut(core.step(input));
+  }
+
+  private void carryOut(Output output) {
+    outputs.handle(output);
+    reads.applied(appliedIndex);
+    roles.stepped(tick);
+    routing.stepped();
+    members.stepped();
+  }
+
+  private final class Effects implements OutputHandler.Effects {
+
+    private final MessageEncoder encoder = new MessageEncoder();
+
+    @Override
+    public void restore(SnapshotPoint point) {
+      queues = snapshots.offeredQueues();
+      appliedIndex = point.index();
+      appliedTimeMillis = point.timeMillis();
+      checkpoints.restored();
+      snapshots.installed(point);
+    }
+
+    @Override
+    public void write(Output.Write write) {
+      environment.write(write);
+    }
+
+    @Override
+    public void repaired() {
+      environment.repaired();
+      environment.observe(new ReplicaEvent.Repaired(core.term(), core.lastIndex()));
+    }
+
+    @Override
+    public void send(Envelope envelope) {
+      environment.send(envelope.to(), encoder.encode(envelope.message()));
+    }
+
+    @Override
+    public void sendSnapshot(NodeId follower) {
+      snapshots.send(follower);
+    }
+
+    @Override
+    public void apply(Entry entry) {
+      appliedIndex = entry.index();
+      appliedTimeMillis = entry.timeMillis();
+      compaction.applied(entry);
+      Optional<Consumer<Answer>> client = proposals.take(entry);
+      if (entry.kind() == Entry.Kind.COMMAND) {
+        Command command = CommandCodec.decode(entry.payload());
+        upgrade.requireSupport(command);
+        Result result = queues.apply(command, entry.index().value(), entry.timeMillis());
+        client.ifPresent(proposer -> deliveries.answer(result, proposer));
+        waiting.applied(command, queues.filledTopics());
+      }
+      checkpoints.applied(entry, queues).ifPresent(environment::observe);
+    }
+
+    @Override
+    public void answer(ReadAnswer answer) {
+      reads.answered(answer);
+    }
+  }
+
+  private static void answerAll(List<Request> requests, Answer answer) {
+    requests.forEach(request -> request.client().accept(answer));
+  }
+}

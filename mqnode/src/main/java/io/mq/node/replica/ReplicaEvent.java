@@ -1,0 +1,189 @@
+package io.mq.node.replica;
+
+import io.mq.node.raft.Configuration;
+import io.mq.node.raft.RaftStatus.RoleName;
+import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.storage.Damage;
+import io.mq.shared.id.LogIndex;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.id.Term;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+
+/** An event worth logging. */
+public sealed interface ReplicaEvent {
+
+  /** Returns a short description for logs and traces. */
+  String describe();
+
+  /** The role, the term or the known leader changed. */
+  record RoleChanged(RoleName role, Term term, Optional<NodeId> leader) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      String text = role.name().toLowerCase(java.util.Locale.ROOT).replace('_', '-') + " " + term;
+      return role == RoleName.LEADER || leader.isEmpty() ? text : text + " of " + leader.get();
+    }
+  }
+
+  /** A leader has restored the data that this node had lost. The node can vote again. */
+  record Repaired(Term term, LogIndex index) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "repaired in " + term + " up to " + index + "; back in the quorum";
+    }
+  }
+
+  /** This node is under repair, but there is no leader to repair it. */
+  record RepairStalled() implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "under repair, but there is no leader: an election needs a majority of nodes with"
+          + " undamaged disks; start the other nodes, or start a new cluster from a backup (mqctl"
+          + " cluster up --from)";
+    }
+  }
+
+  /** The disk became too full for new messages, or has space again. */
+  record DiskSpaceChanged(boolean hasRoom) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return hasRoom
+          ? "the disk has room again"
+          : "the disk is nearly full: new messages are refused until there is room";
+    }
+  }
+
+  /** The queues reached their memory limit, or have room again. */
+  record QueueMemoryChanged(boolean full, long memoryBytes) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      String size = (memoryBytes >> 20) + " MiB of memory";
+      return full
+          ? "the queues are full with " + size + ": new messages are refused until some are taken"
+          : "the queues have room again, with " + size + " in use";
+    }
+  }
+
+  /** Damage was found in a file. */
+  record FileDamaged(Damage damage) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "DAMAGED: " + damage.describe();
+    }
+  }
+
+  /** A damaged file was written again, or is no longer needed. */
+  record FileRepaired(String file) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "replaced the damaged file " + file;
+    }
+  }
+
+  /** This leader transfers leadership because its disk is damaged, or else nearly full. */
+  record HandingOver(NodeId to, boolean isDamaged) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "handing over to "
+          + to
+          + ", because this disk "
+          + (isDamaged ? "has shown damage" : "is nearly full");
+    }
+  }
+
+  /**
+   * The cluster's configuration changed or was committed. Also reported once at startup.
+   *
+   * @param settled whether no change is in progress
+   * @param addresses of all members, including those being removed
+   */
+  record MembersChanged(
+      Configuration configuration, boolean settled, SortedMap<NodeId, String> addresses)
+      implements ReplicaEvent {
+    @Override
+    public String describe() {
+      if (configuration.voters().isEmpty()) {
+        return "joining; no members known yet";
+      }
+      return (settled ? "members: " : "changing members to: ") + configuration.describe();
+    }
+  }
+
+  /**
+   * A block of entries was applied. All replicas must report the same hashes at the same index.
+   *
+   * @param index the last entry of the block
+   * @param term the term of this entry
+   * @param entries the number of entries in the block
+   * @param entriesHash hash of these entries; empty if this replica applied only part of the block
+   * @param stateHash hash of the queues after the block
+   */
+  record CheckpointReached(
+      LogIndex index, Term term, int entries, OptionalLong entriesHash, long stateHash)
+      implements ReplicaEvent {
+    @Override
+    public String describe() {
+      HexFormat hex = HexFormat.of();
+      String entries = entriesHash.isPresent() ? hex.toHexDigits(entriesHash.getAsLong()) : "?";
+      return "checkpoint " + term + " " + index + " " + entries + " " + hex.toHexDigits(stateHash);
+    }
+  }
+
+  /** A message from a peer could not be decoded and was dropped. */
+  record MessageUnreadable(NodeId from, String why) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "unreadable message from " + from + ": " + why;
+    }
+  }
+
+  /** A snapshot up to {@code index} was taken. */
+  record SnapshotTaken(LogIndex index) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "snapshot up to " + index;
+    }
+  }
+
+  /** The disk had no space for a snapshot. The replica will retry. */
+  record SnapshotNotTaken() implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "not enough disk space for a snapshot; will retry";
+    }
+  }
+
+  /** A follower needs entries that were compacted, so the leader sends a snapshot. */
+  record SnapshotSending(NodeId to) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "sending the snapshot to " + to;
+    }
+  }
+
+  /** A snapshot was sent completely, or sending it was aborted. */
+  record SnapshotSent(NodeId to, LogIndex index, boolean complete) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "snapshot up to " + index + " to " + to + (complete ? " sent" : " given up");
+    }
+  }
+
+  /** A snapshot from the leader was unreadable and was dropped. The leader will send it again. */
+  record SnapshotUnusable(NodeId from, String what) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "the snapshot from " + from + " cannot be used: " + what;
+    }
+  }
+
+  /** A snapshot from the leader replaced the state. */
+  record SnapshotInstalled(NodeId from, SnapshotPoint point) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "installed snapshot " + point.describe() + " from " + from;
+    }
+  }
+}

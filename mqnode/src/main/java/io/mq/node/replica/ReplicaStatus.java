@@ -1,0 +1,35 @@
+package io.mq.node.replica;
+
+import io.mq.node.raft.RaftStatus;
+import io.mq.shared.id.LogIndex;
+import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Formats;
+import java.util.Optional;
+
+/**
+ * Immutable snapshot of a replica's state.
+ *
+ * @param raft status of the protocol
+ * @param appliedIndex index of the last applied entry
+ * @param stateHash hash of the queues at {@code appliedIndex}
+ * @param logTimeMillis log time of the last applied entry
+ * @param pendingRequests number of requests waiting for an answer
+ * @param messages number of messages in the queues
+ * @param messagesPut number of messages ever put into the existing topics
+ * @param queueBytes approximate heap size of the queues
+ * @param formats the format of the queues, and the newest that this node supports
+ * @param refuses why this node, as leader, would reject new messages; empty if it accepts them
+ * @param disk the damage found in its files
+ */
+public record ReplicaStatus(
+    RaftStatus raft,
+    LogIndex appliedIndex,
+    long stateHash,
+    long logTimeMillis,
+    int pendingRequests,
+    long messages,
+    long messagesPut,
+    long queueBytes,
+    Formats formats,
+    Optional<ErrorCode> refuses,
+    DiskStatus disk) {}

@@ -1,0 +1,107 @@
+package io.mq.node.replica;
+
+import io.mq.node.raft.RaftCore;
+import io.mq.node.raft.RaftStatus.RoleName;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.ErrorCode;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Decides whether this replica can serve a request now. If not, redirects the client to the leader,
+ * or holds the request until a leader is known.
+ */
+final class RequestRouting {
+
+  private final RaftCore core;
+  private final HeldRequests held;
+  private final WaitingRequests waiting;
+  private final int electionTicks;
+  private final BooleanSupplier isBusy;
+  private long tick;
+  private long servedAtTick;
+
+  /**
+   * Creates the state for a replica that has just started.
+   *
+   * @param electionTicks how long to hold requests without a leader
+   * @param isBusy returns true while this replica has too many requests
+   */
+  RequestRouting(
+      RaftCore core,
+      int maxHeld,
+      WaitingRequests waiting,
+      int electionTicks,
+      BooleanSupplier isBusy) {
+    this.core = core;
+    this.held = new HeldRequests(maxHeld);
+    this.waiting = waiting;
+    this.electionTicks = electionTicks;
+    this.isBusy = isBusy;
+  }
+
+  int heldRequests() {
+    return held.size();
+  }
+
+  boolean serves() {
+    return core.role() == RoleName.LEADER && core.handingOver().isEmpty();
+  }
+
+  private Optional<NodeId> leaderElsewhere() {
+    return core.role() == RoleName.LEADER ? Optional.empty() : core.reachableLeader();
+  }
+
+  /** Returns true if a request can be served now. Otherwise fails, redirects or holds it. */
+  boolean admit(Runnable retry, Consumer<Answer> client) {
+    if (serves()) {
+      if (isBusy.getAsBoolean()) {
+        client.accept(Answer.failed(ErrorCode.BUSY));
+        return false;
+      }
+      return true;
+    }
+    Optional<NodeId> leader = leaderElsewhere();
+    if (leader.isPresent()) {
+      client.accept(Answer.notLeader(leader));
+    } else {
+      held.add(tick + electionTicks, retry, client);
+    }
+    return false;
+  }
+
+  /** Adds a request that waits for messages, as soon as it can be served. */
+  void await(WaitingRequests.Request request) {
+    if (admit(() -> await(request), request.client())) {
+      waiting.add(request);
+    }
+  }
+
+  void tick(long now) {
+    tick = now;
+    held.expire(tick);
+    stepped();
+  }
+
+  /** Must be called after every step of the core. */
+  void stepped() {
+    if (held.size() > 0 && (serves() || leaderElsewhere().isPresent())) {
+      held.release();
+    }
+    if (serves()) {
+      servedAtTick = tick;
+    } else if (waiting.size() > 0) {
+      // Requests that wait for messages stay, in case this replica leads again.
+      Optional<NodeId> leader = leaderElsewhere();
+      if (leader.isPresent() || tick - servedAtTick > electionTicks) {
+        waiting.endAll(Answer.notLeader(leader));
+      }
+    }
+  }
+
+  void close() {
+    held.failAll(ErrorCode.STOPPING);
+    waiting.endAll(Answer.failed(ErrorCode.STOPPING));
+  }
+}

@@ -1,0 +1,127 @@
+package io.mq.node.replica;
+
+import io.mq.node.queue.QueueState;
+import io.mq.node.raft.Entry;
+import io.mq.node.raft.Input;
+import io.mq.node.raft.RaftCore;
+import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.snapshot.SnapshotEvent;
+import io.mq.shared.id.LogIndex;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * A replica's side of snapshots: it asks the snapshot worker to take and send them, reacts to the
+ * results, and compacts the log behind them. {@link LogCompaction} decides when.
+ */
+final class Snapshots {
+
+  private final RaftCore core;
+  private final ReplicaEnvironment environment;
+  private final LogCompaction compaction;
+  private final DiskHealth disk;
+  private final Consumer<Input> step;
+  private final BooleanSupplier isLogFull;
+
+  /** Present only while the core decides whether to install it. */
+  private Optional<SnapshotEvent.Received> offered = Optional.empty();
+
+  /** {@code step} steps the core and carries out its output. */
+  Snapshots(
+      RaftCore core,
+      ReplicaEnvironment environment,
+      LogCompaction compaction,
+      DiskHealth disk,
+      Consumer<Input> step,
+      BooleanSupplier isLogFull) {
+    this.core = core;
+    this.environment = environment;
+    this.compaction = compaction;
+    this.disk = disk;
+    this.step = step;
+    this.isLogFull = isLogFull;
+  }
+
+  /** Drops the entries that the newest snapshot covers, except those that followers still need. */
+  void compactLog() {
+    if (compaction.newest().isAfter(core.logStart())) {
+      LogIndex upTo =
+          compaction.upTo(core.status().followers(), core.logStart(), isLogFull.getAsBoolean());
+      if (upTo.isAfter(core.logStart())) {
+        step.accept(new Input.Compact(upTo));
+      }
+    }
+  }
+
+  /** Begins a snapshot of the queues, which have applied the log up to {@code applied}. */
+  void takeIfDue(QueueState queues, LogIndex applied, long tick) {
+    if (compaction.isDue(applied, tick, isLogFull.getAsBoolean(), queues.diskBytes())
+        || (!environment.hasRoom()
+            && compaction.wouldFreeDisk(
+                applied, tick, environment.reclaimableLogBytes(), queues.diskBytes()))) {
+      SnapshotPoint point = core.snapshotPoint(applied);
+      if (!point.configuration().voters().isEmpty()) { // empty while this node is joining
+        compaction.begun(tick, queues.memoryBytes(), queues.diskBytes());
+        environment.snapshots().take(point, queues.freeze(), entries(compaction.newest(), applied));
+      }
+    }
+  }
+
+  /** Returns the entries that a snapshot or backup needs from the log in memory. */
+  List<Entry> entries(LogIndex after, LogIndex upTo) {
+    return core.entriesFrom(after.next(), Math.toIntExact(upTo.value() - after.value()));
+  }
+
+  void send(NodeId follower) {
+    environment.observe(new ReplicaEvent.SnapshotSending(follower));
+    compaction.sendingBegun(follower, compaction.newest());
+    environment.snapshots().send(follower, core.term());
+  }
+
+  /** Returns the queues of the snapshot that the core has just accepted. */
+  QueueState offeredQueues() {
+    return offered.orElseThrow().state();
+  }
+
+  /** Continues the log after that snapshot. */
+  void installed(SnapshotPoint point) {
+    SnapshotEvent.Received received = offered.orElseThrow();
+    compaction.installed(point.index(), received.state().diskBytes());
+    environment.startLogAfter(point, false);
+    environment.observe(new ReplicaEvent.SnapshotInstalled(received.from(), point));
+  }
+
+  void handle(SnapshotEvent event, long tick) {
+    switch (event) {
+      case SnapshotEvent.Taken(LogIndex index, boolean leavesSparse) -> {
+        if (compaction.finished(index, leavesSparse, tick)) {
+          environment.startLogAfter(core.snapshotPoint(index), true);
+          compactLog();
+          environment.observe(new ReplicaEvent.SnapshotTaken(index));
+        }
+      }
+      case SnapshotEvent.NotTaken() -> {
+        compaction.failed(tick);
+        environment.observe(new ReplicaEvent.SnapshotNotTaken());
+      }
+      case SnapshotEvent.Postponed() -> compaction.postponed(tick);
+      case SnapshotEvent.OfDisk ofDisk -> disk.handle(ofDisk, tick);
+      case SnapshotEvent.Sending(NodeId to, LogIndex index) -> compaction.sendingBegun(to, index);
+      case SnapshotEvent.Sent(NodeId to, LogIndex index, boolean complete) -> {
+        environment.observe(new ReplicaEvent.SnapshotSent(to, index, complete));
+        compaction.sendingEnded(to, complete);
+        step.accept(new Input.SnapshotSent(to, index, complete));
+      }
+      case SnapshotEvent.Unusable(NodeId from, String what) ->
+          environment.observe(new ReplicaEvent.SnapshotUnusable(from, what));
+      case SnapshotEvent.Received received -> {
+        offered = Optional.of(received);
+        step.accept(new Input.InstallSnapshot(received.from(), received.term(), received.point()));
+        offered = Optional.empty();
+      }
+    }
+  }
+}

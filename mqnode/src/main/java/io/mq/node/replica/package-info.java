@@ -1,0 +1,11 @@
+/**
+ * Job: one replica: steps the Raft core and carries out its outputs in order, applies committed
+ * commands to the queues, and answers clients.
+ *
+ * <p>{@link io.mq.node.replica.Replica} does this without threads, clocks or files, so that the
+ * simulator can run it. In production, {@code node.loop} drives it.
+ *
+ * <p>Import rule: {@code node.raft}, {@code node.queue}, {@code node.codec}, {@code node.link},
+ * {@code node.snapshot}, {@code node.storage}, {@code shared}; no threads, clocks or HTTP.
+ */
+package io.mq.node.replica;

@@ -1,0 +1,18 @@
+package io.mq.node.storage.disk;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** The data directory is in use by another process, or twice by this one. */
+public final class DirectoryLockedException extends IOException {
+
+  private static final long serialVersionUID = 1L;
+
+  DirectoryLockedException(Path directory, Throwable cause) {
+    super(
+        "the data directory "
+            + directory
+            + " is in use by another process; stop that one or choose another directory",
+        cause);
+  }
+}

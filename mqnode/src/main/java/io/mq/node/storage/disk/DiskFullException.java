@@ -1,0 +1,22 @@
+package io.mq.node.storage.disk;
+
+import java.io.IOException;
+
+/**
+ * The disk has no room for a write. Nothing was written, so the log stays usable and the write can
+ * be retried later.
+ */
+public final class DiskFullException extends IOException {
+
+  private static final long serialVersionUID = 1L;
+
+  /** Creates the exception from the space needed and the space available. */
+  public DiskFullException(long neededBytes, long usableBytes) {
+    super(
+        "the disk is full: "
+            + neededBytes
+            + " bytes are needed, "
+            + usableBytes
+            + " are free; free some space and try again");
+  }
+}
