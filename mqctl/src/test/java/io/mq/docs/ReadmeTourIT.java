@@ -104,6 +104,7 @@ class ReadmeTourIT {
         "\n",
         lines.stream()
             .map(line -> line.replaceAll("\\bn[1-9]\\b", "nX").replaceAll("[0-9]+", "#"))
+            .map(line -> line.replaceAll("\\S*/mqctl/clusters/", ""))
             .map(line -> line.replaceAll(" +", " ").strip())
             .filter(line -> !line.isEmpty())
             .sorted()

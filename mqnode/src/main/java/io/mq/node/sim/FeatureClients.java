@@ -20,6 +20,10 @@ final class FeatureClients {
   private final Set<String> knownTopics;
   private final List<LeaseClient> clients = new ArrayList<>();
   private final List<LeaseChecker.Call> calls = new ArrayList<>();
+
+  /** The calls of clients that check their own answers. The checkers must not see them. */
+  private final List<LeaseChecker.Call> selfCheckedCalls = new ArrayList<>();
+
   private Runnable drainAndCheck = () -> {};
 
   FeatureClients(Simulation sim, Set<String> knownTopics) {
@@ -51,7 +55,8 @@ final class FeatureClients {
 
   /** Its topics are not drained, so later checks must not use them as known, empty ones. */
   private void addOnlyClient(String name, LeaseClient.Plan plan, long thinkNanos) {
-    clients.add(new LeaseClient(sim, name, true, plan, thinkNanos, calls, new TreeSet<>()));
+    clients.add(
+        new LeaseClient(sim, name, true, plan, thinkNanos, selfCheckedCalls, new TreeSet<>()));
   }
 
   private void addLeaseClients(RandomGenerator random) {
@@ -100,6 +105,6 @@ final class FeatureClients {
   }
 
   int operations() {
-    return calls.size();
+    return calls.size() + selfCheckedCalls.size();
   }
 }

@@ -101,6 +101,8 @@ class FullLogTest {
     settle(replica);
     assertEquals(RoleName.LEADER, replica.core().role());
     assertTrue(execute(replica, create()) instanceof Answer.Done);
+    // A get of an empty topic would not be logged.
+    assertTrue(execute(replica, put()) instanceof Answer.Done);
 
     int accepted = 0;
     while (!execute(replica, put()).equals(BUSY)) {

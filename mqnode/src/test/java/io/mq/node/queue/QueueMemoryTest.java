@@ -191,11 +191,10 @@ class QueueMemoryTest {
             "retriable puts",
             q -> {
               q.create("t", "publishesOnly=true");
-              times(
-                  i ->
-                      q.apply(
-                          new Command.RetriablePut(
-                              new Command.Put("t", List.of(withId("r" + i, "m"))))));
+              for (int i = 0; i < 2 * COUNT; i++) {
+                q.apply(
+                    new Command.RetriablePut(new Command.Put("t", List.of(withId("r" + i, "m")))));
+              }
             }));
   }
 
@@ -216,7 +215,8 @@ class QueueMemoryTest {
               inSession(
                   q,
                   new Command.Return(
-                      "t", IntStream.range(0, COUNT).mapToObj(i -> new Receipt(i, 1)).toList()));
+                      "t",
+                      IntStream.range(0, 2 * COUNT).mapToObj(i -> new Receipt(i, 1)).toList()));
             }),
         kind(
             "answers with duplicates",
