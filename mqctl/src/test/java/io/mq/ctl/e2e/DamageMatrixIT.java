@@ -1,6 +1,7 @@
 package io.mq.ctl.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.shared.client.ClientSettings;
@@ -72,7 +73,11 @@ class DamageMatrixIT {
           List<String> row = new ArrayList<>(List.of(file, harm.name().toLowerCase(Locale.ROOT)));
           for (int nodes = 1; nodes <= 2; nodes++) {
             restore(cluster, saved);
-            row.add(outcome(cluster, cluster.nodes().subList(0, nodes), file, harm));
+            try {
+              row.add(outcome(cluster, cluster.nodes().subList(0, nodes), file, harm));
+            } catch (AssertionError e) {
+              throw new AssertionError(e.getMessage() + "\n" + cluster.logs(), e);
+            }
           }
           table.append("| ").append(String.join(" | ", row)).append(" |\n");
         }
@@ -193,16 +198,24 @@ class DamageMatrixIT {
         && state.damagedFiles().isEmpty();
   }
 
-  private static List<String> drain(RealCluster cluster) {
+  private static List<String> drain(RealCluster cluster) throws InterruptedException {
+    cluster.awaitLeader();
     List<String> drained = new ArrayList<>();
     try (MqClient client = client(cluster)) {
       MqSession session = client.session(60_000);
-      while (session.getAll(TOPIC, 256) instanceof Outcome.Done<List<String>>(List<String> messages)
-          && !messages.isEmpty()) {
-        drained.addAll(messages);
+      while (true) {
+        Outcome<List<String>> outcome = session.getAll(TOPIC, 256);
+        if (outcome instanceof Outcome.Done<List<String>>(List<String> messages)
+            && !messages.isEmpty()) {
+          drained.addAll(messages);
+        } else {
+          assertFalse(
+              outcome instanceof Outcome.Unknown || drained.isEmpty(),
+              () -> outcome + "\n" + cluster.logs());
+          return drained;
+        }
       }
     }
-    return drained;
   }
 
   private static MqClient client(RealCluster cluster) {
