@@ -61,7 +61,8 @@ record DiskFindings(
       List<String> lines = new ArrayList<>();
       losses.forEach(
           (node, loss) -> {
-            lines.add(loss.describe(node.toString()));
+            // Hints have no full stop; the report adds one.
+            lines.add(loss.describe(node.toString()).replaceFirst("\\.$", ""));
             loss.listed().stream().skip(1).forEach(file -> lines.add("  " + file.describe()));
           });
       return lines;
