@@ -116,14 +116,20 @@ final class ImportRules {
               List.of(
                   "java\\..*",
                   "com\\.sun\\.management\\..*",
-                  "io\\.mq\\.(shared|ctl\\.(cluster|fault|doctor))\\..*"),
+                  "io\\.mq\\.(shared|ctl\\.(cluster|config|fault|doctor|support))\\..*"),
               List.of()),
           headless("io.mq.ctl.chaos"),
+          new Rule("io.mq.ctl.chaos", List.of("java\\..*", "io\\.mq\\..*"), List.of()),
+          // ChaosLauncher, in ctl.chaos itself, starts clusters and chooses their system.
           new Rule(
               "io.mq.ctl.chaos",
+              "io.mq.ctl.chaos",
               List.of(
-                  "java\\..*", "io\\.mq\\.(shared|ctl\\.(chaos|cluster|fault|power|trigger))\\..*"),
-              List.of("io\\.mq\\.ctl\\.cluster\\.(Cluster|AdminClient)")),
+                  "java\\..*",
+                  "io\\.mq\\.(shared|ctl\\.(chaos|cluster|config|fault|power|support|trigger))\\..*"),
+              List.of("io\\.mq\\.ctl\\.cluster\\.(Cluster|admin\\.AdminClient)")),
+          headless("io.mq.ctl.config"),
+          headless("io.mq.ctl.support"),
           headless("io.mq.ctl.systems"),
           headless("io.mq.ctl.report"),
           headless("io.mq.ctl.ui"));

@@ -48,7 +48,8 @@ class TidyTest {
           "io.mq.ctl.cli",
           "io.mq.ctl.cluster",
           "io.mq.ctl.events",
-          "io.mq.ctl.fault");
+          "io.mq.ctl.fault",
+          "io.mq.ctl.support");
 
   private static List<Source> sources;
 
@@ -121,7 +122,7 @@ class TidyTest {
   void short_commands_start_no_virtual_threads_which_would_hold_up_their_end() {
     List<String> wrong = new ArrayList<>();
     for (Source source : sources) {
-      if (source.isMain() && SHORT_LIVED.contains(source.packageName())) {
+      if (source.isMain() && SHORT_LIVED.stream().anyMatch(source.packageName()::startsWith)) {
         collect(source, VIRTUAL, "use CallThreads, which says why", wrong);
       }
     }

@@ -1,10 +1,13 @@
 package io.mq.ctl.chaos;
 
-import io.mq.ctl.chaos.InvariantChecker.Breach;
-import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.NodeStatus;
-import io.mq.ctl.cluster.SystemStatus;
+import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest;
+import io.mq.ctl.chaos.verdict.InvariantChecker;
+import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
+import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.trigger.Facts;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;

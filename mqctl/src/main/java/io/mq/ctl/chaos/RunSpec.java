@@ -1,6 +1,8 @@
 package io.mq.ctl.chaos;
 
-import io.mq.ctl.cluster.ClusterException;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;

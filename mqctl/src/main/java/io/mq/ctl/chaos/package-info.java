@@ -1,29 +1,31 @@
 /**
  * Job: injects faults into a system while clients use it, and judges the recorded history.
  *
- * <p>Import rule: the JDK, {@code shared}, {@code ctl.cluster}, {@code ctl.fault}, {@code
- * ctl.power} and {@code ctl.trigger}; never picocli, JLine or OkHttp, and no particular system.
+ * <p>Import rule: the JDK, {@code shared} and the services of {@code ctl}; never picocli, JLine or
+ * OkHttp. Only {@code ChaosLauncher} knows clusters and particular systems.
  *
- * <p>{@link io.mq.ctl.chaos.ChaosRun} runs a {@link io.mq.ctl.chaos.Schedule}: {@link
- * io.mq.ctl.chaos.Nemesis} injects its faults, {@link io.mq.ctl.chaos.Load} runs the clients,
- * {@link io.mq.ctl.chaos.Monitor} observes the nodes, {@link io.mq.ctl.chaos.Recovery} waits for
- * the system to serve again, and {@link io.mq.ctl.chaos.RunVerdict} judges the result.
+ * <p>{@link io.mq.ctl.chaos.ChaosRun} runs a {@link io.mq.ctl.chaos.schedule.Schedule}: {@link
+ * io.mq.ctl.chaos.nemesis.Nemesis} injects its faults, {@link io.mq.ctl.chaos.load.Load} runs the
+ * clients, {@link io.mq.ctl.chaos.Monitor} observes the nodes, {@link
+ * io.mq.ctl.chaos.nemesis.Recovery} waits for the system to serve again, and {@link
+ * io.mq.ctl.chaos.verdict.RunVerdict} judges the result.
  *
  * <h2>Plugging in</h2>
  *
- * <p><b>A system.</b> Implement {@link io.mq.ctl.chaos.SystemUnderTest}, and choose it in {@code
- * ctl.systems.Systems}:
+ * <p><b>A system.</b> Implement {@link io.mq.ctl.chaos.nemesis.SystemUnderTest}, and choose it in
+ * {@code ctl.systems.Systems}:
  *
  * <ol>
- *   <li>{@link io.mq.ctl.chaos.SystemUnderTest#traits} says which faults it supports. {@link
- *       io.mq.ctl.chaos.FaultKinds} has those that need nothing but the port; a system can add a
- *       {@link io.mq.ctl.chaos.FaultKind} of its own.
- *   <li>{@link io.mq.ctl.chaos.SystemUnderTest#status} tells which nodes are up and who leads.
- *   <li>{@link io.mq.ctl.chaos.SystemUnderTest#connect} connects a client, which performs one
+ *   <li>{@link io.mq.ctl.chaos.nemesis.SystemUnderTest#traits} says which faults it supports.
+ *       {@link io.mq.ctl.chaos.nemesis.FaultKinds} has those that need nothing but the port; a
+ *       system can add a {@link io.mq.ctl.chaos.nemesis.FaultKind} of its own.
+ *   <li>{@link io.mq.ctl.chaos.nemesis.SystemUnderTest#status} tells which nodes are up and who
+ *       leads.
+ *   <li>{@link io.mq.ctl.chaos.nemesis.Connector#connect} connects a client, which performs one
  *       operation at a time and answers {@code OK}, {@code FAIL} (it certainly had no effect) or
  *       {@code UNKNOWN}.
  *   <li>{@code start}, {@code stop}, {@code pause}, {@code resume}, {@code inject} and {@code heal}
- *       carry out the faults. A system of processes extends {@code ctl.systems.ClusterSystem},
+ *       carry out the faults. A system of processes extends {@code ctl.systems.base.ClusterSystem},
  *       which has all of them.
  * </ol>
  *

@@ -1,5 +1,58 @@
 package io.mq.ctl.cli;
 
+import io.mq.ctl.cli.base.Commands;
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.base.ErrorHandler;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.Root;
+import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cli.chaos.ChaosCommand;
+import io.mq.ctl.cli.cluster.ClusterCommand;
+import io.mq.ctl.cli.cluster.ProxiesCommand;
+import io.mq.ctl.cli.fault.FaultCommand;
+import io.mq.ctl.cli.fault.HealCommand;
+import io.mq.ctl.cli.fault.IsolateCommand;
+import io.mq.ctl.cli.fault.IsolateLeaderCommand;
+import io.mq.ctl.cli.fault.PartitionCommand;
+import io.mq.ctl.cli.help.CompleteCommand;
+import io.mq.ctl.cli.help.CompletionCommand;
+import io.mq.ctl.cli.help.HelpCommand;
+import io.mq.ctl.cli.help.ManCommand;
+import io.mq.ctl.cli.help.ValuesCommand;
+import io.mq.ctl.cli.help.VersionCommand;
+import io.mq.ctl.cli.node.CrashLoopCommand;
+import io.mq.ctl.cli.node.ElectCommand;
+import io.mq.ctl.cli.node.KillCommand;
+import io.mq.ctl.cli.node.KillLeaderCommand;
+import io.mq.ctl.cli.node.NodeCommand;
+import io.mq.ctl.cli.node.PauseCommand;
+import io.mq.ctl.cli.node.PauseLeaderCommand;
+import io.mq.ctl.cli.node.PowerLossCommand;
+import io.mq.ctl.cli.node.RestartCommand;
+import io.mq.ctl.cli.node.ResumeCommand;
+import io.mq.ctl.cli.node.SelectCommand;
+import io.mq.ctl.cli.node.StartCommand;
+import io.mq.ctl.cli.node.StopCommand;
+import io.mq.ctl.cli.node.TransferLeaderCommand;
+import io.mq.ctl.cli.node.WipeCommand;
+import io.mq.ctl.cli.observe.DoctorCommand;
+import io.mq.ctl.cli.observe.EventsCommand;
+import io.mq.ctl.cli.observe.ExplainCommand;
+import io.mq.ctl.cli.observe.LogsCommand;
+import io.mq.ctl.cli.observe.PlaygroundCommand;
+import io.mq.ctl.cli.observe.StatusCommand;
+import io.mq.ctl.cli.observe.UiCommand;
+import io.mq.ctl.cli.observe.WatchCommand;
+import io.mq.ctl.cli.queue.BenchCommand;
+import io.mq.ctl.cli.queue.ConsumeCommand;
+import io.mq.ctl.cli.queue.GetCommand;
+import io.mq.ctl.cli.queue.PeekCommand;
+import io.mq.ctl.cli.queue.PutCommand;
+import io.mq.ctl.cli.queue.TopicCommand;
+import io.mq.ctl.cli.script.ReplCommand;
+import io.mq.ctl.cli.script.RunCommand;
+import io.mq.ctl.cli.script.WaitCommand;
+import io.mq.ctl.cli.script.WhenCommand;
 import io.mq.ctl.script.CommandRunner;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -16,7 +69,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
  * All commands by name. Builds only the branch that the first word names, because building all of
  * them takes longer than most commands. Help and error messages get the whole tree.
  */
-public final class CommandTree implements CommandRunner {
+public final class CommandTree implements Commands {
 
   private static final String ALL = "";
 
@@ -43,117 +96,64 @@ public final class CommandTree implements CommandRunner {
    */
   private static Object create(String name) {
     return switch (name) {
-      case "cluster" -> cluster();
-      case "status" -> new StatusCommands.Status();
-      case "wait" -> new StatusCommands.Wait();
-      case "logs" -> new StatusCommands.Logs();
+      case "cluster" -> ClusterCommand.create();
+      case "status" -> new StatusCommand();
+      case "wait" -> new WaitCommand();
+      case "logs" -> new LogsCommand();
       case "watch" -> new WatchCommand();
       case "ui" -> new UiCommand();
       case "playground" -> new PlaygroundCommand();
-      case "events" -> new StatusCommands.Events();
-      case "explain" -> new StatusCommands.Explain();
-      case "doctor" -> new StatusCommands.DoctorCommand();
-      case "start" -> new NodeCommands.Start();
-      case "stop" -> new NodeCommands.Stop();
-      case "kill" -> new NodeCommands.Kill();
-      case "pause" -> new NodeCommands.Pause();
-      case "resume" -> new NodeCommands.Resume();
-      case "restart" -> new NodeCommands.Restart();
-      case "power-loss" -> new NodeCommands.PowerLoss();
-      case "crash-loop" -> new NodeCommands.CrashLoop();
-      case "wipe" -> new NodeCommands.Wipe();
-      case "elect" -> new NodeCommands.Elect();
-      case "kill-leader" -> new NodeCommands.KillLeader();
-      case "pause-leader" -> new NodeCommands.PauseLeader();
-      case "isolate" -> new FaultCommands.Isolate();
-      case "isolate-leader" -> new FaultCommands.IsolateLeader();
-      case "transfer-leader" -> new NodeCommands.TransferLeader();
-      case "partition" -> new FaultCommands.PartitionCluster();
-      case "heal" -> new FaultCommands.Heal();
-      case "fault" ->
-          group(
-              new FaultCommands(),
-              FaultAddCommand.create(),
-              new FaultCommands.ListFaults(),
-              new FaultCommands.Clear());
-      case "node" -> group(new NodeCommands(), new NodeCommands.Rejoin());
-      case "when" -> new CommandLine(new StatusCommands.When()).setStopAtPositional(true);
-      case "select" -> new NodeCommands.Select();
-      case "topic" -> topic();
-      case "put" -> new TopicCommands.Put();
-      case "get" -> new TopicCommands.Get();
+      case "events" -> new EventsCommand();
+      case "explain" -> new ExplainCommand();
+      case "doctor" -> new DoctorCommand();
+      case "start" -> new StartCommand();
+      case "stop" -> new StopCommand();
+      case "kill" -> new KillCommand();
+      case "pause" -> new PauseCommand();
+      case "resume" -> new ResumeCommand();
+      case "restart" -> new RestartCommand();
+      case "power-loss" -> new PowerLossCommand();
+      case "crash-loop" -> new CrashLoopCommand();
+      case "wipe" -> new WipeCommand();
+      case "elect" -> new ElectCommand();
+      case "kill-leader" -> new KillLeaderCommand();
+      case "pause-leader" -> new PauseLeaderCommand();
+      case "isolate" -> new IsolateCommand();
+      case "isolate-leader" -> new IsolateLeaderCommand();
+      case "transfer-leader" -> new TransferLeaderCommand();
+      case "partition" -> new PartitionCommand();
+      case "heal" -> new HealCommand();
+      case "fault" -> FaultCommand.create();
+      case "node" -> NodeCommand.create();
+      case "when" -> new CommandLine(new WhenCommand()).setStopAtPositional(true);
+      case "select" -> new SelectCommand();
+      case "topic" -> TopicCommand.create();
+      case "put" -> new PutCommand();
+      case "get" -> new GetCommand();
       case "consume" -> new ConsumeCommand();
-      case "peek" -> new TopicCommands.Peek();
+      case "peek" -> new PeekCommand();
       case "run" -> new RunCommand();
       case "repl" -> new ReplCommand();
-      case "chaos" -> chaos();
-      case "bench" -> group(new BenchCommands(), new BenchCommands.Put(), new BenchCommands.Get());
-      case "completion" -> new HelpCommands.Completion();
-      case "man" -> new HelpCommands.Man();
-      case "complete" -> new HelpCommands.Complete();
+      case "chaos" -> ChaosCommand.create();
+      case "bench" -> BenchCommand.create();
+      case "completion" -> new CompletionCommand();
+      case "man" -> new ManCommand();
+      case "complete" -> new CompleteCommand();
       case "values" -> new ValuesCommand();
       case "proxies" -> new ProxiesCommand();
-      case "version" -> new HelpCommands.PrintVersion();
-      case "help" -> new HelpCommands.Help();
+      case "version" -> new VersionCommand();
+      case "help" -> new HelpCommand();
       default -> throw new IllegalArgumentException(name);
     };
   }
 
-  private static CommandLine cluster() {
-    return group(
-        new ClusterCommands(),
-        new ClusterUpCommand(),
-        new ClusterCommands.Down(),
-        new ClusterCommands.ListClusters(),
-        new ClusterCommands.Use(),
-        new ClusterCommands.Backup(),
-        new ClusterCommands.Export(),
-        new ClusterCommands.Restart(),
-        new ClusterCommands.Add(),
-        new ClusterCommands.Remove(),
-        new ClusterCommands.Scale(),
-        new AdoptCommand(),
-        new StatusCommands.Status());
-  }
-
-  private static CommandLine chaos() {
-    return group(
-        new ChaosCommands(),
-        new ChaosRunCommand(),
-        new GradeCommand(),
-        new ChaosCommands.Check(),
-        new ChaosCommands.WriteReport(),
-        new ChaosCommands.Shrink(),
-        new ChaosCommands.Export());
-  }
-
-  private static CommandLine topic() {
-    return group(
-        new TopicCommands(),
-        new TopicCommands.Create(),
-        new TopicCommands.ListTopics(),
-        new TopicCommands.Show(),
-        new TopicCommands.SetTopic(),
-        new TopicCommands.Purge(),
-        new TopicCommands.Redrive(),
-        new TopicCommands.Delete());
-  }
-
-  private static CommandLine group(Object group, Object... subcommands) {
-    CommandLine line = new CommandLine(group);
-    for (Object subcommand : subcommands) {
-      line.addSubcommand(subcommand);
-    }
-    return line;
-  }
-
-  /** Returns the model of all commands, for help and completion. */
-  CommandSpec model() {
+  @Override
+  public CommandSpec model() {
     return build(ALL).getCommandSpec();
   }
 
-  /** Returns the model of the command that a line begins with, or of all if that is not known. */
-  CommandSpec model(List<String> words) {
+  @Override
+  public CommandSpec model(List<String> words) {
     return build(words.isEmpty() ? ALL : branch(words.getFirst())).getCommandSpec();
   }
 
@@ -203,7 +203,7 @@ public final class CommandTree implements CommandRunner {
   }
 
   private CommandLine build(String branch) {
-    CommandLine root = new CommandLine(new Root(context));
+    CommandLine root = new CommandLine(new Root(context, CommandTree::new));
     for (String name : branch.equals(ALL) ? NAMES : List.of(branch)) {
       root.addSubcommand(name, create(name));
     }

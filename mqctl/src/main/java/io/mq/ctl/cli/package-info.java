@@ -1,9 +1,8 @@
 /**
- * Job: the command line. One file has the commands of one noun, such as {@code NodeCommands};
- * {@code CommandTree} lists them all. Results go to stdout through a {@code Printer}, everything
- * else to stderr. {@code ErrorHandler} turns exceptions into messages and exit codes.
+ * Job: the command line. {@code CommandTree} lists all commands. Each has a file with its name,
+ * such as {@code TopicCreateCommand} for {@code mqctl topic create}, in the package of its subject.
  *
- * <p>Import rule: picocli, {@code shared} and the services of {@code ctl}; no OkHttp and no process
- * is started here.
+ * <p>Import rule: picocli, the packages below this one and {@code ctl.script}; no OkHttp, and no
+ * process is started here.
  */
 package io.mq.ctl.cli;

@@ -1,10 +1,22 @@
 package io.mq.ctl.cluster;
 
-import io.mq.ctl.cluster.ProcessIdentity.Signal;
-import io.mq.shared.backup.BackupSummary;
+import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.Signal;
+import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterLock;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -47,17 +59,20 @@ public final class Cluster {
    * @throws ClusterException if the cluster has been removed
    */
   public ClusterState state() {
-    return folder
-        .load()
+    return Host.load(folder)
         .orElseThrow(
             () -> ClusterException.failed("cluster " + folder.name() + " no longer exists."));
   }
 
   Host host() {
-    return state().host();
+    return Host.of(state());
   }
 
-  StateHome home() {
+  Map<String, String> environment() {
+    return environment;
+  }
+
+  public StateHome home() {
     return StateHome.from(environment);
   }
 
@@ -92,7 +107,7 @@ public final class Cluster {
 
   /** Returns true if the node serves linearizable reads. */
   public boolean servesReads(NodeHealth node) {
-    return admin(state()).servesReads(node.node());
+    return admin().servesReads(node.node());
   }
 
   /**
@@ -143,140 +158,19 @@ public final class Cluster {
         return successor;
       }
       try {
-        admin(state()).transfer(leader.node(), Optional.of(next));
+        admin().transfer(leader.node(), Optional.of(next));
       } catch (IOException e) {
         // It may have stepped down just now, which the next poll shows.
       }
     }
   }
 
-  /**
-   * Restarts all nodes one by one, the leader last, while the cluster keeps serving. Each node must
-   * catch up before the next one is restarted.
-   *
-   * @return the nodes in the order of their restarts
-   * @throws ClusterException if a node does not come back; the remaining nodes are not restarted
-   */
-  public List<NodeId> restartRolling(long graceMillis, long timeoutMillis, Progress progress) {
-    return new RollingRestart(this, graceMillis, timeoutMillis, progress).run();
-  }
-
-  /**
-   * Adds nodes, and completes earlier additions that were interrupted. Returns when all are voters.
-   *
-   * @return the new voters
-   * @throws ClusterException if there is no leader, or a node does not catch up in time; the same
-   *     call continues then
-   */
-  public List<NodeId> add(int count, long timeoutMillis, Progress progress) {
-    try (ClusterLock _ = ClusterLock.take(folder)) {
-      MembershipChange change = change(timeoutMillis, progress);
-      leader();
-      change.plan(count);
-      return change.complete();
-    }
-  }
-
-  /**
-   * Removes nodes and deletes their data.
-   *
-   * @throws ClusterException if there is no leader or the removal is refused
-   */
-  public void remove(List<NodeId> nodes, long graceMillis, long timeoutMillis, Progress progress) {
-    try (ClusterLock _ = ClusterLock.take(folder)) {
-      change(timeoutMillis, progress).remove(nodes, graceMillis);
-    }
-  }
-
-  /** The result of {@link #scale}. */
-  public record Scaled(List<NodeId> added, List<NodeId> removed) {}
-
-  /** Adds or removes nodes. Removes nodes that are down first, then those with high numbers. */
-  public Scaled scale(int size, long graceMillis, long timeoutMillis, Progress progress) {
-    try (ClusterLock _ = ClusterLock.take(folder)) {
-      leader();
-      int missing = size - state().nodes().size();
-      List<NodeId> removed = List.of();
-      if (missing < 0) {
-        MembershipChange change = change(timeoutMillis, progress);
-        removed = change.surplus(size);
-        change.remove(removed, graceMillis);
-      }
-      MembershipChange change = change(timeoutMillis, progress);
-      if (missing > 0) {
-        change.plan(missing);
-      }
-      return new Scaled(change.complete(), removed);
-    }
-  }
-
-  /**
-   * Replaces a node by a new one with an empty disk and a new number (lesson 26).
-   *
-   * @return the new node
-   */
-  public NodeId rejoin(NodeId node, long graceMillis, long timeoutMillis, Progress progress) {
-    try (ClusterLock _ = ClusterLock.take(folder)) {
-      NodeRecord record = state().node(node);
-      if (state().nodes().size() == 1) {
-        throw ClusterException.usage(
-            node + " is the only node, so no other node could restore its data.");
-      }
-      change(timeoutMillis, progress).removeMembers(List.of(node));
-      new NodeProcesses(this, progress).stop(List.of(node), graceMillis);
-      host().deleteData(this, List.of(node), progress);
-      MembershipChange change = change(timeoutMillis, progress);
-      NodeId replacement = change.planReplacement(record);
-      change.complete();
-      return replacement;
-    }
-  }
-
-  /**
-   * Continues a {@link #rejoin} that timed out.
-   *
-   * @param node the old node, which is no longer part of the cluster
-   * @return the new node; empty if there is nothing to continue
-   */
-  public Optional<NodeId> resumeRejoin(NodeId node, long timeoutMillis, Progress progress) {
-    if (node.number() > state().lastNumber()
-        || state().nodes().stream().anyMatch(record -> record.id().equals(node))) {
-      return Optional.empty();
-    }
-    try (ClusterLock _ = ClusterLock.take(folder)) {
-      return change(timeoutMillis, progress).complete().stream().findFirst();
-    }
-  }
-
-  private MembershipChange change(long timeoutMillis, Progress progress) {
-    requireMqnode("add or remove nodes");
-    return new MembershipChange(this, admin(state()), timeoutMillis, progress);
-  }
-
-  private void requireMqnode(String action) {
+  /** Rejects an action that only mqnode supports, unless the nodes run it. */
+  public void requireMqnode(String action) {
     if (!state().kind().isMqnode()) {
       throw ClusterException.usage(
           "cannot %s: cluster %s runs another program, and only mqnode supports this."
               .formatted(action, folder.name()));
-    }
-  }
-
-  /**
-   * Saves all queues in a file, which appears only when it is complete.
-   *
-   * @param timeoutMillis how long to look for a leader and retry
-   */
-  public BackupSummary backup(Path file, long timeoutMillis, Progress progress) {
-    requireMqnode("back up the queues");
-    ClusterState state = state();
-    return new Backup(state, admin(state), progress).save(file, timeoutMillis);
-  }
-
-  /** Saves what the data directories of the stopped nodes still have. */
-  public OfflineBackup backupOffline(Path file) {
-    requireMqnode("back up the queues");
-    try (ClusterLock _ = ClusterLock.take(folder)) {
-      return OfflineBackup.save(this, file);
     }
   }
 
@@ -314,7 +208,7 @@ public final class Cluster {
 
   /** Pauses nodes (SIGSTOP) and returns those that ran. */
   public List<NodeId> pause(Collection<NodeId> nodes) {
-    return locked(Progress.NONE, each -> each.pause(nodes, admin(state())));
+    return locked(Progress.NONE, each -> each.pause(nodes, admin()));
   }
 
   /** Resumes nodes (SIGCONT) and returns those that ran. */
@@ -329,14 +223,14 @@ public final class Cluster {
    * @throws ClusterException if a node does not halt, for example because it is paused
    */
   public List<NodeId> losePower(Collection<NodeId> nodes) {
-    return locked(Progress.NONE, each -> each.losePower(nodes, admin(state())));
+    return locked(Progress.NONE, each -> each.losePower(nodes, admin()));
   }
 
   /** Kills nodes and deletes their data. They refuse to start then. */
   public void wipe(Collection<NodeId> nodes, Progress progress) {
     kill(nodes);
     try (ClusterLock _ = ClusterLock.take(folder)) {
-      host().deleteData(this, nodes, progress);
+      deleteData(nodes, progress);
     }
   }
 
@@ -371,13 +265,18 @@ public final class Cluster {
     try (ClusterLock _ = ClusterLock.take(folder)) {
       List<NodeId> all = state().nodeIds();
       List<NodeId> stopped = new NodeProcesses(this, progress).stop(all, graceMillis);
-      host().stopProxies(this);
+      host().stopProxies(folder, state());
       if (purge) {
-        host().deleteData(this, all, progress);
+        deleteData(all, progress);
         folder.delete(progress);
       }
       return stopped;
     }
+  }
+
+  /** Deletes the data of stopped nodes. Callers hold the cluster's lock. */
+  public void deleteData(Collection<NodeId> nodes, Progress progress) {
+    host().deleteData(folder, state(), nodes, progress);
   }
 
   private <T> T locked(Progress progress, Function<NodeProcesses, T> action) {
@@ -388,6 +287,11 @@ public final class Cluster {
 
   private List<NodeRecord> records(Collection<NodeId> nodes) {
     return nodes.stream().map(state()::node).toList();
+  }
+
+  /** Returns the client of the admin API, which callers must not close. */
+  public AdminClient admin() {
+    return admin(state());
   }
 
   /** Shared by all requests of this object; its idle connections close by themselves. */

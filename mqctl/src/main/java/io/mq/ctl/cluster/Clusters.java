@@ -1,7 +1,18 @@
 package io.mq.ctl.cluster;
 
-import io.mq.shared.backup.BackupSummary;
-import io.mq.shared.config.ClusterFile;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.LocalHost;
+import io.mq.ctl.cluster.host.Needs;
+import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterLock;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.DataFolder;
+import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,7 +49,7 @@ public final class Clusters {
    * the cluster if it does not exist.
    *
    * @param file the settings of a new cluster; an existing one must have the same number of nodes
-   * @param backup the queues of a new cluster; see {@link #verifyBackup}
+   * @param backup the queues of a new cluster, which the caller has verified
    * @throws ClusterException if the cluster does not start; nodes that were started keep running
    */
   public Cluster up(
@@ -49,7 +60,7 @@ public final class Clusters {
       Progress progress) {
     ClusterFolder folder = home.folder(name);
     try (ClusterLock _ = ClusterLock.take(folder)) {
-      Optional<ClusterState> existing = folder.load();
+      Optional<ClusterState> existing = Host.load(folder);
       check(name, existing, file, backup.isPresent());
       if (existing.isEmpty()) {
         requireNoLeftovers(folder);
@@ -58,7 +69,7 @@ public final class Clusters {
         file.flatMap(ClusterFile::program).ifPresent(Needs::requireModules);
         ClusterState state =
             new NewCluster(home).create(name, file.orElse(ClusterFile.ofSize(DEFAULT_SIZE)));
-        DataFolder.requireUnused(state, home);
+        DataFolder.requireUnused(state, home.folders());
         file.ifPresent(folder::writeInitial);
         backup.ifPresent(folder::keepBackup);
         folder.write(state);
@@ -87,26 +98,17 @@ public final class Clusters {
    */
   public UpPlan plan(String name, Optional<ClusterFile> file, boolean fromBackup) {
     ClusterFolder folder = home.folder(name);
-    Optional<ClusterState> existing = folder.load();
+    Optional<ClusterState> existing = Host.load(folder);
     check(name, existing, file, fromBackup);
     ClusterFile settings = file.orElse(ClusterFile.ofSize(DEFAULT_SIZE));
     ClusterState state = existing.orElseGet(() -> NewCluster.draft(name, settings));
     if (existing.isEmpty()) {
-      DataFolder.requireUnused(state, home);
+      DataFolder.requireUnused(state, home.folders());
     }
     NodeProgram program = NodeProgram.find(environment, state.program().map(ProgramState::program));
     state.program().map(ProgramState::program).ifPresent(Needs::requireModules);
     return new UpPlan.Planner(folder, state, program, environment)
         .plan(existing.isPresent() ? Optional.empty() : Optional.of(settings), fromBackup);
-  }
-
-  /**
-   * Reads a whole backup.
-   *
-   * @throws ClusterException if it is damaged or incomplete
-   */
-  public BackupSummary verifyBackup(Path file) {
-    return Backup.verify(file);
   }
 
   private static void check(

@@ -1,5 +1,7 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.wire.Formats;
 import java.io.IOException;
@@ -15,18 +17,18 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** Runs the commands of a cluster's mqnode that work on its files, such as {@code inspect}. */
-final class MqnodeCommands {
+public final class MqnodeCommands {
 
   /** For work whose duration grows with the data. */
-  static final long UNLIMITED = Long.MAX_VALUE;
+  public static final long UNLIMITED = Long.MAX_VALUE;
 
   private static final int USAGE = 2;
   private static final long START_MILLIS = 60_000;
   private static final int DEFAULT_HEAP_MEGABYTES = 768;
 
   /** The end of a command. Its status is empty if it timed out. */
-  record Ended(OptionalInt status, List<String> lines, String error) {
-    boolean has(int expected) {
+  public record Ended(OptionalInt status, List<String> lines, String error) {
+    public boolean has(int expected) {
       return status.equals(OptionalInt.of(expected));
     }
   }
@@ -35,12 +37,12 @@ final class MqnodeCommands {
   private final Path program;
 
   /** The cluster must run mqnode. */
-  MqnodeCommands(Cluster cluster) {
+  public MqnodeCommands(Cluster cluster) {
     this.cluster = cluster;
     this.program = ((NodeProgram.Mqnode) cluster.program()).program();
   }
 
-  Path program() {
+  public Path program() {
     return program;
   }
 
@@ -50,7 +52,7 @@ final class MqnodeCommands {
    *
    * @throws ClusterException if the program does not run at all
    */
-  Optional<Formats> formats() {
+  public Optional<Formats> formats() {
     Ended ended = run(List.of("--formats"), START_MILLIS);
     if (!ended.has(0) && !ended.has(USAGE)) {
       throw ClusterException.failed(program + " does not run: " + ended.error());
@@ -59,7 +61,7 @@ final class MqnodeCommands {
   }
 
   /** Returns the data directories of all nodes that have one. */
-  List<String> dataFolders() {
+  public List<String> dataFolders() {
     return cluster.state().nodeIds().stream()
         .map(cluster.folder()::dataFolder)
         .filter(
@@ -69,7 +71,7 @@ final class MqnodeCommands {
   }
 
   /** Runs the program, and kills it after a timeout or an interrupt. */
-  Ended run(List<String> arguments, long timeoutMillis) {
+  public Ended run(List<String> arguments, long timeoutMillis) {
     List<String> command = new ArrayList<>(List.of(program.toString()));
     command.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(command);

@@ -1,9 +1,14 @@
 package io.mq.ctl.cluster;
 
-import io.mq.shared.config.ClusterFile;
-import io.mq.shared.config.ClusterFile.NodeOverrides;
-import io.mq.shared.config.OtherProgram;
-import io.mq.shared.config.OtherProgram.PeerPort;
+import io.mq.ctl.cluster.host.FreePorts;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.config.OtherProgram.PeerPort;
 import io.mq.shared.id.NodeId;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -16,7 +21,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** Chooses the ports, the id and the secrets of new clusters. */
-final class NewCluster {
+public final class NewCluster {
 
   private static final int SECRET_BYTES = 24;
   private static final int ID_BYTES = 6;
@@ -24,7 +29,7 @@ final class NewCluster {
   private final SecureRandom random = new SecureRandom();
   private final StateHome home;
 
-  NewCluster(StateHome home) {
+  public NewCluster(StateHome home) {
     this.home = home;
   }
 
@@ -35,7 +40,7 @@ final class NewCluster {
     return state(name, "", "", "", file, program, () -> 0);
   }
 
-  ClusterState create(String name, ClusterFile file) {
+  public ClusterState create(String name, ClusterFile file) {
     Set<Integer> taken = pinned(home);
     Set<String> ips = new TreeSet<>(Set.of(ProgramState.CONTROL_IP));
     for (ClusterFile.Node node : file.nodes()) {
@@ -137,10 +142,10 @@ final class NewCluster {
   }
 
   /** Returns the ports of all clusters, including those of nodes that are down. */
-  static Set<Integer> pinned(StateHome home) {
+  public static Set<Integer> pinned(StateHome home) {
     Set<Integer> taken = new TreeSet<>();
     for (ClusterFolder folder : home.folders()) {
-      folder.load().ifPresent(state -> pinned(state, taken));
+      folder.read().ifPresent(state -> pinned(state, taken));
     }
     return taken;
   }

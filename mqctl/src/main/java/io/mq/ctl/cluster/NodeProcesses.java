@@ -1,7 +1,17 @@
 package io.mq.ctl.cluster;
 
-import io.mq.ctl.cluster.Host.RunState;
-import io.mq.ctl.cluster.ProcessIdentity.Signal;
+import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.host.FreePorts;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.host.Host.Signal;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeKind;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,7 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** Starts and stops the nodes of a cluster on its {@link Host}. Callers hold the cluster's lock. */
-final class NodeProcesses {
+public final class NodeProcesses {
 
   private static final long POLL_MILLIS = 25;
 
@@ -27,7 +37,7 @@ final class NodeProcesses {
   private final Progress progress;
   private final Map<NodeId, Long> logOffsets = new TreeMap<>();
 
-  NodeProcesses(Cluster cluster, Progress progress) {
+  public NodeProcesses(Cluster cluster, Progress progress) {
     this.cluster = cluster;
     this.host = cluster.host();
     this.progress = progress;
@@ -35,7 +45,7 @@ final class NodeProcesses {
 
   /** Starts nodes and waits until they answer and a leader has committed an entry of its term. */
   void startWithLeader(List<NodeRecord> nodes, long timeoutMillis) {
-    host.startProxies(cluster, progress, timeoutMillis);
+    host.startProxies(cluster.folder(), cluster.state(), progress, timeoutMillis);
     List<NodeRecord> running = new ArrayList<>();
     for (List<NodeRecord> next :
         startsOneByOne() ? nodes.stream().map(List::of).toList() : List.of(nodes)) {
@@ -55,8 +65,8 @@ final class NodeProcesses {
   }
 
   /** Starts nodes, waits until they answer, and returns those that run now. */
-  List<NodeRecord> start(List<NodeRecord> nodes, long timeoutMillis) {
-    host.startProxies(cluster, progress, timeoutMillis);
+  public List<NodeRecord> start(List<NodeRecord> nodes, long timeoutMillis) {
+    host.startProxies(cluster.folder(), cluster.state(), progress, timeoutMillis);
     List<NodeRecord> running = launch(nodes);
     await(running, false, timeoutMillis);
     return running;
@@ -85,7 +95,8 @@ final class NodeProcesses {
         continue;
       }
       logOffsets.put(node.id(), cluster.log(node.id()).size());
-      NodeRecord started = host.start(cluster, state.node(node.id()));
+      NodeRecord started =
+          host.start(cluster.folder(), state, state.node(node.id()), cluster.environment());
       state = state.with(started);
       cluster.folder().save(state);
       running.add(started);
@@ -188,7 +199,7 @@ final class NodeProcesses {
    *
    * @return the nodes that ran
    */
-  List<NodeId> stop(Collection<NodeId> nodes, long graceMillis) {
+  public List<NodeId> stop(Collection<NodeId> nodes, long graceMillis) {
     List<NodeRecord> running = running(nodes);
     for (NodeRecord node : running) {
       host.signal(node, Signal.TERM);

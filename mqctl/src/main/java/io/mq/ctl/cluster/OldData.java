@@ -1,5 +1,10 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.DataLayout;
 import java.io.IOException;
@@ -12,10 +17,10 @@ import java.util.stream.Stream;
 /**
  * Has {@code mqnode convert} convert the data of release 00dd57ab. Callers hold the cluster's lock.
  */
-final class OldData {
+public final class OldData {
 
   /** How a user gets the data converted. */
-  static final String ADVICE =
+  public static final String ADVICE =
       "run mqctl cluster down, then mqctl cluster up, which converts the data";
 
   private OldData() {}
@@ -43,7 +48,7 @@ final class OldData {
     if (mqnode.formats().isEmpty()) {
       return; // $MQNODE names an earlier release, which reads the data or says that it cannot.
     }
-    if (state.isRunning()) {
+    if (Host.isRunning(state)) {
       throw ClusterException.failed(
           "the data of release 00dd57ab can be converted only while all nodes are stopped; "
               + ADVICE

@@ -1,7 +1,18 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.host.FreePorts;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeKind;
+import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.proxy.ProxyConfig;
-import io.mq.shared.config.OtherProgram;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
+import io.mq.ctl.support.Threads;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -36,12 +47,12 @@ final class SetupStep {
       if (!Threads.await(
           POLL_MILLIS,
           timeoutMillis,
-          () -> !state.host().isAlive(node) || FreePorts.isListening(node.ip(), node.port()))) {
+          () -> !Host.of(state).isAlive(node) || FreePorts.isListening(node.ip(), node.port()))) {
         throw ClusterException.unreachable(
             "setup cannot run: %s did not listen on {port}, %s, within %s ms.%s"
                 .formatted(node.id(), node.port(), timeoutMillis, tail(cluster.log(node.id()))));
       }
-      if (!state.host().isAlive(node)) {
+      if (!Host.of(state).isAlive(node)) {
         return;
       }
     }

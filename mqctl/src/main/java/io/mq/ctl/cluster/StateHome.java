@@ -1,5 +1,8 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -196,7 +199,7 @@ public final class StateHome {
   }
 
   private static boolean isRunning(ClusterFolder folder) {
-    return folder.load().filter(ClusterState::isRunning).isPresent();
+    return Host.load(folder).filter(Host::isRunning).isPresent();
   }
 
   private ClusterException noneOrSeveral() {

@@ -1,8 +1,17 @@
 package io.mq.ctl.cluster;
 
-import io.mq.ctl.cluster.Host.RunState;
-import io.mq.shared.config.ClusterFile;
-import io.mq.shared.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.cluster.host.FreePorts;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.host.LocalHost;
+import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.InitialState;
 import io.mq.shared.config.NodeTiming;
 import io.mq.shared.id.NodeId;
@@ -81,12 +90,12 @@ public record UpPlan(
               .flatMap(node -> portInUse(state.node(node.id())).stream())
               .findFirst();
       boolean needsProxies =
-          state.program().filter(other -> !state.host().runsProxies(other)).isPresent();
+          state.program().filter(other -> !Host.of(state).runsProxies(other)).isPresent();
       return new UpPlan(state.name(), settings.isPresent(), needsProxies, nodes, trouble);
     }
 
     private Node node(NodeRecord node, Optional<ClusterFile> settings, boolean fromBackup) {
-      RunState runState = state.host().state(node);
+      RunState runState = Host.of(state).state(node);
       Optional<ProcessIdentity> process = node.process().filter(_ -> runState != RunState.DOWN);
       Optional<InitialState> initial =
           settings.isPresent()

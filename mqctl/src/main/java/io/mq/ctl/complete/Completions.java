@@ -1,6 +1,6 @@
 package io.mq.ctl.complete;
 
-import io.mq.ctl.cluster.NodeSelector;
+import io.mq.ctl.cluster.admin.NodeSelector;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,12 +1,13 @@
 package io.mq.ctl.complete;
 
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.ClusterFolder;
-import io.mq.ctl.cluster.ClusterHealth;
-import io.mq.ctl.cluster.ClusterState;
 import io.mq.ctl.cluster.Clusters;
-import io.mq.ctl.cluster.NodeHealth;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.Outcome;
@@ -124,7 +125,7 @@ public final class LiveValues implements Completions.Names, AutoCloseable {
       snapshot =
           new Snapshot(
               Optional.of(state.name()),
-              state.isRunning(),
+              Host.isRunning(state),
               health.leader().map(node -> new Leader(node.id().toString(), node.term())),
               state.nodes().stream().map(node -> node.id().toString()).toList(),
               all);

@@ -1,18 +1,19 @@
 package io.mq.ctl.doctor;
 
-import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.ClusterFolder;
-import io.mq.ctl.cluster.ClusterState;
-import io.mq.ctl.cluster.FreePorts;
-import io.mq.ctl.cluster.Host.RunState;
-import io.mq.ctl.cluster.LocalHost;
-import io.mq.ctl.cluster.NodeRecord;
-import io.mq.ctl.cluster.PortOwners;
-import io.mq.ctl.cluster.PortOwners.Owner;
-import io.mq.ctl.cluster.ProcessIdentity;
-import io.mq.ctl.cluster.ProgramState;
 import io.mq.ctl.cluster.StateHome;
+import io.mq.ctl.cluster.host.FreePorts;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.host.LocalHost;
+import io.mq.ctl.cluster.host.PortOwners;
+import io.mq.ctl.cluster.host.PortOwners.Owner;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.fault.Faults;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -119,7 +120,7 @@ final class ClusterChecks {
 
   private static void addPinned(ClusterState cluster, List<Pinned> pinned) {
     for (NodeRecord node : cluster.nodes()) {
-      if (!cluster.host().isAlive(node)) {
+      if (!Host.of(cluster).isAlive(node)) {
         String part = node.id().toString();
         pinned.add(new Pinned(cluster.name(), part, node.ip(), node.port()));
         pinned.add(new Pinned(cluster.name(), part, node.ip(), node.internalPort()));
@@ -127,7 +128,7 @@ final class ClusterChecks {
     }
     cluster
         .program()
-        .filter(program -> !cluster.host().runsProxies(program))
+        .filter(program -> !Host.of(cluster).runsProxies(program))
         .ifPresent(
             program -> {
               pinned.add(
@@ -166,8 +167,7 @@ final class ClusterChecks {
         continue;
       }
       try {
-        folder
-            .load()
+        Host.load(folder)
             .ifPresentOrElse(
                 state -> addCrashed(state, failures), () -> failures.add(withoutState(folder)));
       } catch (ClusterException e) {
@@ -235,7 +235,7 @@ final class ClusterChecks {
   static List<CheckResult> faults(List<ClusterState> clusters) {
     List<CheckResult> failures = new ArrayList<>();
     for (ClusterState cluster : clusters) {
-      if (cluster.isRunning()) {
+      if (Host.isRunning(cluster)) {
         addFaults(cluster, failures);
       }
     }
@@ -251,7 +251,7 @@ final class ClusterChecks {
     listed
         .succeeded()
         .forEach((node, faults) -> faults.forEach(each -> failures.add(active(name, node, each))));
-    Map<NodeId, RunState> states = cluster.host().states(cluster.nodes());
+    Map<NodeId, RunState> states = Host.of(cluster).states(cluster.nodes());
     for (NodeRecord node : cluster.nodes()) {
       if (states.get(node.id()) == RunState.PAUSED) {
         failures.add(paused(name, node.id()));

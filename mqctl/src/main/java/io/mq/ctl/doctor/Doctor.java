@@ -1,9 +1,10 @@
 package io.mq.ctl.doctor;
 
-import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.ClusterFolder;
-import io.mq.ctl.cluster.ClusterState;
 import io.mq.ctl.cluster.StateHome;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.support.ClusterException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,7 @@ public final class Doctor {
     List<ClusterState> clusters = new ArrayList<>();
     for (ClusterFolder folder : home.entries()) {
       try {
-        folder.load().ifPresent(clusters::add);
+        Host.load(folder).ifPresent(clusters::add);
       } catch (ClusterException e) {
         // Reported by the check of the states.
       }

@@ -1,9 +1,9 @@
 package io.mq.ctl.doctor;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.mq.ctl.cluster.ClusterState;
-import io.mq.ctl.cluster.NodeRecord;
 import io.mq.ctl.cluster.StateHome;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.config.NodeTiming;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

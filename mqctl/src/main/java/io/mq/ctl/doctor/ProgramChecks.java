@@ -1,19 +1,19 @@
 package io.mq.ctl.doctor;
 
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.cluster.ClusterException;
 import io.mq.ctl.cluster.Clusters;
-import io.mq.ctl.cluster.Progress;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.config.OtherProgram.PeerPort;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Faults;
 import io.mq.ctl.fault.Link;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
 import io.mq.shared.client.HttpResponse;
 import io.mq.shared.client.NoResponseException;
-import io.mq.shared.config.ClusterFile;
-import io.mq.shared.config.OtherProgram;
-import io.mq.shared.config.OtherProgram.PeerPort;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.mq.ctl.events;
 
-import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.ClusterState;
-import io.mq.ctl.cluster.NodeRecord;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;

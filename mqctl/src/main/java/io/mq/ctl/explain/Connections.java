@@ -1,6 +1,6 @@
 package io.mq.ctl.explain;
 
-import io.mq.ctl.cluster.NodeHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.FaultView;

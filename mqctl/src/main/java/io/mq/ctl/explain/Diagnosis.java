@@ -1,7 +1,7 @@
 package io.mq.ctl.explain;
 
-import io.mq.ctl.cluster.ClusterHealth;
-import io.mq.ctl.cluster.NodeHealth;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;

@@ -1,8 +1,8 @@
 package io.mq.ctl.fault;
 
-import io.mq.ctl.cluster.AdminClient;
-import io.mq.ctl.cluster.ClusterState;
-import io.mq.ctl.cluster.NodeRecord;
+import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.fault.FaultJson.Renewal;
 import io.mq.shared.fault.FaultSpec;

@@ -1,11 +1,11 @@
 package io.mq.ctl.main;
 
 import io.mq.ctl.cli.CommandTree;
-import io.mq.ctl.cli.Context;
-import io.mq.ctl.cli.ExitCode;
-import io.mq.ctl.cli.StandardStream;
-import io.mq.ctl.cli.Terminals;
-import io.mq.ctl.cli.Version;
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.help.Version;
+import io.mq.ctl.cli.output.StandardStream;
+import io.mq.ctl.cli.output.Terminals;
 import java.io.FileDescriptor;
 import java.io.PrintWriter;
 import java.nio.charset.CharacterCodingException;

@@ -1,6 +1,6 @@
 package io.mq.ctl.report;
 
-import io.mq.ctl.chaos.RunFolder;
+import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.shared.page.PageFile;
 import java.io.IOException;
 import java.net.URLEncoder;

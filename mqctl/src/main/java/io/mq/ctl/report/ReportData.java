@@ -1,7 +1,7 @@
 package io.mq.ctl.report;
 
-import io.mq.ctl.chaos.RunFolder;
-import io.mq.ctl.chaos.SentMessages;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;

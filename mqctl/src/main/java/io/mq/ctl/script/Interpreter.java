@@ -1,8 +1,8 @@
 package io.mq.ctl.script;
 
+import io.mq.ctl.config.Durations;
 import io.mq.ctl.script.Words.Word;
 import io.mq.shared.config.ConfigException;
-import io.mq.shared.config.Durations;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;

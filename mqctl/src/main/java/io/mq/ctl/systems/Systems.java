@@ -1,17 +1,21 @@
 package io.mq.ctl.systems;
 
-import io.mq.ctl.chaos.DiskFaults;
-import io.mq.ctl.chaos.FaultKind;
-import io.mq.ctl.chaos.SystemUnderTest;
-import io.mq.ctl.chaos.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.nemesis.DiskFaults;
+import io.mq.ctl.chaos.nemesis.FaultKind;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.NodeKind;
-import io.mq.shared.config.OtherProgram;
-import io.mq.shared.config.OtherSystem;
+import io.mq.ctl.cluster.state.NodeKind;
+import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.config.OtherSystem;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.systems.mqnode.Mqnode;
+import io.mq.ctl.systems.mqnode.MqnodeSqs;
+import io.mq.ctl.systems.program.AnySystem;
+import io.mq.ctl.systems.program.RrmqProgram;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -72,7 +76,7 @@ public final class Systems {
     Traits traits = traits(cluster.state().nodes().size(), kind, workload);
     return switch (kind) {
       case NodeKind.Mqnode _ ->
-          workload.equals(QueueWorkload.SQS) ? MqnodeSqs.open(cluster) : new Mqnode(cluster);
+          workload.equals(QueueWorkload.SQS) ? MqnodeSqs.open(cluster) : Mqnode.open(cluster);
       case NodeKind.Rrmq _ -> new RrmqProgram(cluster);
       case NodeKind.WithClient other -> new AnySystem(cluster, other.system(), traits);
     };

@@ -1,14 +1,8 @@
 /**
- * Job: the systems that chaos runs can test, each an {@link io.mq.ctl.chaos.SystemUnderTest}.
+ * Job: chooses the system under test by the settings of a cluster. Each is a {@link
+ * io.mq.ctl.chaos.nemesis.SystemUnderTest} in a package below this one.
  *
- * <p>Import rule: the JDK, {@code shared}, {@code ctl.chaos}, {@code ctl.cluster}, {@code
- * ctl.fault}, {@code ctl.events}, {@code ctl.power} and {@code ctl.proxy}; nothing of the command
- * line.
- *
- * <p>{@link io.mq.ctl.systems.ClusterSystem} has what all systems share whose nodes mqctl starts as
- * processes. {@link io.mq.ctl.systems.Mqnode} and {@link io.mq.ctl.systems.RrmqProgram} add their
- * clients and faults. {@link io.mq.ctl.systems.AnySystem} uses the client program of a cluster
- * file, {@link io.mq.ctl.systems.MaelstromSystem} runs nodes written for Maelstrom. {@link
- * io.mq.ctl.systems.Systems} chooses one by the settings of the cluster.
+ * <p>Import rule: the JDK, {@code shared}, the packages below {@code systems} and {@code chaos},
+ * and the services of {@code ctl}; nothing of the command line.
  */
 package io.mq.ctl.systems;

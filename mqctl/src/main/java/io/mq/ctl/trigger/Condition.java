@@ -1,6 +1,6 @@
 package io.mq.ctl.trigger;
 
-import io.mq.ctl.cluster.ClusterException;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.mq.ctl.trigger;
 
-import io.mq.ctl.cluster.NodeStatus;
-import io.mq.ctl.cluster.SystemStatus;
+import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.shared.id.NodeId;
 import java.util.Map;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.mq.ctl.trigger;
 
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.cluster.ClusterHealth;
-import io.mq.ctl.cluster.SystemStatus;
-import io.mq.ctl.cluster.Threads;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.events.EventFeed;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.wire.NodeEvent;
 import java.time.Instant;
 import java.util.Optional;
@@ -51,7 +51,7 @@ public final class Observer implements AutoCloseable {
    * Waits until a condition is met.
    *
    * @return the figures at that time; empty after a timeout
-   * @throws io.mq.ctl.cluster.ClusterException if the thread is interrupted
+   * @throws io.mq.ctl.support.ClusterException if the thread is interrupted
    */
   public Optional<Facts> await(Condition condition, long timeoutMillis) {
     return Threads.poll(

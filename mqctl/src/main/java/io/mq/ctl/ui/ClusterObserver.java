@@ -1,16 +1,17 @@
 package io.mq.ctl.ui;
 
-import io.mq.ctl.cluster.AdminClient.LogExcerpt;
-import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.ClusterState;
-import io.mq.ctl.cluster.Host.RunState;
-import io.mq.ctl.cluster.NodeHealth;
-import io.mq.ctl.cluster.NodeHealth.Condition;
-import io.mq.ctl.cluster.NodeRecord;
+import io.mq.ctl.cluster.admin.AdminClient.LogExcerpt;
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.events.EventFeed;
 import io.mq.ctl.explain.Diagnosis;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Faults;
+import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.ui.Sentences.Sentence;
 import io.mq.ctl.watch.Probe.Observation;
 import io.mq.shared.fault.Effect;
@@ -119,7 +120,7 @@ final class ClusterObserver implements AutoCloseable {
   private void noteStopped(Instant at) {
     try {
       ClusterState state = cluster.get();
-      Map<NodeId, RunState> states = state.host().states(state.nodes());
+      Map<NodeId, RunState> states = Host.of(state).states(state.nodes());
       for (NodeRecord node : state.nodes()) {
         if (nodes.containsKey(node.id()) && states.get(node.id()) == RunState.DOWN) {
           told.put(node.id(), Instant.now());

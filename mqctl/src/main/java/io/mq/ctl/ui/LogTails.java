@@ -1,10 +1,10 @@
 package io.mq.ctl.ui;
 
-import io.mq.ctl.cluster.AdminClient;
-import io.mq.ctl.cluster.AdminClient.LogExcerpt;
-import io.mq.ctl.cluster.ClusterHealth;
-import io.mq.ctl.cluster.ClusterState;
-import io.mq.ctl.cluster.NodeHealth;
+import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.admin.AdminClient.LogExcerpt;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;

@@ -1,6 +1,6 @@
 package io.mq.ctl.ui;
 
-import io.mq.ctl.cluster.NodeHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.ClockEffect;
 import io.mq.shared.fault.Effect.DiskEffect;

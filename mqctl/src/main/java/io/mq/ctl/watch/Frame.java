@@ -1,8 +1,8 @@
 package io.mq.ctl.watch;
 
-import io.mq.ctl.cluster.NodeHealth;
-import io.mq.ctl.cluster.NodeHealth.Condition;
-import io.mq.ctl.cluster.ProcessIdentity;
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.NodeEvent;

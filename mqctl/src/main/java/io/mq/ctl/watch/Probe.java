@@ -1,13 +1,13 @@
 package io.mq.ctl.watch;
 
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.ClusterHealth;
-import io.mq.ctl.cluster.NodeHealth;
-import io.mq.ctl.cluster.NodeHealth.Condition;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.events.EventFeed;
 import io.mq.ctl.explain.Connections;
 import io.mq.ctl.fault.Faults;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.NodeEvent;

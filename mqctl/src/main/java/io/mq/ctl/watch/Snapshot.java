@@ -1,6 +1,6 @@
 package io.mq.ctl.watch;
 
-import io.mq.ctl.cluster.ClusterHealth;
+import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.explain.Connections;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.NodeEvent;

@@ -1,7 +1,7 @@
 package io.mq.ctl.watch;
 
-import io.mq.ctl.cluster.ClusterHealth;
-import io.mq.ctl.cluster.NodeHealth;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.shared.wire.AdminState;
 import java.util.ArrayDeque;
 import java.util.Comparator;

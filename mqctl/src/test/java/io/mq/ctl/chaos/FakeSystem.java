@@ -1,13 +1,16 @@
 package io.mq.ctl.chaos;
 
+import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.nemesis.FaultKinds;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
-import io.mq.ctl.cluster.ClusterException;
-import io.mq.ctl.cluster.NodeHealth.Condition;
-import io.mq.ctl.cluster.NodeStatus;
-import io.mq.ctl.cluster.SystemStatus;
-import io.mq.ctl.cluster.Threads;
+import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.id.NodeId;
@@ -33,10 +36,10 @@ import java.util.stream.IntStream;
  * Five nodes in memory that serve queues while most of them run. Like a program that answers every
  * refusal alike, it never says that a topic is empty.
  */
-final class FakeSystem implements SystemUnderTest {
+public final class FakeSystem implements SystemUnderTest {
 
   /** What it does wrong. */
-  enum Bug {
+  public enum Bug {
     FORGETS_MESSAGES_WHEN_A_NODE_STOPS,
     FORGETS_TOPICS_WHEN_A_NODE_STOPS,
     DELIVERS_TWICE,
@@ -62,7 +65,7 @@ final class FakeSystem implements SystemUnderTest {
   private boolean forgetsNextMessage;
 
   /** How long each operation takes. */
-  volatile int answerMillis = 1;
+  public volatile int answerMillis = 1;
 
   /** How long it takes to connect a client, and to inject a fault. */
   volatile int setupMillis;
@@ -76,7 +79,7 @@ final class FakeSystem implements SystemUnderTest {
   /** The most nodes that have been stopped at the same time. */
   int mostStopped;
 
-  FakeSystem(boolean keepsData, Bug... bugs) {
+  public FakeSystem(boolean keepsData, Bug... bugs) {
     this.keepsData = keepsData;
     this.bugs.addAll(List.of(bugs));
     this.failuresToClear = this.bugs.contains(Bug.KEEPS_FAULTS_AT_FIRST) ? 2 : 0;

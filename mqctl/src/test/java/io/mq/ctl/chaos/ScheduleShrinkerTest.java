@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.ScheduleShrinker.Result;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.schedule.PlannedFault;
+import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.schedule.ScheduleShrinker;
+import io.mq.ctl.chaos.schedule.ScheduleShrinker.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

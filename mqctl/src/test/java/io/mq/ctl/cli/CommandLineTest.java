@@ -5,7 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.cluster.ClusterException;
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.base.ErrorHandler;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.RequestException;
+import io.mq.ctl.cli.output.Terminals;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.wire.ErrorCode;

@@ -3,6 +3,8 @@ package io.mq.ctl.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.script.Words;
 import io.mq.shared.fault.Effect;
 import java.io.InputStream;

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.complete.Completions;
 import io.mq.ctl.complete.Completions.Completion;
 import io.mq.ctl.complete.Completions.Meaning;

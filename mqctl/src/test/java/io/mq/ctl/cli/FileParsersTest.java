@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.ScheduleFile;
+import io.mq.ctl.chaos.schedule.ScheduleFile;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.config.OtherProgram;
 import io.mq.shared.backup.BackupDamagedException;
 import io.mq.shared.backup.BackupReader;
-import io.mq.shared.config.ClusterFile;
-import io.mq.shared.config.ClusterFileReader;
 import io.mq.shared.config.ConfigException;
-import io.mq.shared.config.OtherProgram;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.output.Terminals;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -5,10 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.shared.config.ClusterFile;
-import io.mq.shared.config.ClusterFileReader;
-import io.mq.shared.config.OtherProgram;
-import io.mq.shared.config.OtherProgram.PeerPort;
+import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeConfig;
+import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.config.OtherProgram.PeerPort;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -48,7 +54,7 @@ class OtherProgramTest {
     folder.prepare(state);
     folder.writeConfig(state);
     folder.save(state);
-    assertEquals(Optional.of(state), folder.load());
+    assertEquals(Optional.of(state), folder.read());
     return state;
   }
 

@@ -7,8 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cluster.UpPlan.Condition;
-import io.mq.shared.config.ClusterFile;
-import io.mq.shared.config.ClusterFileReader;
+import io.mq.ctl.cluster.host.LocalHost;
+import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
 import io.mq.shared.config.NodeTiming;
 import io.mq.shared.id.NodeId;
 import java.net.InetAddress;
@@ -148,7 +156,7 @@ class UpPlanTest {
     ClusterState state = make("nodes: 2");
     Process process = new ProcessBuilder("sleep", "60").start();
     try {
-      ProcessIdentity identity = ProcessIdentity.of(process.toHandle()).orElseThrow();
+      ProcessIdentity identity = LocalHost.identify(process.toHandle()).orElseThrow();
       clusters().home().folder("demo").save(state.with(N1, Optional.of(identity)));
 
       UpPlan plan = plan(Optional.empty());

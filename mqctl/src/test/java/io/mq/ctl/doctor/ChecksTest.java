@@ -3,8 +3,8 @@ package io.mq.ctl.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.cluster.PortOwners.Owner;
 import io.mq.ctl.cluster.StateHome;
+import io.mq.ctl.cluster.host.PortOwners.Owner;
 import io.mq.ctl.doctor.CheckResult.Level;
 import io.mq.ctl.doctor.ClusterChecks.Pinned;
 import io.mq.ctl.doctor.MachineChecks.FsyncTimes;

@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.cluster.AdminClient;
-import io.mq.ctl.cluster.ClusterState;
-import io.mq.ctl.cluster.NodeRecord;
 import io.mq.ctl.cluster.StateHome;
+import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.fault.Faults;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.Effect.Delay;
@@ -37,12 +38,12 @@ class FaultApiContractIT {
       ClusterState state =
           StateHome.from(Map.of("XDG_STATE_HOME", mqctl.state().toString()))
               .folder("both")
-              .load()
+              .read()
               .orElseThrow();
       NodeRecord node = state.nodes().getFirst();
       try (AdminClient admin = new AdminClient(state);
           Faults faults = new Faults(state);
-          AdminClient stranger = new AdminClient("wrong", state.host())) {
+          AdminClient stranger = new AdminClient("wrong", Host.of(state))) {
         FaultSpec delay = FaultSpec.network(new Delay(1, 0), LEASE_MILLIS);
         FaultSpec block = FaultSpec.network(new Block(), LEASE_MILLIS);
 

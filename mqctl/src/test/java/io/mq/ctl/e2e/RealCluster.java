@@ -2,7 +2,7 @@ package io.mq.ctl.e2e;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.mq.ctl.cluster.FreePorts;
+import io.mq.ctl.cluster.host.FreePorts;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.FaultJson;
 import io.mq.shared.fault.FaultSpec;

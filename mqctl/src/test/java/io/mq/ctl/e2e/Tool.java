@@ -2,8 +2,8 @@ package io.mq.ctl.e2e;
 
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.cli.CommandTree;
-import io.mq.ctl.cli.Context;
-import io.mq.ctl.cli.Terminals;
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.output.Terminals;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.ByteArrayInputStream;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.cluster.ClusterHealth;
-import io.mq.ctl.cluster.NodeHealth;
-import io.mq.ctl.cluster.NodeHealth.Condition;
-import io.mq.ctl.cluster.NodeRecord;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.FaultSpec;

@@ -3,8 +3,8 @@ package io.mq.ctl.fault;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.net.httpserver.HttpServer;
-import io.mq.ctl.cluster.ClusterState;
-import io.mq.ctl.cluster.NodeRecord;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.FaultJson;
 import io.mq.shared.fault.FaultView;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.mq.ctl.cluster.FreePorts;
+import io.mq.ctl.cluster.host.FreePorts;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.Bandwidth;
 import io.mq.shared.fault.Effect.Block;

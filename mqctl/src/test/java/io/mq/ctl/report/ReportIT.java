@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Browser;
-import io.mq.ctl.chaos.RunFolder;
+import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.shared.json.Json;
 import java.awt.image.BufferedImage;
 import java.io.IOException;

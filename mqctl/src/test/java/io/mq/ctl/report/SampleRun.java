@@ -1,6 +1,6 @@
 package io.mq.ctl.report;
 
-import io.mq.ctl.chaos.RunFolder;
+import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.HistoryWriter;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.cluster.ClusterException;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.Map;
 import java.util.Optional;

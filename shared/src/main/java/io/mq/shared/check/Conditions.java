@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The conditions that make a topic's history invalid. See {@code package-info.java}. */
-final class Conditions {
+public final class Conditions {
 
   /** Returns the first violation of one condition, if any. */
   interface Condition {
@@ -232,7 +232,7 @@ final class Conditions {
   }
 
   /** Returns {@code m1, m2, m3 and 4 more}. */
-  static String names(List<String> names) {
+  public static String names(List<String> names) {
     String first = String.join(", ", names.subList(0, Math.min(MAX_NAMES, names.size())));
     int more = names.size() - MAX_NAMES;
     return more > 0 ? first + " and " + more + " more" : first;

@@ -133,7 +133,7 @@ public final class LinearizationSearch {
   }
 
   /** Returns the value that the operation found, or null. */
-  static Object seenValue(Operation operation) {
+  public static Object seenValue(Operation operation) {
     return switch (operation.kind()) {
       case READ, DEQUEUE -> operation.value();
       case CAS -> operation.values().getFirst();
@@ -142,7 +142,7 @@ public final class LinearizationSearch {
   }
 
   /** Returns the value that the operation left behind, or null. */
-  static Object newValue(Operation operation) {
+  public static Object newValue(Operation operation) {
     return switch (operation.kind()) {
       case WRITE, ENQUEUE -> operation.value();
       case CAS -> operation.values().getLast();

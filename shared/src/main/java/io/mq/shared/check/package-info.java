@@ -1,6 +1,6 @@
 /**
- * Job: checks that queues and registers are linearizable, and has the types in which every checker
- * reports. The simulator of {@code mqnode} and the workloads of {@code mqctl chaos} use it.
+ * Job: checks that queues are linearizable, and has the search and the types that other checkers
+ * share. The simulator of {@code mqnode} and the workloads of {@code mqctl chaos} use it.
  *
  * <p>Import rule: the JDK's collections and {@code shared.history}; no I/O, clock, thread or
  * randomness.

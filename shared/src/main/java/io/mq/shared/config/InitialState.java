@@ -105,7 +105,7 @@ public record InitialState(long term, List<Entry> log) {
   }
 
   /** Reads {@code term} and {@code log} of a node in a cluster file. */
-  static Optional<InitialState> read(ConfigValue node) throws ConfigException {
+  public static Optional<InitialState> read(ConfigValue node) throws ConfigException {
     Optional<ConfigValue> term = node.field(TERM);
     Optional<ConfigValue> log = node.field(LOG);
     if (term.isEmpty() && log.isEmpty()) {

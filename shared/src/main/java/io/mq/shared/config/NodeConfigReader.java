@@ -133,7 +133,7 @@ public final class NodeConfigReader {
   }
 
   /** Returns the internal port of an address, by default {@code port} + 10000. */
-  static int internalPort(ConfigValue address, int port) throws ConfigException {
+  public static int internalPort(ConfigValue address, int port) throws ConfigException {
     Optional<ConfigValue> given = address.field("internal_port");
     if (given.isPresent()) {
       return given.get().number(1, MAX_PORT);
@@ -150,7 +150,7 @@ public final class NodeConfigReader {
   }
 
   /** Returns a host name or address without {@code http://}, which some implementations add. */
-  static String host(ConfigValue ip) throws ConfigException {
+  public static String host(ConfigValue ip) throws ConfigException {
     String host = ip.text().strip().replaceFirst("^http://", "").replaceFirst("/$", "");
     if (!host.matches("[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+\\]")) {
       throw ip.wrong("expected a host name or address");

@@ -21,7 +21,7 @@ public record NodeSnapshots(int everyBytes, int everyEntries) {
     return Json.fields(this);
   }
 
-  static NodeSnapshots read(ConfigValue snapshots, Consumer<String> warnings)
+  public static NodeSnapshots read(ConfigValue snapshots, Consumer<String> warnings)
       throws ConfigException {
     snapshots.reportUnknown(List.of("everyBytes", "everyEntries"), warnings);
     return new NodeSnapshots(

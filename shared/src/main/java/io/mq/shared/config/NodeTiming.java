@@ -24,7 +24,8 @@ public record NodeTiming(
     return Json.fields(this);
   }
 
-  static NodeTiming read(ConfigValue timing, Consumer<String> warnings) throws ConfigException {
+  public static NodeTiming read(ConfigValue timing, Consumer<String> warnings)
+      throws ConfigException {
     timing.reportUnknown(
         List.of("tickMillis", "heartbeatMillis", "electionMinMillis", "electionMaxMillis"),
         warnings);

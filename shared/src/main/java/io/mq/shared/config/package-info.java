@@ -1,5 +1,5 @@
 /**
- * Job: parses and validates the configuration files of clusters and nodes.
+ * Job: parses and validates the configuration files of nodes. Cluster files use the same parser.
  *
  * <p>Import rule: the JDK with {@code java.nio.file}, {@code shared.id} and Jackson.
  */

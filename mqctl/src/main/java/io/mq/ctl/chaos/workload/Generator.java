@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.workload;
 
-import io.mq.ctl.cluster.ClusterException;
+import io.mq.ctl.support.ClusterException;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.workload;
 
 import io.mq.ctl.chaos.workload.Call.Shape;
-import io.mq.ctl.cluster.ClusterException;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.check.Findings;
 import io.mq.shared.check.QueueChecker;
 import io.mq.shared.history.History;

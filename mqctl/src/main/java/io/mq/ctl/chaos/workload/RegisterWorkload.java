@@ -3,7 +3,6 @@ package io.mq.ctl.chaos.workload;
 import io.mq.ctl.chaos.workload.Call.Shape;
 import io.mq.ctl.chaos.workload.Call.Trait;
 import io.mq.shared.check.Findings;
-import io.mq.shared.check.RegisterChecker;
 import io.mq.shared.history.History;
 import java.util.List;
 import java.util.Map;

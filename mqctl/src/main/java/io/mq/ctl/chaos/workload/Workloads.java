@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.workload;
 
-import io.mq.ctl.cluster.ClusterException;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.check.CheckReport;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Findings;

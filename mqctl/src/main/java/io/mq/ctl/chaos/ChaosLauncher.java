@@ -1,0 +1,204 @@
+package io.mq.ctl.chaos;
+
+import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.nemesis.DiskFaults;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.workload.Generator;
+import io.mq.ctl.chaos.workload.Workload;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.Clusters;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.report.Report;
+import io.mq.ctl.script.Words;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
+import io.mq.ctl.support.Threads;
+import io.mq.ctl.systems.Systems;
+import io.mq.ctl.systems.maelstrom.MaelstromSystem;
+import io.mq.shared.config.ConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Starts chaos runs on the selected cluster, or on a temporary one if {@link RunSpec} says so. */
+public final class ChaosLauncher {
+
+  private static final long START_MILLIS = 60_000;
+
+  /** Numbers the temporary clusters of this process. */
+  private static final AtomicInteger CLUSTERS = new AtomicInteger();
+
+  private static final long STOP_MILLIS = 5_000;
+
+  private final Clusters clusters;
+  private final Supplier<Cluster> selected;
+  private final Consumer<String> warnings;
+  private final RunSpec spec;
+  private final ChaosRun.Settings settings;
+  private final Consumer<String> log;
+
+  /**
+   * Prepares runs that report their progress to {@code log}.
+   *
+   * @param selected returns the cluster of runs that start none
+   * @param warnings receives those about the cluster file
+   */
+  public ChaosLauncher(
+      Clusters clusters,
+      Supplier<Cluster> selected,
+      RunSpec spec,
+      ChaosRun.Settings settings,
+      Consumer<String> log,
+      Consumer<String> warnings) {
+    this.clusters = clusters;
+    this.selected = selected;
+    this.warnings = warnings;
+    this.log = log;
+    this.spec = spec;
+    this.settings = settings;
+  }
+
+  /** Creates the schedule of a run. */
+  public interface Planner {
+    Schedule plan(Traits system) throws ConfigException;
+  }
+
+  /**
+   * Runs a schedule once.
+   *
+   * @throws InterruptedException if interrupted before the run recorded anything
+   */
+  public ChaosRun.Result run(long seed, Planner planner)
+      throws IOException, ConfigException, InterruptedException {
+    if (spec.maelstrom().isPresent()) {
+      return runMaelstrom(spec.maelstrom().get(), seed, planner);
+    }
+    Optional<ClusterFile> temporary = temporaryCluster();
+    if (temporary.isEmpty()) {
+      Cluster cluster = selected.get();
+      try (SystemUnderTest system = Systems.open(cluster, settings.workload().workload())) {
+        return run(system, plan(planner, system.traits()));
+      }
+    }
+    // Reports mistakes in the schedule before any node is started.
+    Optional<ClusterFile> supervised = temporary.map(ChaosLauncher::supervised);
+    Schedule schedule =
+        plan(
+            planner,
+            Systems.traits(
+                temporary.get().nodes().size(),
+                supervised.get().program(),
+                settings.workload().workload()));
+    String name =
+        clusters.unusedName(
+            "chaos-" + ProcessHandle.current().pid() + "-" + CLUSTERS.incrementAndGet());
+    try {
+      int nodes = temporary.get().nodes().size();
+      log.accept("Starting a temporary cluster of " + nodes + (nodes == 1 ? " node." : " nodes."));
+      Cluster cluster =
+          clusters.up(
+              name,
+              DiskFaults.needSupervisor(schedule) ? supervised : temporary,
+              Optional.empty(),
+              START_MILLIS,
+              Progress.NONE);
+      try (SystemUnderTest system = Systems.open(cluster, settings.workload().workload())) {
+        return run(system, schedule);
+      }
+    } catch (ClusterException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException(e.getMessage());
+      }
+      throw e;
+    } finally {
+      Threads.finish(
+          () -> {
+            if (open(name).folder().read().isPresent()) {
+              open(name).down(true, STOP_MILLIS, Progress.NONE);
+            }
+          });
+    }
+  }
+
+  private ChaosRun.Result runMaelstrom(String text, long seed, Planner planner)
+      throws IOException, ConfigException {
+    int size = spec.nodes().orElse(Clusters.DEFAULT_SIZE);
+    Schedule schedule = plan(planner, MaelstromSystem.traits(size));
+    List<String> program = commandOf(text);
+    try (SystemUnderTest system =
+        MaelstromSystem.start(
+            program,
+            size,
+            settings.workload().workload(),
+            schedule.seed().orElse(seed),
+            DiskFaults.needSupervisor(schedule))) {
+      return run(system, schedule);
+    }
+  }
+
+  /**
+   * Splits a command into words as a shell does. If its first words together name a file, they are
+   * the program, so that a path with spaces needs no second pair of quotes.
+   */
+  private static List<String> commandOf(String text) {
+    String line = text.strip();
+    List<String> words = new ArrayList<>();
+    int end = line.length();
+    while (end > 0 && !Files.isRegularFile(Path.of(line.substring(0, end)))) {
+      end = Math.max(0, line.lastIndexOf(' ', end - 1));
+    }
+    if (end > 0) {
+      words.add(line.substring(0, end));
+    }
+    Words.Scan rest = Words.scan(line.substring(end));
+    rest.words().forEach(word -> words.add(word.text()));
+    if (words.isEmpty() || rest.openQuote().isPresent()) {
+      throw ClusterException.usage(
+          "--maelstrom needs a command, with all its quotes closed; got \"" + text + "\".");
+    }
+    return words;
+  }
+
+  private static ClusterFile supervised(ClusterFile file) {
+    return file.program()
+        .map(other -> file.with(other.with(other.disks().supervised())))
+        .orElse(file);
+  }
+
+  private static Schedule plan(Planner planner, Traits system) throws ConfigException {
+    Schedule schedule = planner.plan(system);
+    system.require(schedule);
+    return schedule;
+  }
+
+  private Optional<ClusterFile> temporaryCluster() throws ConfigException {
+    if (spec.file().isPresent()) {
+      return Optional.of(new ClusterFileReader(warnings).read(spec.file().get()).temporary());
+    }
+    return spec.nodes().map(ClusterFile::ofSize);
+  }
+
+  private Cluster open(String name) {
+    return clusters.open(clusters.home().folder(name));
+  }
+
+  private ChaosRun.Result run(SystemUnderTest system, Schedule schedule) throws IOException {
+    // A cluster that keeps running may still have topics of earlier runs.
+    String prefix = spec.startsCluster() ? "" : Long.toString(System.currentTimeMillis(), 36) + "-";
+    WorkloadPlan plan = settings.workload();
+    Generator generator =
+        plan.workload().generator(new Workload.Setup(prefix, plan.topics(), system.nodes().size()));
+    ChaosRun.Result result = new ChaosRun(system, generator, settings, log).run(schedule, spec);
+    Report.write(result.folder());
+    return result;
+  }
+}

@@ -1,0 +1,133 @@
+package io.mq.ctl.chaos.files;
+
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The files of one run:
+ *
+ * <pre>
+ * history.jsonl   requests and responses of the clients, and the faults
+ * schedule.yaml   planned faults; repeat them with --schedule
+ * events.jsonl    events and states of the nodes
+ * logs/n1.log     output of each node
+ * syncs.json      when each node synced, if it ran under the supervisor
+ * verdict.json    the verdict
+ * report.html     the report
+ * </pre>
+ */
+public record RunFolder(Path path) {
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
+
+  /** Creates a folder in {@code runs} and points the link {@code latest} to it. */
+  public static RunFolder create(Path runs, String name, long seed, LocalDateTime now)
+      throws IOException {
+    String base = TIME.format(now) + "-" + name + "-seed" + seed;
+    Files.createDirectories(runs);
+    Path path = runs.resolve(base);
+    for (int i = 2; Files.exists(path); i++) {
+      path = runs.resolve(base + "-" + i);
+    }
+    Files.createDirectory(path);
+    link(runs, path.getFileName());
+    return new RunFolder(path);
+  }
+
+  /** Ignores failures: some file systems have no links. */
+  private static void link(Path runs, Path target) {
+    Path latest = runs.resolve("latest");
+    if (Files.exists(latest) && !Files.isSymbolicLink(latest)) {
+      return; // It is the user's.
+    }
+    try {
+      Path fresh = runs.resolve(".latest-" + ProcessHandle.current().pid());
+      Files.deleteIfExists(fresh);
+      Files.createSymbolicLink(fresh, target);
+      Files.move(fresh, latest, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException | UnsupportedOperationException e) {
+      return;
+    }
+  }
+
+  /**
+   * Opens the folder of an earlier run.
+   *
+   * @throws ClusterException if it has no history
+   */
+  public static RunFolder open(Path path) {
+    RunFolder folder = new RunFolder(path);
+    if (!Files.exists(folder.history())) {
+      throw ClusterException.usage(path + " is not the folder of a run: it has no history.jsonl.");
+    }
+    return folder;
+  }
+
+  /**
+   * Writes a file of results. A symbolic link in its place is replaced and not followed, because
+   * the folder may have come from somebody else.
+   */
+  public static void write(Path file, CharSequence text) throws IOException {
+    if (Files.isSymbolicLink(file)) {
+      Files.delete(file);
+    }
+    Files.writeString(file, text);
+  }
+
+  public Path history() {
+    return path.resolve("history.jsonl");
+  }
+
+  public Path syncs() {
+    return path.resolve("syncs.json");
+  }
+
+  public Path schedule() {
+    return path.resolve("schedule.yaml");
+  }
+
+  public Path events() {
+    return path.resolve("events.jsonl");
+  }
+
+  /** Reads the events and states of the nodes, except for a line that was cut off. */
+  public List<JsonObject> readEvents() throws IOException {
+    List<JsonObject> read = new ArrayList<>();
+    for (String line : Files.exists(events()) ? Files.readAllLines(events()) : List.<String>of()) {
+      try {
+        read.add(Json.parse(line));
+      } catch (IOException e) {
+        break; // The run was killed.
+      }
+    }
+    return read;
+  }
+
+  public Path verdict() {
+    return path.resolve("verdict.json");
+  }
+
+  public Path report() {
+    return path.resolve("report.html");
+  }
+
+  /** Returns the file with all messages of the nodes, which some systems have. */
+  public Path messages() {
+    return logs().resolve("messages.jsonl");
+  }
+
+  public Path logs() {
+    return path.resolve("logs");
+  }
+}

@@ -1,0 +1,152 @@
+package io.mq.ctl.chaos.load;
+
+import io.mq.ctl.chaos.load.Connector.Client;
+import io.mq.ctl.chaos.workload.Call;
+import io.mq.ctl.chaos.workload.Reply;
+import io.mq.ctl.chaos.workload.Request;
+import io.mq.ctl.chaos.workload.Session;
+import io.mq.shared.history.HistoryRecorder;
+import io.mq.shared.history.Operation;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A client whose operations are recorded. After an unknown outcome it continues under a new name,
+ * because the operation may still take effect. For one thread.
+ */
+public final class RecordedClient implements Session {
+
+  /** Counts operations by outcome. Thread-safe. */
+  public static final class Counts {
+
+    private final AtomicLong done = new AtomicLong();
+    private final AtomicLong empty = new AtomicLong();
+    private final AtomicLong refused = new AtomicLong();
+    private final AtomicLong unknown = new AtomicLong();
+    private final AtomicLong slow = new AtomicLong();
+    private final AtomicLong lastDoneNanos = new AtomicLong();
+    private final long slowNanos;
+
+    /** Counts operations as slow after that time. */
+    Counts(long slowMillis) {
+      slowNanos = TimeUnit.MILLISECONDS.toNanos(slowMillis);
+    }
+
+    private void add(Operation.Kind kind, Reply reply, long calledNanos, long nowNanos) {
+      switch (reply.outcome()) {
+        case OK -> {
+          boolean foundNothing = kind == Operation.Kind.DEQUEUE && reply.value() == null;
+          (foundNothing ? empty : done).incrementAndGet();
+          lastDoneNanos.accumulateAndGet(nowNanos, Math::max);
+        }
+        case FAIL -> refused.incrementAndGet();
+        case UNKNOWN -> unknown.incrementAndGet();
+      }
+      if (nowNanos - calledNanos > slowNanos) {
+        slow.incrementAndGet();
+      }
+    }
+
+    /** Returns when the last operation was acknowledged, since the start of the run. */
+    public long lastDoneNanos() {
+      return lastDoneNanos.get();
+    }
+
+    /** Returns how many slow operations have ended since the last call. */
+    long takeSlow() {
+      return slow.getAndSet(0);
+    }
+
+    long total() {
+      return done.get() + empty.get() + refused.get() + unknown.get();
+    }
+
+    @Override
+    public String toString() {
+      return "%d operations (%s done, %s empty, %s refused, %s unknown)"
+          .formatted(total(), done, empty, refused, unknown);
+    }
+  }
+
+  private final String name;
+  private final Client client;
+  private final RunClock clock;
+  private final HistoryRecorder recorder;
+  private final Counts counts;
+  private int timeoutMillis;
+  private int unknownOutcomes;
+  private long values;
+  private String lastError = "";
+  private volatile CountDownLatch resumed = new CountDownLatch(0);
+
+  RecordedClient(
+      String name,
+      Client client,
+      int timeoutMillis,
+      RunClock clock,
+      HistoryRecorder recorder,
+      Counts counts) {
+    this.name = name;
+    this.client = client;
+    this.timeoutMillis = timeoutMillis;
+    this.clock = clock;
+    this.recorder = recorder;
+    this.counts = counts;
+  }
+
+  /** Sets the timeout of the following operations. */
+  void setTimeoutMillis(int millis) {
+    timeoutMillis = millis;
+  }
+
+  /** Holds back the next operation until {@link #resume}. */
+  void pause() {
+    resumed = new CountDownLatch(1);
+  }
+
+  void resume() {
+    resumed.countDown();
+  }
+
+  private void awaitResumed() {
+    try {
+      resumed.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns why the last operation that failed did so. */
+  public String lastError() {
+    return lastError;
+  }
+
+  @Override
+  public String uniqueValue() {
+    values++;
+    return name + "-" + values;
+  }
+
+  @Override
+  public Reply perform(Call call, String key, Object argument) {
+    awaitResumed();
+    String process = unknownOutcomes == 0 ? name : name + "." + unknownOutcomes;
+    long calledNanos = clock.nanos();
+    long op = recorder.invoke(calledNanos, process, call.f(), key, argument);
+    Request request = new Request(call, key, argument);
+    Reply reply = client.invoke(request, timeoutMillis);
+    long nowNanos = clock.nanos();
+    switch (reply.outcome()) {
+      case OK -> recorder.ok(nowNanos, op, reply.value(), reply.node(), reply.status());
+      case FAIL -> recorder.fail(nowNanos, op, reply.node(), reply.status(), reply.error());
+      case UNKNOWN -> {
+        recorder.info(nowNanos, op, reply.node(), reply.status(), reply.error());
+        unknownOutcomes++;
+      }
+    }
+    lastError = reply.isOk() ? lastError : reply.error();
+    counts.add(request.kind(), reply, calledNanos, nowNanos);
+    return reply;
+  }
+}

@@ -1,0 +1,272 @@
+package io.mq.ctl.chaos.nemesis;
+
+import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.nemesis.FaultKind.Injected;
+import io.mq.ctl.chaos.schedule.PlannedFault;
+import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.trigger.Condition;
+import io.mq.shared.fault.FaultEvidence;
+import io.mq.shared.history.HistoryRecorder;
+import io.mq.shared.history.Operation;
+import io.mq.shared.id.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Carries out a schedule. One thread injects and clears faults one after the other, so a slow fault
+ * delays the next one.
+ */
+public final class Nemesis {
+
+  private static final long POLL_MILLIS = 5;
+  private static final long RETRY_MILLIS = 1_000;
+
+  /** After a fault, answers may be slow for so long because of it. */
+  private static final long CALM_MILLIS = 3_000;
+
+  /**
+   * The outcome of a planned fault.
+   *
+   * @param victims the nodes that confirmed it; empty if it had no effect
+   * @param problem why it had no effect, if that is known; else empty
+   * @param nanos when it began
+   * @param evidence the traffic that a network fault has affected; empty if that is not counted
+   * @param behind the nodes that may not have caught up after a restart when it stopped others
+   */
+  public record Result(
+      PlannedFault plan,
+      List<NodeId> victims,
+      String problem,
+      long nanos,
+      Optional<FaultEvidence> evidence,
+      List<NodeId> behind) {
+
+    public Result(PlannedFault plan, List<NodeId> victims, String problem) {
+      this(plan, victims, problem, 0, Optional.empty(), List.of());
+    }
+
+    public boolean hadEffect() {
+      return !victims.isEmpty()
+          && evidence.map(FaultEvidence::hasActed).orElse(true)
+          && doubt().isEmpty();
+    }
+
+    /** Returns why traffic may have escaped the fault, if something suggests that. */
+    public Optional<String> doubt() {
+      return evidence.map(FaultEvidence::doubt).filter(doubt -> !doubt.isEmpty());
+    }
+
+    /** Returns a text such as {@code isolate of n1 at 7012.00 ms}. */
+    public String name() {
+      return plan.kind() + " of " + names(victims) + " at " + Operation.millis(nanos);
+    }
+
+    /** Returns a text such as {@code held back 12 messages}, for network faults. */
+    public Optional<String> traffic() {
+      String verb = plan.kind().equals("duplicate") ? "doubled " : "held back ";
+      return evidence.map(known -> verb + known.describe());
+    }
+  }
+
+  private record Active(
+      PlannedFault plan,
+      Injected injected,
+      long op,
+      long endMillis,
+      boolean isRetry,
+      long beganNanos,
+      List<NodeId> behind) {}
+
+  private static final Comparator<Active> QUORUM_LAST =
+      Comparator.comparing(active -> active.injected().needsQuorum());
+
+  private final Schedule schedule;
+  private final Target target;
+  private final RunClock clock;
+  private final HistoryRecorder recorder;
+  private final Predicate<Condition> conditions;
+  private final Consumer<String> log;
+  private final List<PlannedFault> waiting;
+  private final List<Active> active = new ArrayList<>();
+  private final List<Result> results = new ArrayList<>();
+
+  /**
+   * Creates a nemesis; {@link #run} starts it.
+   *
+   * @param conditions tests whether a condition holds now
+   * @param log receives a line for each fault that begins or ends
+   */
+  public Nemesis(
+      Schedule schedule,
+      Target target,
+      RunClock clock,
+      HistoryRecorder recorder,
+      Predicate<Condition> conditions,
+      Consumer<String> log) {
+    this.schedule = schedule;
+    this.target = target;
+    this.clock = clock;
+    this.recorder = recorder;
+    this.conditions = conditions;
+    this.log = log;
+    this.waiting = new ArrayList<>(schedule.faults());
+    waiting.sort(Comparator.comparingLong(PlannedFault::atMillis));
+  }
+
+  /**
+   * Runs until the end of the schedule, or after the last fault until nothing has been acknowledged
+   * for a while. Faults that are still active then remain so.
+   *
+   * @param stallMillis the length of that while
+   * @throws InterruptedException if interrupted
+   */
+  public void run(long stallMillis) throws InterruptedException {
+    try (StarvationMeter meter = StarvationMeter.start()) {
+      run(stallMillis, meter);
+    }
+  }
+
+  private void run(long stallMillis, StarvationMeter meter) throws InterruptedException {
+    RunClock scheduleClock = RunClock.startNow();
+    long quietSinceMillis = 0;
+    long lostBefore = 0;
+    long disturbedMillis = 0;
+    while (scheduleClock.millis() < schedule.durationMillis()) {
+      disturbedMillis = active.isEmpty() ? disturbedMillis : clock.millis();
+      target.load().adapt(clock.millis() - disturbedMillis > CALM_MILLIS);
+      long servedMillis = target.load().counts().lastDoneNanos() / 1_000_000;
+      if (Math.max(disturbedMillis, servedMillis) > quietSinceMillis) {
+        quietSinceMillis = Math.max(disturbedMillis, servedMillis);
+        lostBefore = meter.lostMillis();
+      }
+      long quietMillis = clock.millis() - quietSinceMillis - (meter.lostMillis() - lostBefore);
+      if (waiting.isEmpty() && quietMillis > stallMillis) {
+        log.accept("nothing is acknowledged, although no fault is active; ending the run");
+        return;
+      }
+      clearExpired();
+      target.catchUp().poll();
+      injectDue(scheduleClock);
+      Thread.sleep(POLL_MILLIS);
+    }
+    injectDue(scheduleClock); // On a busy machine the time may have passed before the last faults.
+  }
+
+  /** Clears all active faults. */
+  public void clearAll() {
+    active.sort(QUORUM_LAST);
+    while (!active.isEmpty()) {
+      Active last = active.removeFirst();
+      try {
+        last.injected().clear().run();
+        recordEnd(last, "");
+      } catch (ClusterException e) {
+        recordEnd(last, ", but clearing it failed: " + e.getMessage());
+      }
+    }
+  }
+
+  /** Returns the outcome of each fault that has ended. */
+  public List<Result> results() {
+    return List.copyOf(results);
+  }
+
+  private void clearExpired() {
+    List<Active> expired = new ArrayList<>(active);
+    expired.removeIf(each -> clock.millis() < each.endMillis());
+    expired.sort(QUORUM_LAST);
+    for (Active each : expired) {
+      active.remove(each);
+      try {
+        each.injected().clear().run();
+        recordEnd(each, "");
+      } catch (ClusterException e) {
+        if (!each.isRetry()) {
+          log.accept("cannot clear " + each.plan().kind() + " yet: " + e.getMessage());
+        }
+        long retryMillis = clock.millis() + RETRY_MILLIS;
+        active.add(
+            new Active(
+                each.plan(),
+                each.injected(),
+                each.op(),
+                retryMillis,
+                true,
+                each.beganNanos(),
+                each.behind()));
+      }
+    }
+  }
+
+  private void injectDue(RunClock scheduleClock) throws InterruptedException {
+    for (PlannedFault plan : List.copyOf(waiting)) {
+      boolean due =
+          scheduleClock.millis() >= plan.atMillis()
+              && plan.trigger().map(trigger -> conditions.test(trigger.condition())).orElse(true)
+              && (plan.trigger().isEmpty() || scheduleClock.millis() < schedule.durationMillis())
+              && (target.mayStopNodes() || !FaultKinds.stopsNodes(plan));
+      if (due) {
+        waiting.remove(plan);
+        inject(plan);
+        // Checks here because clients of the cluster may have swallowed the exception.
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
+        }
+        clearExpired();
+      }
+    }
+  }
+
+  private void inject(PlannedFault plan) {
+    long beganNanos = clock.nanos();
+    List<NodeId> behind = FaultKinds.stopsNodes(plan) ? target.catchUp().unconfirmed() : List.of();
+    try {
+      Injected injected =
+          target.system().traits().fault(plan.kind()).reader().apply(plan).inject(target);
+      String nodes = names(injected.victims());
+      if (injected.victims().isEmpty()) {
+        log.accept(plan.describe() + " had no effect");
+        results.add(new Result(plan, List.of(), ""));
+        return;
+      }
+      long op = recorder.beginFault(beganNanos, plan.kind(), injected.detail(), nodes);
+      log.accept(plan.kind() + ": " + nodes + " " + injected.detail());
+      // Counts from now: on a busy machine, injecting can take as long as the fault should last.
+      active.add(
+          new Active(
+              plan, injected, op, clock.millis() + plan.forMillis(), false, beganNanos, behind));
+    } catch (ClusterException e) {
+      log.accept(plan.describe() + " failed: " + e.getMessage());
+      results.add(new Result(plan, List.of(), e.getMessage()));
+    }
+  }
+
+  private void recordEnd(Active ended, String problem) {
+    PlannedFault plan = ended.plan();
+    String nodes = names(ended.injected().victims());
+    Result result =
+        new Result(
+            plan,
+            ended.injected().hasActed().getAsBoolean() ? ended.injected().victims() : List.of(),
+            "",
+            ended.beganNanos(),
+            ended.injected().evidence().get(),
+            ended.behind());
+    String end = "ended" + problem + result.traffic().map(text -> "; it " + text).orElse("");
+    recorder.endFault(clock.nanos(), ended.op(), plan.kind(), end, nodes);
+    if (plan.forMillis() > 0 || !problem.isEmpty()) {
+      log.accept(plan.kind() + " of " + nodes + " " + end);
+    }
+    results.add(result);
+  }
+
+  public static String names(List<NodeId> nodes) {
+    return nodes.stream().map(NodeId::toString).collect(Collectors.joining(" "));
+  }
+}

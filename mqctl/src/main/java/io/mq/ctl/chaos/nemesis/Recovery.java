@@ -1,0 +1,170 @@
+package io.mq.ctl.chaos.nemesis;
+
+import io.mq.ctl.chaos.load.RecordedClient;
+import io.mq.ctl.chaos.workload.Generator;
+import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.support.ClusterException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+
+/**
+ * Whether a system recovered after all faults were cleared: it acknowledges changes and returns
+ * data, all nodes are up, and the system says that it has settled.
+ *
+ * @param millis how long it took, or how long it was awaited
+ * @param isServing whether an operation was acknowledged at all
+ * @param problem why the system has not recovered; empty if it has
+ * @param isStarved whether mqctl itself ran too little to tell that the system has stalled
+ */
+public record Recovery(long millis, boolean isServing, String problem, boolean isStarved) {
+
+  /** The problem of a system that does nothing although all its nodes are up. */
+  public static final String NOT_SERVING = "nothing is acknowledged";
+
+  private static final long POLL_MILLIS = 10;
+  private static final long SETTLE_MILLIS = 15_000;
+
+  /** A wait proves nothing if mqctl did not run for more than one in so many parts of it. */
+  private static final int STARVED_PARTS = 4;
+
+  /** Time in which mqctl did not run extends the timeout, up to so many times its length. */
+  private static final int MAX_TIMEOUTS = 3;
+
+  public Recovery(long millis, boolean isServing, String problem) {
+    this(millis, isServing, problem, false);
+  }
+
+  /** Returns true if the system acknowledged nothing, although mqctl kept asking. */
+  public boolean hasStalled() {
+    return !isServing && !isStarved;
+  }
+
+  public boolean succeeded() {
+    return problem.isEmpty();
+  }
+
+  /**
+   * Clears all faults, resumes and starts all nodes and begins to settle. Ignores failures, which
+   * {@link #await} reports.
+   */
+  public static void heal(SystemUnderTest system) {
+    system.heal();
+    try {
+      system.resume(system.nodes());
+      system.start(system.nodes());
+      system.heal(); // Nodes that were just resumed or started may have missed the first call.
+      long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SETTLE_MILLIS);
+      while (system.settle().isPresent() && System.nanoTime() - endNanos < 0) {
+        Thread.sleep(POLL_MILLIS);
+      }
+    } catch (ClusterException e) {
+      return;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Waits until the system has recovered. Asks one node after another until one acknowledges an
+   * operation, because a client may stay with a node that is still starting.
+   *
+   * @param clients connects the client of the node with that index
+   * @param stallMillis after which to give up if all nodes are up and nothing is acknowledged
+   * @param isHopeless whether some node will never be back, so that waiting for all is pointless
+   */
+  public static Recovery await(
+      SystemUnderTest system,
+      Generator generator,
+      IntFunction<RecordedClient> clients,
+      long timeoutMillis,
+      long stallMillis,
+      BooleanSupplier isHopeless)
+      throws InterruptedException {
+    try (StarvationMeter meter = StarvationMeter.start()) {
+      return await(
+          system, generator, clients, timeoutMillis, stallMillis, isHopeless, meter::lostMillis);
+    }
+  }
+
+  /** The same; {@code lost} tells for how many milliseconds mqctl has not run since the call. */
+  static Recovery await(
+      SystemUnderTest system,
+      Generator generator,
+      IntFunction<RecordedClient> clients,
+      long timeoutMillis,
+      long stallMillis,
+      BooleanSupplier isHopeless,
+      LongSupplier lost)
+      throws InterruptedException {
+    long startNanos = System.nanoTime();
+    long upSinceNanos = startNanos;
+    long lostBefore = 0;
+    int nodes = system.nodes().size();
+    List<RecordedClient> connected = new ArrayList<>();
+    boolean isServing = false;
+    for (int i = 0; ; i++) {
+      if (connected.size() < nodes && !isServing) {
+        connected.add(clients.apply(i));
+      }
+      isServing = isServing || generator.isServed(connected.get(i % nodes));
+      Optional<String> down = down(system);
+      long upMillis = millisSince(upSinceNanos);
+      long lostMillis = lost.getAsLong();
+      if (down.isPresent()
+          || (upMillis >= stallMillis && isStarved(lostMillis - lostBefore, upMillis))) {
+        upSinceNanos = System.nanoTime();
+        upMillis = 0;
+        lostBefore = lostMillis;
+      }
+      Optional<String> problem =
+          down.or(system::settle).or(isServing ? Optional::empty : () -> Optional.of(NOT_SERVING));
+      long millis = millisSince(startNanos);
+      // However late it is, each node is asked once.
+      boolean askedAll = isServing || i + 1 >= nodes;
+      if (problem.isEmpty()
+          || ((isServing || millis >= stallMillis) && isHopeless.getAsBoolean())
+          || (askedAll && !isServing && upMillis >= stallMillis)) {
+        return new Recovery(millis, isServing, problem.orElse(""));
+      }
+      if (askedAll
+          && (millis - lostMillis >= timeoutMillis || millis >= MAX_TIMEOUTS * timeoutMillis)) {
+        boolean isStarved = isStarved(lostMillis, millis);
+        String excuse =
+            ", but mqctl itself did not get to run for "
+                + lostMillis
+                + " ms of that time; try again when the machine is less busy";
+        return new Recovery(
+            millis, isServing, problem.get() + (isStarved ? excuse : ""), isStarved);
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private static boolean isStarved(long lostMillis, long millis) {
+    return lostMillis * STARVED_PARTS > millis;
+  }
+
+  private static long millisSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+  }
+
+  private static Optional<String> down(SystemUnderTest system) {
+    return system.status().nodes().stream()
+        .filter(node -> node.condition() != Condition.UP)
+        .findFirst()
+        .map(NodeStatus::id)
+        .map(
+            id -> {
+              String output = system.lastOutput(id);
+              return id
+                  + " does not answer"
+                  + (output.isEmpty() ? "" : "; its last log line: " + output);
+            });
+  }
+}

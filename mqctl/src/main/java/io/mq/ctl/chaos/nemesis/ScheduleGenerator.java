@@ -1,0 +1,87 @@
+package io.mq.ctl.chaos.nemesis;
+
+import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.schedule.PlannedFault;
+import io.mq.ctl.chaos.schedule.Schedule;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Random;
+
+/** Generates schedules. The same arguments always give the same schedule. */
+public final class ScheduleGenerator {
+
+  /** How often a second fault of another kind overlaps the first. */
+  private static final int OVERLAP_PERCENT = 25;
+
+  /** Maelstrom's default time between the beginning of a partition, its end, and the next one. */
+  private static final long MAELSTROM_MILLIS = 10_000;
+
+  private ScheduleGenerator() {}
+
+  /**
+   * Plans partitions of ten seconds, with ten seconds between them. The first begins after five, so
+   * that it ends within a run of twenty.
+   */
+  public static Schedule partitionsOfMaelstrom(long seed, Traits system, long durationMillis) {
+    Random random = new Random(seed);
+    List<PlannedFault> faults = new ArrayList<>();
+    for (long at = MAELSTROM_MILLIS / 2;
+        at + MAELSTROM_MILLIS / 4 <= durationMillis;
+        at += 2 * MAELSTROM_MILLIS) {
+      PlannedFault shape = plan(system.fault("partition"), random, system, at, MAELSTROM_MILLIS);
+      String groups =
+          system.nodes() == 2 ? "leader | rest" : shape.nodes(); // Two have no minority.
+      faults.add(PlannedFault.at(at, shape.kind(), groups, MAELSTROM_MILLIS));
+    }
+    return new Schedule(OptionalLong.of(seed), durationMillis, faults);
+  }
+
+  /** Plans faults that mostly end before the next one begins. */
+  public static Schedule generate(
+      long seed, List<String> kinds, Traits system, long intervalMillis, long durationMillis) {
+    return generate(seed, kinds, system, intervalMillis, intervalMillis, durationMillis);
+  }
+
+  /**
+   * Plans one fault per interval, with all kinds equally often.
+   *
+   * @param longestMillis how long a fault may last
+   * @param kinds names of faults; may be empty
+   * @throws io.mq.ctl.support.ClusterException if the system does not support one of them
+   */
+  public static Schedule generate(
+      long seed,
+      List<String> kinds,
+      Traits system,
+      long intervalMillis,
+      long longestMillis,
+      long durationMillis) {
+    List<FaultKind> all = kinds.stream().map(system::fault).toList();
+    Random random = new Random(seed);
+    List<PlannedFault> faults = new ArrayList<>();
+    List<FaultKind> round = new ArrayList<>();
+    for (long at = intervalMillis;
+        at + intervalMillis / 2 <= durationMillis && !all.isEmpty();
+        at += intervalMillis) {
+      if (round.isEmpty()) {
+        round.addAll(all);
+        Collections.shuffle(round, random);
+      }
+      FaultKind kind = round.removeFirst();
+      faults.add(plan(kind, random, system, at, longestMillis));
+      FaultKind second = all.get(random.nextInt(all.size()));
+      if (random.nextInt(100) < OVERLAP_PERCENT && !second.equals(kind)) {
+        long later = at + random.nextLong(intervalMillis / 2 + 1);
+        faults.add(plan(second, random, system, later, longestMillis));
+      }
+    }
+    return new Schedule(OptionalLong.of(seed), durationMillis, faults);
+  }
+
+  private static PlannedFault plan(
+      FaultKind kind, Random random, Traits system, long at, long longestMillis) {
+    return kind.planner().apply(new RandomFault(kind.name(), random, system, at, longestMillis));
+  }
+}

@@ -1,0 +1,201 @@
+package io.mq.ctl.chaos.nemesis;
+
+import io.mq.ctl.chaos.load.Connector;
+import io.mq.ctl.chaos.schedule.PlannedFault;
+import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.fault.FaultEvidence;
+import io.mq.shared.fault.MessageType;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.Checkpoint;
+import io.mq.shared.wire.NodeEvent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A system under test: everything that the chaos engine knows about it. The nodes are running when
+ * a run begins. One thread changes the nodes; {@link #status} and {@link #connect} are thread-safe.
+ * Methods that change nodes throw a {@link ClusterException} if they fail.
+ */
+public interface SystemUnderTest extends Connector, AutoCloseable {
+
+  /** The lease of injected faults. Implementations renew it until the fault is cleared. */
+  long LEASE_MILLIS = 5_000;
+
+  /** Which messages network faults can select by type. */
+  enum Selectable {
+    /** None: faults affect all messages. */
+    NONE,
+    /** Those of {@link MessageType#OF_MQNODE}. */
+    OF_MQNODE,
+    /** Any type that the nodes have sent. */
+    ANY
+  }
+
+  /**
+   * What a schedule depends on. Known before the nodes are started.
+   *
+   * @param nodes the initial number of nodes
+   * @param faults the kinds of faults that the system supports
+   * @param keepsData whether a killed node still has its data when it starts again. If not, never
+   *     more than a minority is down, and nodes get time to catch up
+   * @param messages which messages network faults can select by type
+   * @param noNetworkFaults why it does not support faults of the network, or an empty string
+   * @param firstNumber of the first node: 1 for n1
+   */
+  record Traits(
+      int nodes,
+      List<FaultKind> faults,
+      boolean keepsData,
+      Selectable messages,
+      String noNetworkFaults,
+      int firstNumber) {
+
+    /** Creates the traits of a system whose network faults affect all messages. */
+    public Traits(int nodes, List<FaultKind> faults, boolean keepsData) {
+      this(nodes, faults, keepsData, Selectable.NONE, "", 1);
+    }
+
+    /**
+     * Returns the kind of that name.
+     *
+     * @throws ClusterException if the system does not support it
+     */
+    FaultKind fault(String name) {
+      String why =
+          DiskFaults.requirement(name).isEmpty() ? noNetworkFaults : DiskFaults.requirement(name);
+      return faults.stream()
+          .flatMap(kind -> kind.named(name).stream())
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  ClusterException.usage(
+                      "the nodes support the faults %s; got \"%s\"%s."
+                          .formatted(
+                              String.join(", ", faults.stream().map(FaultKind::name).toList()),
+                              name,
+                              why.isEmpty() ? "" : " (" + why + ")")));
+    }
+
+    /**
+     * Checks that the system supports all faults of a schedule, and that their settings are valid.
+     *
+     * @throws ClusterException if it does not
+     */
+    public void require(Schedule schedule) {
+      for (PlannedFault fault : schedule.faults()) {
+        FaultKind kind = fault(fault.kind());
+        if (fault.settings().containsKey(LinkFaults.MESSAGES)) {
+          requireSelectable(fault);
+        }
+        var _ = kind.reader().apply(fault);
+      }
+    }
+
+    private void requireSelectable(PlannedFault fault) {
+      switch (messages) {
+        case NONE ->
+            throw ClusterException.usage(
+                fault.describe()
+                    + ": the system does not support the setting messages; remove it from the"
+                    + " fault.");
+        case OF_MQNODE -> {
+          try {
+            LinkFaults.messages(fault).forEach(type -> MessageType.ofMqnode(type.name()));
+          } catch (IllegalArgumentException e) {
+            throw ClusterException.usage(fault.describe() + ": " + e.getMessage() + ".");
+          }
+        }
+        case ANY -> {}
+      }
+    }
+  }
+
+  /** Returns the traits. */
+  Traits traits();
+
+  /** Returns the current nodes. */
+  List<NodeId> nodes();
+
+  /** Asks all nodes for their condition, their role and their term. */
+  SystemStatus status();
+
+  /** Starts those nodes that are down, without waiting until they answer. */
+  void start(List<NodeId> nodes);
+
+  /**
+   * Stops nodes and waits for their end.
+   *
+   * @param gracefully with SIGTERM instead of SIGKILL
+   * @return the nodes that ran
+   */
+  List<NodeId> stop(List<NodeId> nodes, boolean gracefully);
+
+  /** Pauses nodes and returns those that ran. They resume by themselves if this program ends. */
+  List<NodeId> pause(List<NodeId> nodes);
+
+  /** Resumes those nodes that are paused. */
+  void resume(List<NodeId> nodes);
+
+  /** Injects faults that end soon after this program is killed (lesson 37). */
+  Injection inject(FaultPlan plan);
+
+  /**
+   * Faults that were injected together.
+   *
+   * @param clear clears them; called again later if it fails
+   * @param evidence what they have affected, once they are cleared; empty if that is not counted
+   */
+  record Injection(Runnable clear, Supplier<Optional<FaultEvidence>> evidence) {}
+
+  /** Clears all faults that {@link #inject} has injected, even those of an earlier run. */
+  void heal();
+
+  /** Returns the disks, unless the nodes inject faults into them on their own. */
+  default Optional<Disks> disks() {
+    return Optional.empty();
+  }
+
+  /** Returns what a selector of a schedule means now: a node may have been replaced. */
+  default String current(String selector) {
+    return selector;
+  }
+
+  /**
+   * Continues what is left to do after all faults were cleared, such as replacing lost nodes.
+   *
+   * @return what is still missing; empty if nothing is
+   */
+  default Optional<String> settle() {
+    return Optional.empty();
+  }
+
+  /**
+   * Passes on the events of the nodes, and hashes of committed entries if the nodes publish them.
+   *
+   * @return stops it
+   */
+  Runnable follow(Consumer<NodeEvent> events, Consumer<Checkpoint> checkpoints);
+
+  /** Returns the last line that a node has printed, or an empty string. */
+  String lastOutput(NodeId node);
+
+  /** Copies what the nodes have printed since this object was created. */
+  void keepLogs(Path folder) throws IOException;
+
+  /**
+   * Deletes keys that a run has used.
+   *
+   * @return why that failed; empty if it succeeded
+   */
+  Optional<String> delete(List<String> keys);
+
+  @Override
+  void close();
+}

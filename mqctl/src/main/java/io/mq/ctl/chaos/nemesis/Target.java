@@ -1,0 +1,136 @@
+package io.mq.ctl.chaos.nemesis;
+
+import io.mq.ctl.chaos.load.Load;
+import io.mq.ctl.chaos.nemesis.FaultKind.Injected;
+import io.mq.ctl.cluster.admin.NodeSelector;
+import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** What faults act on: the system under test and its clients. For one thread. */
+public final class Target {
+
+  private final SystemUnderTest system;
+  private final Load load;
+  private final RandomGenerator random;
+  private final Consumer<List<FaultPlan>> onChange;
+  private final List<FaultPlan> active = new ArrayList<>();
+  private final Set<NodeId> stopped = new TreeSet<>();
+  private final CatchUp catchUp;
+
+  /**
+   * Creates a target.
+   *
+   * @param onChange receives all active plans after each change
+   */
+  public Target(
+      SystemUnderTest system,
+      Load load,
+      RandomGenerator random,
+      Consumer<List<FaultPlan>> onChange) {
+    this.system = system;
+    this.catchUp = new CatchUp(system::status, System::nanoTime);
+    this.load = load;
+    this.random = random;
+    this.onChange = onChange;
+  }
+
+  /** Returns the system under test. */
+  public SystemUnderTest system() {
+    return system;
+  }
+
+  Load load() {
+    return load;
+  }
+
+  /** Returns the random numbers of the run. */
+  public RandomGenerator random() {
+    return random;
+  }
+
+  List<NodeId> all() {
+    return system.nodes();
+  }
+
+  /** Resolves selectors. Without a leader, {@code leader} selects any node. */
+  public List<NodeId> select(String selectors) {
+    return select(List.of(selectors.strip().split("[\\s,]+")));
+  }
+
+  List<NodeId> select(Collection<String> selectors) {
+    List<String> words = selectors.stream().map(system::current).toList();
+    try {
+      return resolve(words);
+    } catch (ClusterException e) {
+      if (e.kind() != ClusterException.Kind.UNREACHABLE) {
+        throw e;
+      }
+      return resolve(words.stream().map(word -> word.equals("leader") ? "random" : word).toList());
+    }
+  }
+
+  private List<NodeId> resolve(List<String> words) {
+    // A schedule does not wait for an election.
+    return new NodeSelector(all(), system::status, Target::noLeader, random).resolve(words);
+  }
+
+  private static NodeId noLeader() {
+    throw ClusterException.unreachable("there is no leader.");
+  }
+
+  /** Injects a fault into nodes. */
+  public Injected inject(FaultPlan plan, List<NodeId> victims, String detail) {
+    if (plan.specs().isEmpty()) {
+      return new Injected(detail, List.of(), () -> {});
+    }
+    SystemUnderTest.Injection injection = system.inject(plan);
+    active.add(plan);
+    onChange.accept(active);
+    return new Injected(
+        detail,
+        victims,
+        () -> {
+          injection.clear().run();
+          active.remove(plan);
+          onChange.accept(active);
+        },
+        false,
+        injection.evidence(),
+        () -> true);
+  }
+
+  /** Returns false while another stopped node could make the system lose data. */
+  boolean mayStopNodes() {
+    return system.traits().keepsData() || (stopped.isEmpty() && catchUp.isDone());
+  }
+
+  /** Returns what is known about nodes that have lost their data in a restart. */
+  CatchUp catchUp() {
+    return catchUp;
+  }
+
+  /** Stops nodes, but only a minority if they do not keep their data. */
+  List<NodeId> stop(List<NodeId> nodes, boolean gracefully) {
+    int most = system.traits().keepsData() ? nodes.size() : (all().size() - 1) / 2;
+    List<NodeId> ended = system.stop(nodes.subList(0, Math.min(most, nodes.size())), gracefully);
+    stopped.addAll(ended);
+    return ended;
+  }
+
+  /** Starts nodes without waiting for them: {@link Recovery} reports those that stay down. */
+  void start(List<NodeId> nodes) {
+    system.start(nodes);
+    nodes.forEach(stopped::remove);
+    if (!system.traits().keepsData()) {
+      catchUp.restarted(nodes);
+    }
+  }
+}

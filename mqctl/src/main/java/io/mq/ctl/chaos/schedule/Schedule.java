@@ -1,0 +1,33 @@
+package io.mq.ctl.chaos.schedule;
+
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The faults of a run.
+ *
+ * @param seed of the schedule, if it was generated, and of the clients
+ * @param durationMillis how long the clients run
+ */
+public record Schedule(OptionalLong seed, long durationMillis, List<PlannedFault> faults) {
+
+  /** Copies the list. */
+  public Schedule {
+    faults = List.copyOf(faults);
+  }
+
+  /** Returns the same schedule with another seed of the clients. */
+  public Schedule withSeed(long other) {
+    return new Schedule(OptionalLong.of(other), durationMillis, faults);
+  }
+
+  /** Returns the same schedule with other faults. */
+  Schedule withFaults(List<PlannedFault> others) {
+    return new Schedule(seed, durationMillis, others);
+  }
+
+  /** Returns the same schedule with another duration. */
+  public Schedule withDuration(long millis) {
+    return new Schedule(seed, millis, faults);
+  }
+}

@@ -1,0 +1,173 @@
+package io.mq.ctl.chaos.schedule;
+
+import io.mq.ctl.chaos.schedule.PlannedFault.Trigger;
+import io.mq.ctl.config.Durations;
+import io.mq.shared.config.ConfigException;
+import io.mq.shared.config.ConfigValue;
+import io.mq.shared.json.Yaml;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * Reads and writes schedules as YAML:
+ *
+ * <pre>
+ * seed: 7
+ * duration: 60s
+ * faults:
+ *   - at: 5s
+ *     kind: partition
+ *     nodes: minority | rest
+ *     for: 3s
+ *   - when: leader(n3) and lag(n2) > 50
+ *     kind: one-way
+ *     nodes: n3
+ *     direction: out
+ *     for: 2s
+ * </pre>
+ *
+ * {@code at} and {@code for} default to 0s; {@code nodes} takes the same selectors as commands. All
+ * other fields are settings of the kind.
+ */
+public final class ScheduleFile {
+
+  private static final Set<String> KNOWN = Set.of("seed", "duration", "faults");
+  private static final Set<String> KNOWN_OF_FAULT = Set.of("at", "when", "kind", "nodes", "for");
+
+  private ScheduleFile() {}
+
+  /**
+   * Reads a file.
+   *
+   * @throws ConfigException if it cannot be read or is invalid
+   */
+  public static Schedule read(Path file) throws ConfigException {
+    try {
+      return parse(ConfigValue.read(file));
+    } catch (NoSuchFileException e) {
+      throw new ConfigException("schedule " + file + " does not exist");
+    } catch (IOException e) {
+      throw new ConfigException("schedule " + file + " cannot be read: " + e.getMessage());
+    } catch (ConfigException e) {
+      throw new ConfigException(file + ", " + e.getMessage());
+    }
+  }
+
+  /**
+   * Parses the text of a file.
+   *
+   * @throws ConfigException if it is invalid
+   */
+  public static Schedule parse(String text) throws ConfigException {
+    ConfigValue root = ConfigValue.parse(text, false, "the field duration is required");
+    for (Map.Entry<String, ConfigValue> field : root.fields().entrySet()) {
+      if (!KNOWN.contains(field.getKey())) {
+        throw field.getValue().wrong("unknown field; expected seed, duration or faults");
+      }
+    }
+    Optional<ConfigValue> seed = root.field("seed");
+    if (seed.isPresent() && seed.get().wholeNumber().isEmpty()) {
+      throw seed.get().wrong("expected a whole number");
+    }
+    ConfigValue duration =
+        root.field("duration").orElseThrow(() -> root.wrong("the field duration is required"));
+    List<PlannedFault> faults = new ArrayList<>();
+    Optional<ConfigValue> list = root.field("faults");
+    if (list.isPresent()) {
+      for (ConfigValue each : list.get().elements()) {
+        faults.add(fault(each));
+      }
+    }
+    return new Schedule(
+        seed.isPresent()
+            ? OptionalLong.of(seed.get().wholeNumber().orElseThrow())
+            : OptionalLong.empty(),
+        millis(duration),
+        faults);
+  }
+
+  private static PlannedFault fault(ConfigValue fault) throws ConfigException {
+    ConfigValue kind =
+        fault.field("kind").orElseThrow(() -> fault.wrong("the field kind is required"));
+    Optional<ConfigValue> nodes = fault.field("nodes");
+    Optional<ConfigValue> when = fault.field("when");
+    Map<String, String> settings = new LinkedHashMap<>();
+    for (Map.Entry<String, ConfigValue> field : fault.fields().entrySet()) {
+      if (!KNOWN_OF_FAULT.contains(field.getKey()) && field.getValue().value() != null) {
+        settings.put(field.getKey(), text(field.getValue()));
+      }
+    }
+    return new PlannedFault(
+        millis(fault, "at"),
+        when.isPresent() ? Optional.of(trigger(when.get())) : Optional.empty(),
+        kind.text(),
+        nodes.isPresent() ? nodes.get().text() : "random",
+        settings,
+        millis(fault, "for"));
+  }
+
+  /** Joins lists with spaces: {@code [append, vote]} is the same as {@code append vote}. */
+  private static String text(ConfigValue setting) throws ConfigException {
+    if (!(setting.value() instanceof List)) {
+      return setting.scalar();
+    }
+    List<String> words = new ArrayList<>();
+    for (ConfigValue element : setting.elements()) {
+      words.add(text(element));
+    }
+    return String.join(" ", words);
+  }
+
+  private static Trigger trigger(ConfigValue when) throws ConfigException {
+    try {
+      return Trigger.parse(when.text());
+    } catch (ConfigException e) {
+      throw new ConfigException(when.place() + e.getMessage());
+    }
+  }
+
+  private static long millis(ConfigValue fault, String field) throws ConfigException {
+    Optional<ConfigValue> found = fault.field(field);
+    return found.isPresent() ? millis(found.get()) : 0;
+  }
+
+  private static long millis(ConfigValue time) throws ConfigException {
+    try {
+      return Durations.parseMillis(time.text());
+    } catch (ConfigException e) {
+      throw new ConfigException(time.place() + e.getMessage());
+    }
+  }
+
+  /** Returns the text of a file. */
+  public static String write(Schedule schedule) {
+    Map<String, Object> file = new LinkedHashMap<>();
+    schedule.seed().ifPresent(seed -> file.put("seed", seed));
+    file.put("duration", time(schedule.durationMillis()));
+    file.put("faults", schedule.faults().stream().map(ScheduleFile::fields).toList());
+    return Yaml.write(file);
+  }
+
+  private static Map<String, Object> fields(PlannedFault fault) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("at", time(fault.atMillis()));
+    fault.trigger().ifPresent(trigger -> fields.put("when", trigger.text()));
+    fields.put("kind", fault.kind());
+    fields.put("nodes", fault.nodes());
+    fields.putAll(fault.settings());
+    fields.put("for", time(fault.forMillis()));
+    return fields;
+  }
+
+  private static String time(long millis) {
+    return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
+  }
+}

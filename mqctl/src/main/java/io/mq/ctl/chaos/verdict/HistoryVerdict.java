@@ -1,0 +1,172 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.ctl.chaos.workload.Workloads;
+import io.mq.shared.check.Accounting;
+import io.mq.shared.check.CheckReport;
+import io.mq.shared.check.CheckSettings;
+import io.mq.shared.check.Verdict;
+import io.mq.shared.check.Violation;
+import io.mq.shared.history.History;
+import io.mq.shared.history.HistoryEvent.FaultEvent;
+import io.mq.shared.history.HistoryReader;
+import io.mq.shared.history.Operation;
+import io.mq.shared.history.Operation.Outcome;
+import io.mq.shared.json.Json;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** A history file and the result of checking it. */
+public record HistoryVerdict(Path file, History history, CheckReport report) {
+
+  private static final int MAX_EVIDENCE = 30;
+
+  /**
+   * Reads and checks a file.
+   *
+   * @throws io.mq.shared.history.HistoryFormatException if it is not a history
+   * @throws IOException if it cannot be read
+   */
+  public static HistoryVerdict check(Path file, CheckSettings settings) throws IOException {
+    History history = HistoryReader.read(file);
+    return new HistoryVerdict(file, history, Workloads.check(history, settings));
+  }
+
+  /** Returns {@code FILE: OK ...}, {@code FILE: VIOLATION ...} or {@code FILE: UNDECIDED ...}. */
+  public String line() {
+    return file
+        + ": "
+        + worst().<Verdict>map(Verdict.Violated::new).orElse(report.verdict()).line();
+  }
+
+  /** Returns the violation that affects most messages, if there is one. */
+  Optional<Violation> worst() {
+    Accounting counts = report.accounting();
+    Map<Violation.Kind, Long> affected =
+        Map.of(
+            Violation.Kind.LOST,
+            counts.lost(),
+            Violation.Kind.DUPLICATE,
+            counts.duplicated(),
+            Violation.Kind.PHANTOM,
+            counts.phantoms(),
+            Violation.Kind.REORDERED,
+            counts.reordered());
+    return report.violations().stream()
+        .max(Comparator.comparingLong(violation -> affected.getOrDefault(violation.kind(), 0L)));
+  }
+
+  /** Returns the operations that prove the violation, and the faults that were active then. */
+  public List<String> evidence() {
+    if (worst().isEmpty()) {
+      return List.of();
+    }
+    Violation violation = worst().get();
+    List<String> lines = new ArrayList<>();
+    List<Operation> operations = violation.subHistory();
+    operations.stream()
+        .limit(MAX_EVIDENCE)
+        .map(each -> Workloads.describe(history, each))
+        .forEach(lines::add);
+    if (operations.size() > MAX_EVIDENCE) {
+      lines.add("and " + (operations.size() - MAX_EVIDENCE) + " more operations");
+    }
+    violation.operations().stream()
+        .limit(MAX_EVIDENCE)
+        .flatMap(operation -> history.faultsDuring(operation).stream())
+        .distinct()
+        .limit(MAX_EVIDENCE)
+        .map(HistoryVerdict::describe)
+        .forEach(lines::add);
+    Set<Violation.Kind> named = new HashSet<>(List.of(violation.kind()));
+    report.violations().stream()
+        .filter(more -> named.add(more.kind()))
+        .forEach(more -> lines.add("also " + more.kind() + ": " + more.explanation()));
+    return lines;
+  }
+
+  private static String describe(FaultEvent fault) {
+    return "active fault: "
+        + fault.action()
+        + (fault.node() == null ? "" : " " + fault.node())
+        + (fault.detail() == null ? "" : " (" + fault.detail() + ")")
+        + " from "
+        + Operation.millis(fault.timeNanos());
+  }
+
+  boolean isOfQueue() {
+    return history.header().workload().equals("queue");
+  }
+
+  /**
+   * Returns a summary of all messages, or of the operations if there are none. A missing message
+   * may still be in its topic or may have been taken by a get of unknown outcome; it counts as lost
+   * only if neither is possible.
+   */
+  public String counts() {
+    if (!isOfQueue()) {
+      return "operations done: %d, refused: %d, unknown outcomes: %d"
+          .formatted(count(Outcome.OK), count(Outcome.FAIL), count(Outcome.UNKNOWN));
+    }
+    Accounting counts = report.accounting();
+    return "puts acknowledged: %d, messages received: %d, empty gets: %d, unknown outcomes: %d; missing: %d (provably lost: %d), duplicated: %d, reordered: %d, never put to their topic: %d"
+        .formatted(
+            counts.acknowledgedPuts(),
+            counts.deliveries(),
+            counts.emptyGets(),
+            counts.unknownPuts() + counts.unknownGets(),
+            counts.unaccounted(),
+            counts.lost(),
+            counts.duplicated(),
+            counts.reordered(),
+            counts.phantoms());
+  }
+
+  private long count(Outcome outcome) {
+    return history.operations().stream().filter(o -> o.outcome() == outcome).count();
+  }
+
+  /** Returns everything for programs. The names are stable. */
+  public Map<String, Object> asMap() {
+    Map<String, Object> map = new LinkedHashMap<>();
+    map.put("file", file.toString());
+    map.put("verdict", report.verdict().name());
+    map.put("reason", report.verdict().reason());
+    map.put("truncated", history.truncated());
+    List<Violation> violations = new ArrayList<>(report.violations());
+    worst().ifPresent(worst -> Collections.swap(violations, 0, violations.indexOf(worst)));
+    map.put("violations", violations.stream().map(HistoryVerdict::asMap).toList());
+    if (isOfQueue()) {
+      map.put("accounting", asMap(report.accounting()));
+    }
+    return map;
+  }
+
+  private static Map<String, Object> asMap(Violation violation) {
+    Map<String, Object> map = new LinkedHashMap<>();
+    map.put("kind", violation.kind().name());
+    map.put("topic", violation.topic());
+    map.put("explanation", violation.explanation());
+    map.put("ops", violation.operations().stream().map(Operation::op).toList());
+    map.put("sub_history", violation.subHistory().stream().map(Operation::op).toList());
+    return map;
+  }
+
+  private static Map<String, Object> asMap(Accounting counts) {
+    Map<String, Object> map = new LinkedHashMap<>();
+    Json.fields(counts)
+        .forEach(
+            (name, value) ->
+                map.put(name.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT), value));
+    return map;
+  }
+}

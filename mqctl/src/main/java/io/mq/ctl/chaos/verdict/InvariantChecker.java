@@ -1,0 +1,141 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.shared.history.Operation;
+import io.mq.shared.wire.Checkpoint;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Checks invariants of Raft by comparing what nodes report about themselves: a term has at most one
+ * leader, replicas have equal states after the same entry, and committed entries never change. For
+ * one thread.
+ */
+public final class InvariantChecker {
+
+  /** An invariant that did not hold at that time of the run. */
+  public record Breach(Kind kind, String explanation, long nanos) {
+
+    String describe() {
+      return kind + " at " + Operation.millis(nanos) + ": " + explanation;
+    }
+  }
+
+  /** What went wrong; part of {@code verdict.json}. */
+  public enum Kind {
+    TWO_LEADERS,
+    STATE_DIVERGED,
+    COMMITTED_ENTRY_CHANGED,
+    /** A node ended by itself, or broke the protocol. */
+    PROGRAM_FAILED,
+    /** Nothing was acknowledged any more, although no fault was active. */
+    STALLED
+  }
+
+  /** Reports about older entries are forgotten. */
+  private static final int MAX_REPORTS = 200_000;
+
+  private record Report(String node, long term, String hash, long nanos) {}
+
+  private final Map<Long, String> leadersByTerm = new LinkedHashMap<>();
+  private final Map<Long, Report> statesByIndex = boundedMap();
+  private final Map<Long, Report> entriesByIndex = boundedMap();
+  private final List<Breach> breaches = new ArrayList<>();
+  private int comparisons;
+
+  /** Takes the report of a node that leads. Ignores it if the system has no terms. */
+  public void leader(String node, long term, long nanos) {
+    if (term == 0) {
+      return;
+    }
+    String known = leadersByTerm.putIfAbsent(term, node);
+    if (known != null && !known.equals(node)) {
+      add(Kind.TWO_LEADERS, known + " and " + node + " were both leader of term " + term, nanos);
+    }
+  }
+
+  /** Takes the report that a node has failed without being stopped. */
+  public void failure(String reason, long nanos) {
+    add(Kind.PROGRAM_FAILED, reason, nanos);
+  }
+
+  /** Takes the hash of a node's state after applying the entry at {@code index}. */
+  public void state(String node, long index, String hash, long nanos) {
+    if (index == 0 || hash == null) {
+      return;
+    }
+    Report known = statesByIndex.putIfAbsent(index, new Report(node, 0, hash, nanos));
+    if (known != null && !known.hash().equals(hash)) {
+      add(
+          Kind.STATE_DIVERGED,
+          "after applying entry %d, %s has state %s, but %s had state %s (at %s)"
+              .formatted(
+                  index, node, hash, known.node(), known.hash(), Operation.millis(known.nanos())),
+          nanos);
+    }
+  }
+
+  /** Takes the hashes of a range of committed entries and of the state after them. */
+  public void checkpoint(Checkpoint checkpoint, long nanos) {
+    String node = checkpoint.node();
+    long index = checkpoint.index();
+    long term = checkpoint.term();
+    state(node, index, checkpoint.stateHash(), nanos);
+    if (checkpoint.entriesHash() == null) {
+      return;
+    }
+    Report known =
+        entriesByIndex.putIfAbsent(index, new Report(node, term, checkpoint.entriesHash(), nanos));
+    if (known == null) {
+      return;
+    }
+    if (!known.node().equals(node)) {
+      comparisons++;
+    }
+    if (!known.hash().equals(checkpoint.entriesHash())) {
+      add(
+          Kind.COMMITTED_ENTRY_CHANGED,
+          "entries %d to %d differ between %s (last term %d) and %s (last term %d, at %s), although they were committed"
+              .formatted(
+                  index - checkpoint.entries() + 1,
+                  index,
+                  node,
+                  term,
+                  known.node(),
+                  known.term(),
+                  Operation.millis(known.nanos())),
+          nanos);
+    }
+  }
+
+  private static <V> Map<Long, V> boundedMap() {
+    return new LinkedHashMap<>() {
+      @Override
+      protected boolean removeEldestEntry(Map.Entry<Long, V> eldest) {
+        return size() > MAX_REPORTS;
+      }
+    };
+  }
+
+  /** Keeps the first breach of each kind: replicas that differ once differ from then on. */
+  private void add(Kind kind, String explanation, long nanos) {
+    if (breaches.stream().noneMatch(breach -> breach.kind() == kind)) {
+      breaches.add(new Breach(kind, explanation, nanos));
+    }
+  }
+
+  /** Returns how often the committed entries of two nodes were compared. */
+  public int comparisons() {
+    return comparisons;
+  }
+
+  /** Returns how many terms have had a leader. */
+  public int terms() {
+    return leadersByTerm.size();
+  }
+
+  public List<Breach> breaches() {
+    return List.copyOf(breaches);
+  }
+}

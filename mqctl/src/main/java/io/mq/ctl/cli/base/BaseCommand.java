@@ -1,0 +1,246 @@
+package io.mq.ctl.cli.base;
+
+import io.mq.ctl.cli.output.Printer;
+import io.mq.ctl.cli.output.Style;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.NodeSelector;
+import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.script.Interpreter.CapturedOutput;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
+import io.mq.shared.id.NodeId;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** Base class of all commands: access to the global options, the cluster and the output. */
+public abstract class BaseCommand implements Callable<Integer> {
+
+  /** How long nodes have to stop before they are killed. */
+  protected static final long STOP_MILLIS = 8_000;
+
+  @Spec protected CommandSpec spec;
+
+  private Printer printer;
+
+  /** Runs the command. {@link ErrorHandler} reports the exceptions. */
+  protected abstract ExitCode run() throws Exception;
+
+  @Override
+  public final Integer call() throws Exception {
+    // A shell runs the same object many times, with different options.
+    printer = null;
+    ExitCode code = run();
+    out().flush();
+    return code.status();
+  }
+
+  private Root root() {
+    return (Root) spec.root().userObject();
+  }
+
+  public Context context() {
+    return root().context();
+  }
+
+  /** Returns new instances of all commands, which run in the given context. */
+  protected Commands commands(Context context) {
+    return root().commands(context);
+  }
+
+  protected PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+
+  protected PrintWriter err() {
+    return spec.commandLine().getErr();
+  }
+
+  boolean isVerbose() {
+    return root().verbose;
+  }
+
+  protected boolean isQuiet() {
+    return root().quiet || context().isQuiet();
+  }
+
+  protected Optional<String> clusterName() {
+    return Optional.ofNullable(root().cluster).or(context()::cluster);
+  }
+
+  /** Returns whether {@code --cluster} was given. */
+  protected boolean isClusterNamed() {
+    return root().cluster != null;
+  }
+
+  protected Printer printer() {
+    if (printer == null) {
+      printer = root().output.printer(out(), style());
+    }
+    return printer;
+  }
+
+  protected boolean isTable() {
+    return root().output == Printer.Format.TABLE;
+  }
+
+  protected Style style() {
+    boolean terminal = context().terminals().out() && !(out() instanceof CapturedOutput);
+    return new Style(terminal && !isPlain(), terminal);
+  }
+
+  private boolean isPlain() {
+    return root().noColor
+        || context().isPlain()
+        || !context().environment().getOrDefault("NO_COLOR", "").isEmpty()
+        || "dumb".equals(context().environment().get("TERM"));
+  }
+
+  /** Makes this command's global options the defaults of the commands that it runs. */
+  protected void passOptionsOn() {
+    context().setDefaults(clusterName(), isQuiet(), isPlain());
+    if (root().noInput) {
+      context().setPrompt(_ -> Optional.of("yes"));
+    }
+  }
+
+  /**
+   * Asks the user to confirm an action that cannot be undone. Does not ask without a terminal or
+   * with {@code --no-input}.
+   *
+   * @throws ClusterException if the user declines
+   */
+  protected void confirm(String question) {
+    if (!root().noInput && !context().confirm(question + " [y/N] ")) {
+      throw ClusterException.failed("cancelled; nothing was changed.");
+    }
+  }
+
+  /** Prints a message on stderr, unless {@code --quiet} is given. */
+  public void note(String message) {
+    if (!isQuiet()) {
+      say(message);
+    }
+  }
+
+  /** Prints a warning on stderr. */
+  public void warn(String message) {
+    say("mqctl: " + message);
+  }
+
+  private void say(String message) {
+    out().flush(); // A terminal shows both streams.
+    err().println(Style.escaped(message));
+    err().flush();
+  }
+
+  protected Progress progress() {
+    boolean showsSteps = context().terminals().err() || isVerbose();
+    return new Progress() {
+      @Override
+      public void note(String sentence) {
+        if (showsSteps) {
+          BaseCommand.this.note(sentence);
+        }
+      }
+
+      @Override
+      public void deleted(String sentence) {
+        BaseCommand.this.note(sentence);
+      }
+    };
+  }
+
+  /** Unsets the default cluster if it no longer exists, and says so. */
+  protected void forgetMissingCluster() {
+    context()
+        .clusters()
+        .home()
+        .forgetIfGone()
+        .ifPresent(gone -> warn("the default cluster " + gone + " no longer exists."));
+  }
+
+  /** Returns the cluster that the command applies to. */
+  public Cluster cluster() {
+    if (clusterName().isEmpty()) {
+      forgetMissingCluster();
+    }
+    return context().clusters().open(context().clusters().home().choose(clusterName()));
+  }
+
+  /** Returns the nodes that match the given ids and selectors. */
+  protected List<NodeId> select(Cluster cluster, List<String> selectors) {
+    return selectors(cluster).resolve(selectors);
+  }
+
+  /** Returns the only node that matches {@code selector}. */
+  protected NodeId selectOne(Cluster cluster, String selector) {
+    List<NodeId> selected = select(cluster, List.of(selector));
+    if (selected.size() != 1) {
+      throw ClusterException.usage(
+          "expected one node, but \""
+              + selector
+              + "\" matches "
+              + (selected.isEmpty() ? "none" : names(selected))
+              + ".");
+    }
+    return selected.getFirst();
+  }
+
+  protected NodeSelector selectors(Cluster cluster) {
+    return new NodeSelector(
+        cluster.state().nodeIds(),
+        () -> SystemStatus.of(cluster.health()),
+        () -> cluster.leader().id(),
+        RandomGenerator.getDefault());
+  }
+
+  protected static String names(List<NodeId> nodes) {
+    return nodes.stream().map(NodeId::toString).collect(Collectors.joining(", "));
+  }
+
+  /** Rejects a value outside of a range. */
+  protected static void requireRange(String option, long value, long min, long max) {
+    if (value < min || value > max) {
+      String range = max == Integer.MAX_VALUE ? min + " or more" : min + " to " + max;
+      throw ClusterException.usage(option + " must be " + range + "; got " + value + ".");
+    }
+  }
+
+  /** Rejects a wrong number of nodes for a new cluster, or one besides a cluster file. */
+  protected static void requireSize(Integer nodes, Path file) {
+    if (nodes != null && file != null) {
+      throw ClusterException.usage("-n and -f exclude each other; the file has the node count.");
+    }
+    requireRange("-n", nodes == null ? 1 : nodes, 1, ClusterFile.MAX_NODES);
+  }
+
+  /** Rejects a folder where a file is needed. */
+  protected static Path requireFile(Path file) {
+    if (Files.isDirectory(file)) {
+      throw ClusterException.usage(file + " is a folder, not a file.");
+    }
+    return file;
+  }
+
+  /** Returns a number with its noun: "1 message", "2 messages". */
+  protected static String count(long number, String noun) {
+    return String.format(Locale.ROOT, "%d %s%s", number, noun, number == 1 ? "" : "s");
+  }
+
+  /** Rejects a negative number of lines. */
+  protected static void requireLines(int lines) {
+    if (lines < 0) {
+      throw ClusterException.usage("-n must not be negative; got " + lines + ".");
+    }
+  }
+}

@@ -1,0 +1,243 @@
+package io.mq.ctl.cli.base;
+
+import io.mq.ctl.cli.output.Terminals;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.Clusters;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.shell.Tty;
+import io.mq.shared.client.MqClient;
+import io.mq.shared.client.MqSession;
+import io.mq.shared.id.NodeId;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The environment, streams and client connection that the commands of a script or shell share. Not
+ * thread-safe, except for {@link #cluster} and {@link #close}.
+ */
+public final class Context implements AutoCloseable {
+
+  /** How deep scripts may run other scripts. */
+  public static final int MAX_NESTING = 32;
+
+  private final Map<String, String> environment;
+  private final InputStream in;
+  private final PrintWriter out;
+  private final PrintWriter err;
+  private final Terminals terminals;
+  private final Clusters clusters;
+  private volatile Optional<String> cluster;
+  private int nesting;
+  private boolean shared;
+  private boolean quiet;
+  private boolean plain;
+  private Tty tty;
+  private Function<String, Optional<String>> prompt;
+  private volatile Connection connection;
+  private ScriptCluster scriptCluster;
+
+  private record Connection(List<String> urls, MqClient client, MqSession session) {}
+
+  public Context(
+      Map<String, String> environment,
+      InputStream in,
+      PrintWriter out,
+      PrintWriter err,
+      Terminals terminals) {
+    this.environment = environment;
+    this.in = in;
+    this.out = out;
+    this.err = err;
+    this.terminals = terminals;
+    this.clusters = new Clusters(environment);
+    this.cluster =
+        Optional.ofNullable(environment.get("MQ_CLUSTER")).filter(name -> !name.isEmpty());
+  }
+
+  public Map<String, String> environment() {
+    return environment;
+  }
+
+  public InputStream in() {
+    return in;
+  }
+
+  public PrintWriter out() {
+    return out;
+  }
+
+  public PrintWriter err() {
+    return err;
+  }
+
+  public Terminals terminals() {
+    return terminals;
+  }
+
+  public Clusters clusters() {
+    return clusters;
+  }
+
+  boolean isQuiet() {
+    return quiet;
+  }
+
+  /** Counts a command that runs within the current one. Returns false at the limit. */
+  public boolean enterCommand() {
+    if (nesting == MAX_NESTING) {
+      return false;
+    }
+    nesting++;
+    return true;
+  }
+
+  public void leaveCommand() {
+    nesting--;
+  }
+
+  /** Returns whether colors are disabled. */
+  boolean isPlain() {
+    return plain;
+  }
+
+  /** Returns the cluster for commands without {@code --cluster}; empty for the default cluster. */
+  public Optional<String> cluster() {
+    return cluster;
+  }
+
+  void setCluster(Optional<String> name) {
+    cluster = name;
+  }
+
+  /**
+   * Makes the following commands of a script or shell use the default cluster, even if the script
+   * or shell was started with another one.
+   */
+  public void useDefaultCluster() {
+    if (shared) {
+      cluster = Optional.empty();
+    }
+  }
+
+  /** Sets the defaults for the commands of a script or shell. */
+  void setDefaults(Optional<String> clusterName, boolean isQuiet, boolean isPlain) {
+    shared = true;
+    cluster = clusterName;
+    quiet = isQuiet;
+    plain = isPlain;
+  }
+
+  /** Returns the temporary cluster of the running script; empty outside of scripts. */
+  public Optional<ScriptCluster> scriptCluster() {
+    return Optional.ofNullable(scriptCluster);
+  }
+
+  public void setScriptCluster(Optional<ScriptCluster> current) {
+    scriptCluster = current.orElse(null);
+  }
+
+  /**
+   * Sets the function that asks the user a question, or null to ask on stdin.
+   *
+   * @return the previous one
+   */
+  public Function<String, Optional<String>> setPrompt(
+      Function<String, Optional<String>> newPrompt) {
+    Function<String, Optional<String>> previous = prompt;
+    prompt = newPrompt;
+    return previous;
+  }
+
+  /** Asks the user a question. Returns true without asking if there is no terminal. */
+  boolean confirm(String question) {
+    if (prompt == null && !(terminals.in() && terminals.err())) {
+      return true;
+    }
+    Optional<String> answer = prompt == null ? askOnStdin(question) : prompt.apply(question);
+    return answer.map(text -> text.strip().toLowerCase(Locale.ROOT)).orElse("").matches("y(es)?");
+  }
+
+  private Optional<String> askOnStdin(String question) {
+    err.print(question);
+    err.flush();
+    try {
+      return Optional.ofNullable(
+          new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine());
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Sets the terminal that a shell has opened, so that its commands can use it. */
+  public void setTty(Tty opened) {
+    tty = opened;
+  }
+
+  /** Returns the terminal. The caller closes it, which has no effect on that of a shell. */
+  public Tty tty() throws IOException {
+    return tty == null ? Tty.open() : tty.share();
+  }
+
+  /** Returns a context with the same settings for a command that runs in the background. */
+  public Context copy() {
+    Context copy = new Context(environment, in, out, err, terminals);
+    copy.setDefaults(cluster, quiet, plain);
+    copy.setPrompt(prompt);
+    copy.nesting = nesting;
+    return copy;
+  }
+
+  /** Returns a context for commands on one cluster, which ask no questions. */
+  public Context copy(Cluster of) {
+    Context copy = copy();
+    copy.setDefaults(Optional.of(of.folder().name()), false, true);
+    copy.setPrompt(_ -> Optional.of("yes"));
+    return copy;
+  }
+
+  /**
+   * Returns the client session, which all commands use as long as the cluster's URLs are the same.
+   */
+  public MqSession session(Cluster of) {
+    ClusterState state = of.state();
+    List<String> urls = state.clientUrls();
+    if (connection == null || !connection.urls().equals(urls)) {
+      close();
+      MqClient client = new MqClient(urlsRunningFirst(state), state.clientSettings());
+      connection = new Connection(urls, client, client.session());
+    }
+    return connection.session();
+  }
+
+  /** Returns the client URLs, with those of nodes that are down or paused at the end. */
+  public static List<String> urlsRunningFirst(ClusterState state) {
+    Map<NodeId, RunState> states = Host.of(state).states(state.nodes());
+    return state.nodes().stream()
+        .sorted(Comparator.comparing(node -> states.get(node.id()) != RunState.RUNNING))
+        .map(NodeRecord::clientUrl)
+        .toList();
+  }
+
+  /** Closes the connection to the cluster. Thread-safe: a shutdown hook calls it after Ctrl-C. */
+  @Override
+  public void close() {
+    Connection open = connection;
+    if (open != null) {
+      open.client().close();
+      connection = null;
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.mq.ctl.cli.base;
+
+import io.mq.ctl.cluster.Cluster;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+import picocli.CommandLine.Parameters;
+
+/** Base class of commands that act on one or more nodes. */
+public abstract class NodesCommand extends BaseCommand {
+
+  public static final String SELECTORS =
+      "n1, n2, ..., leader, followers, all, random, minority or majority";
+
+  @Parameters(arity = "1..*", paramLabel = "NODE", description = SELECTORS)
+  List<String> nodes;
+
+  @Override
+  protected final ExitCode run() throws Exception {
+    Cluster cluster = cluster();
+    return run(cluster, select(cluster, nodes));
+  }
+
+  protected abstract ExitCode run(Cluster cluster, List<NodeId> selected) throws Exception;
+
+  /** Prints which nodes were affected. Fails if there are none. */
+  protected ExitCode report(String done, List<NodeId> selected, List<NodeId> affected) {
+    List<NodeId> missed = selected.stream().filter(node -> !affected.contains(node)).toList();
+    if (!affected.isEmpty()) {
+      note(done + " " + names(affected) + ".");
+    }
+    if (!missed.isEmpty()) {
+      warn(names(missed) + (missed.size() == 1 ? " was" : " were") + " not running.");
+    }
+    return affected.isEmpty() && !selected.isEmpty() ? ExitCode.FAILED : ExitCode.OK;
+  }
+}

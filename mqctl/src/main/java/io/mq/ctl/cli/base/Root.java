@@ -1,0 +1,80 @@
+package io.mq.ctl.cli.base;
+
+import io.mq.ctl.cli.output.Printer;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** The command {@code mqctl} itself, with the global options. */
+@Command(
+    name = "mqctl",
+    description = {
+      "Start a cluster of mqnode on this machine, use it, and break it on purpose.",
+      "Without a command, opens a shell on a terminal and prints this help elsewhere."
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    optionListHeading = "%nGlobal options:%n",
+    commandListHeading = "",
+    footerHeading = "%nExit codes:%n",
+    sortOptions = false)
+public final class Root {
+
+  private final Context context;
+  private final Function<Context, Commands> commands;
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "CLUSTER",
+      scope = ScopeType.INHERIT,
+      description = "Cluster to use (default: MQ_CLUSTER, else see mqctl cluster use)")
+  String cluster;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FORMAT",
+      scope = ScopeType.INHERIT,
+      description = "table, json, yaml or tsv (default: table)")
+  Printer.Format output = Printer.Format.TABLE;
+
+  @Option(
+      names = "--no-color",
+      scope = ScopeType.INHERIT,
+      description = "Disable colors, like NO_COLOR")
+  boolean noColor;
+
+  @Option(names = "--no-input", scope = ScopeType.INHERIT, description = "Never prompt")
+  boolean noInput;
+
+  @Option(
+      names = {"-q", "--quiet"},
+      scope = ScopeType.INHERIT,
+      description = "Print only results and errors")
+  boolean quiet;
+
+  @Option(
+      names = {"-v", "--verbose"},
+      scope = ScopeType.INHERIT,
+      description = "Print progress and stack traces")
+  boolean verbose;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = ScopeType.INHERIT,
+      description = "Show help")
+  boolean help;
+
+  public Root(Context context, Function<Context, Commands> commands) {
+    this.context = context;
+    this.commands = commands;
+  }
+
+  Context context() {
+    return context;
+  }
+
+  Commands commands(Context of) {
+    return commands.apply(of);
+  }
+}

@@ -1,0 +1,47 @@
+package io.mq.ctl.cli.base;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Lets a command clean up after Ctrl-C. On shutdown, interrupts the thread that created this guard
+ * and delays the exit until the guard is closed.
+ */
+public final class ShutdownGuard implements AutoCloseable {
+
+  private static final long CLEANUP_SECONDS = 60;
+
+  private final Thread thread = Thread.currentThread();
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final Thread hook = new Thread(this::interruptAndWait, "shutdown-guard");
+  private volatile boolean shuttingDown;
+
+  public ShutdownGuard() {
+    Runtime.getRuntime().addShutdownHook(hook);
+  }
+
+  private void interruptAndWait() {
+    shuttingDown = true;
+    thread.interrupt();
+    try {
+      if (!closed.await(CLEANUP_SECONDS, TimeUnit.SECONDS)) {
+        System.err.println(
+            "mqctl: cleanup took too long; what is left ends when its lease expires.");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+    if (!shuttingDown) {
+      try {
+        Runtime.getRuntime().removeShutdownHook(hook);
+      } catch (IllegalStateException e) {
+        shuttingDown = true; // The shutdown began just now.
+      }
+    }
+  }
+}

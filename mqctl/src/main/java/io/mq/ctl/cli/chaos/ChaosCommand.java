@@ -1,0 +1,49 @@
+package io.mq.ctl.cli.chaos;
+
+import io.mq.ctl.chaos.ChaosLauncher;
+import io.mq.ctl.chaos.ChaosRun;
+import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.CommandGroup;
+import io.mq.ctl.cli.base.ExitCode;
+import java.util.function.Consumer;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** {@code mqctl chaos}, a group of commands. */
+@Command(
+    name = "chaos",
+    description = "Inject faults under load and check for violations",
+    footer = {
+      "  mqctl chaos run -n 5 --faults kill,pause,partition --seed 1..3",
+      "  mqctl chaos check history.jsonl"
+    })
+public final class ChaosCommand extends CommandGroup {
+
+  /** Returns the exit code for two results: a violation outweighs everything else. */
+  static ExitCode worse(ExitCode a, ExitCode b) {
+    if (a == ExitCode.VIOLATION || b == ExitCode.VIOLATION) {
+      return ExitCode.VIOLATION;
+    }
+    return a == ExitCode.OK ? b : a;
+  }
+
+  /** Returns the command with its subcommands. */
+  public static CommandLine create() {
+    return group(
+        new ChaosCommand(),
+        new ChaosRunCommand(),
+        new ChaosGradeCommand(),
+        new ChaosCheckCommand(),
+        new ChaosReportCommand(),
+        new ChaosShrinkCommand(),
+        new ChaosExportCommand());
+  }
+
+  /** Returns a launcher of runs for a command. */
+  static ChaosLauncher launcher(
+      BaseCommand command, RunSpec spec, ChaosRun.Settings settings, Consumer<String> log) {
+    return new ChaosLauncher(
+        command.context().clusters(), command::cluster, spec, settings, log, command::warn);
+  }
+}

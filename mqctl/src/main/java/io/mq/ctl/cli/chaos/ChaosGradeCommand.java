@@ -1,0 +1,272 @@
+package io.mq.ctl.cli.chaos;
+
+import io.mq.ctl.chaos.ChaosRun;
+import io.mq.ctl.chaos.ChaosRun.Patience;
+import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.nemesis.ScheduleGenerator;
+import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.ShutdownGuard;
+import io.mq.ctl.cli.output.Table;
+import io.mq.ctl.report.Report;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.config.ConfigException;
+import io.mq.shared.json.Json;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code mqctl chaos grade}. */
+@Command(
+    name = "grade",
+    description = {
+      "Judge many programs with the same schedules",
+      "",
+      "Runs each cluster file without faults, then with kills, pauses, partitions and",
+      "all of them, until a level fails. Writes grades.csv and grades.html, with links",
+      "to the reports. After an interrupt, the same command continues."
+    },
+    footer = "  mqctl chaos grade submissions --jobs 2")
+final class ChaosGradeCommand extends BaseCommand {
+
+  private static final Patience PATIENCE = new Patience(30_000, 7_000);
+  private static final String FINISHED = "finished.jsonl";
+  private static final String CSV_HEADER = "program,passed,result,finding,seconds,report";
+
+  /** The levels, in the order in which programs climb them. */
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+  private enum Level {
+    CALM(8, 4),
+    KILL(28, 6, "kill"),
+    PAUSE(12, 4, "pause"),
+    PARTITION(14, 4, "partition"),
+    ALL(20, 4, "kill", "pause", "partition", "one-way");
+
+    private final int seconds;
+    private final int intervalSeconds;
+    private final List<String> faults;
+
+    Level(int seconds, int intervalSeconds, String... faults) {
+      this.seconds = seconds;
+      this.intervalSeconds = intervalSeconds;
+      this.faults = List.of(faults);
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "DIR|FILE",
+      description = "Cluster files, or folders that contain them at any depth")
+  List<Path> programs;
+
+  @Option(
+      names = "--seeds",
+      paramLabel = "N|A..B",
+      description = "Seeds of the schedules; each level runs once for each (default: 1)")
+  String seeds = "1";
+
+  @Option(
+      names = "--jobs",
+      paramLabel = "N",
+      description = "Programs to judge at the same time (default: 1)")
+  int jobs = 1;
+
+  @Option(
+      names = "--runs",
+      paramLabel = "DIR",
+      description = "Folder for the results (default: grades)")
+  Path runs = Path.of("grades");
+
+  @Override
+  protected ExitCode run() throws Exception {
+    long[] each = ChaosRunCommand.seeds("--seeds", seeds);
+    requireRange("--jobs", jobs, 1, Integer.MAX_VALUE);
+    Files.createDirectories(runs);
+    requireOwnResults();
+    Map<String, Map<String, Object>> finished = finished();
+    List<Path> files = files();
+    List<Path> left =
+        files.stream().filter(file -> !finished.containsKey(file.toString())).toList();
+    if (left.size() < files.size()) {
+      note(count(files.size() - left.size(), "program") + " judged already; see " + runs + ".");
+    }
+    List<Callable<Void>> tasks = new ArrayList<>();
+    left.forEach(file -> tasks.add(() -> judge(file, each)));
+    try (ShutdownGuard _ = new ShutdownGuard();
+        ExecutorService threads = Executors.newFixedThreadPool(jobs)) {
+      try {
+        for (Future<Void> program : threads.invokeAll(tasks)) {
+          program.get();
+        }
+      } finally {
+        threads.shutdownNow();
+      }
+    }
+    Map<String, Map<String, Object>> grades = finished();
+    grades.keySet().retainAll(files.stream().map(Path::toString).toList());
+    Table table = new Table("program", "passed", "result", "finding", "seconds");
+    StringBuilder csv = new StringBuilder(CSV_HEADER + "\n");
+    for (Map<String, Object> grade : grades.values()) {
+      List<Object> cells = new ArrayList<>(grade.values());
+      csv.append(String.join(",", cells.stream().map(ChaosGradeCommand::quoted).toList()))
+          .append('\n');
+      table.add(cells.subList(0, 5).toArray());
+    }
+    RunFolder.write(runs.resolve("grades.csv"), csv);
+    Report.writeGrades(runs.resolve("grades.html"), List.copyOf(grades.values()));
+    printer().rows(table);
+    return ExitCode.OK;
+  }
+
+  /** Refuses to replace grades that a teacher has written, or has added columns to. */
+  private void requireOwnResults() throws IOException {
+    Path csv = runs.resolve("grades.csv");
+    boolean ownsCsv = false;
+    if (Files.exists(csv)) {
+      try (BufferedReader in = Files.newBufferedReader(csv, StandardCharsets.ISO_8859_1)) {
+        ownsCsv = CSV_HEADER.equals(in.readLine());
+      }
+    }
+    Path other = Files.exists(csv) ? csv : runs.resolve("grades.html");
+    if (!ownsCsv
+        && Files.exists(other)
+        && (other.equals(csv) || !Files.exists(runs.resolve(FINISHED)))) {
+      throw ClusterException.usage(
+          other + " is not as mqctl wrote it; move it away, or choose another --runs.");
+    }
+  }
+
+  private List<Path> files() throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (Path program : programs) {
+      try (Stream<Path> found = Files.walk(program)) {
+        found
+            .filter(file -> file.equals(program) || file.toString().endsWith(".yaml"))
+            .filter(Files::isRegularFile)
+            .sorted()
+            .forEach(files::add);
+      }
+    }
+    return files;
+  }
+
+  /** Returns the grades of an earlier call, by program. */
+  private Map<String, Map<String, Object>> finished() throws IOException {
+    Map<String, Map<String, Object>> grades = new LinkedHashMap<>();
+    Path file = runs.resolve(FINISHED);
+    for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+      Map<String, Object> grade = Json.parse(line).fields();
+      grades.put(grade.get("program").toString(), grade);
+    }
+    return grades;
+  }
+
+  /**
+   * Spreadsheets run a cell that begins like a formula, even in quotes, unless an apostrophe leads.
+   */
+  static String quoted(Object cell) {
+    String text = cell.toString();
+    String inert = text.matches("(?s)(\\s*[=+@-]|[\t\r]).*") ? "'" + text : text;
+    return "\"" + inert.replace("\"", "\"\"") + "\"";
+  }
+
+  private Void judge(Path file, long[] each) throws IOException, InterruptedException {
+    long startNanos = System.nanoTime();
+    int passed = 0;
+    String result = "passed all";
+    String finding = "";
+    String report = "";
+    try {
+      for (Level level : Level.values()) {
+        ChaosRun.Result worst = run(file, level, each);
+        RunVerdict verdict = worst.verdict();
+        passed += verdict.status() == Status.OK ? 1 : 0;
+        if (verdict.status() != Status.OK) {
+          boolean failed = verdict.status() == Status.VIOLATION;
+          result = (failed ? "failed " : "not tested enough by ") + level;
+          finding = verdict.reason();
+        }
+        report = runs.relativize(worst.folder().report()).toString();
+        if (verdict.status() == Status.VIOLATION) {
+          break;
+        }
+      }
+    } catch (ClusterException | ConfigException e) {
+      result = "does not run";
+      finding = e.getMessage();
+    }
+    Map<String, Object> grade = new LinkedHashMap<>();
+    grade.put("program", file.toString());
+    grade.put("passed", passed + " of " + Level.values().length);
+    grade.put("result", result);
+    grade.put("finding", finding);
+    grade.put("seconds", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
+    grade.put("report", report);
+    synchronized (this) {
+      Files.writeString(
+          runs.resolve(FINISHED),
+          Json.write(grade) + "\n",
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+      note(file + ": " + result + (finding.isEmpty() ? "" : ": " + finding));
+    }
+    return null;
+  }
+
+  /** Runs a level with each seed, and returns the first run that was not OK, or else the last. */
+  private ChaosRun.Result run(Path file, Level level, long[] each)
+      throws IOException, ConfigException, InterruptedException {
+    WorkloadPlan load = WorkloadPlan.DEFAULT;
+    RunSpec spec = new RunSpec(Optional.empty(), Optional.of(file), load);
+    String name = file.getFileName().toString().replaceFirst("[.][^.]*$", "") + "-" + level;
+    ChaosRun.Settings settings = new ChaosRun.Settings(name, load, 100, runs, PATIENCE);
+    ChaosRun.Result result = null;
+    for (long seed : each) {
+      result =
+          ChaosCommand.launcher(this, spec, settings, _ -> {})
+              .run(
+                  seed,
+                  system ->
+                      ScheduleGenerator.generate(
+                          seed,
+                          level.faults,
+                          system,
+                          level.intervalSeconds * 1_000L,
+                          level.seconds * 1_000L));
+      if (result.wasInterrupted()) {
+        throw new InterruptedException();
+      }
+      if (result.verdict().status() != Status.OK) {
+        break;
+      }
+    }
+    return result;
+  }
+}

@@ -1,0 +1,117 @@
+package io.mq.ctl.cli.chaos;
+
+import io.mq.ctl.chaos.ChaosLauncher;
+import io.mq.ctl.chaos.ChaosRun;
+import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.schedule.ScheduleFile;
+import io.mq.ctl.chaos.schedule.ScheduleShrinker;
+import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.ShutdownGuard;
+import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.json.Json;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code mqctl chaos shrink}. */
+@Command(
+    name = "shrink",
+    description = {
+      "Find the smallest schedule that still fails",
+      "",
+      "Removes faults from the schedule of a failed run for as long as the same kind",
+      "of violation appears, and reports how often the smallest schedule fails. Writes",
+      "schedule-small.yaml into the folder of the run."
+    },
+    footer = "  mqctl chaos shrink runs/latest --time 5m")
+final class ChaosShrinkCommand extends BaseCommand {
+
+  @Parameters(paramLabel = "RUN", description = "Folder of a run with a violation")
+  Path run;
+
+  @Option(
+      names = "--tries",
+      paramLabel = "N",
+      description = "Runs without a violation that rule out a smaller schedule (default: 2)")
+  int tries = 2;
+
+  @Option(
+      names = "--repeat",
+      paramLabel = "N",
+      description = "Runs of the smallest schedule at the end (default: 5)")
+  int repeat = 5;
+
+  @Option(
+      names = "--time",
+      paramLabel = "TIME",
+      description = "Time limit of the search (default: 10m)")
+  TimeSpan time = TimeSpan.parse("10m");
+
+  @Override
+  protected ExitCode run() throws Exception {
+    requireRange("--tries", tries, 1, Integer.MAX_VALUE);
+    requireRange("--repeat", repeat, 1, Integer.MAX_VALUE);
+    RunFolder folder = RunFolder.open(run.toRealPath());
+    RunSpec spec = RunSpec.read(folder);
+    List<String> kinds = Json.parse(Files.readString(folder.verdict())).texts("kinds");
+    if (kinds.isEmpty()) {
+      throw ClusterException.usage(run + " has no violation; there is nothing to shrink.");
+    }
+    Schedule failing = ScheduleFile.read(folder.schedule());
+    Path runs = Files.createDirectories(folder.path().resolve("shrink"));
+    ChaosLauncher launcher =
+        ChaosCommand.launcher(
+            this, spec, new ChaosRun.Settings("shrink", spec.workload(), 1, runs), this::note);
+    ScheduleShrinker shrinker =
+        new ScheduleShrinker(
+            failing,
+            schedule -> fails(launcher, schedule, kinds),
+            tries,
+            time.millis(),
+            this::note);
+    Path small = folder.path().resolve("schedule-small.yaml");
+    ScheduleShrinker.Result result;
+    try (ShutdownGuard _ = new ShutdownGuard()) {
+      try {
+        result = shrinker.shrink(repeat);
+      } catch (InterruptedException e) {
+        RunFolder.write(small, ScheduleFile.write(shrinker.smallest()));
+        note("Interrupted; " + small + " has the smallest failing schedule so far.");
+        throw e;
+      }
+    }
+    RunFolder.write(small, ScheduleFile.write(result.schedule()));
+    if (result.schedule().faults().isEmpty()) {
+      note("No fault is needed: the violation appears without any.");
+    }
+    Map<String, Object> record = new LinkedHashMap<>();
+    record.put("faults_before", failing.faults().size());
+    record.put("faults_left", result.schedule().faults().size());
+    record.put("failed", result.failures() + " of " + result.runs() + " runs");
+    record.put("schedule", small.toString());
+    record.put("again", spec.command(small.toString()));
+    printer().record(record);
+    return ExitCode.OK;
+  }
+
+  private static boolean fails(ChaosLauncher launcher, Schedule schedule, List<String> kinds)
+      throws Exception {
+    ChaosRun.Result result = launcher.run(schedule.seed().orElse(1), _ -> schedule);
+    if (result.wasInterrupted()) {
+      throw new InterruptedException();
+    }
+    return result.verdict().status() == Status.VIOLATION
+        && !Collections.disjoint(result.verdict().kinds(), kinds);
+  }
+}

@@ -1,0 +1,7 @@
+/**
+ * Job: the commands under {@code mqctl chaos}.
+ *
+ * <p>Import rule: picocli, {@code shared}, {@code cli.base}, {@code cli.output} and the services of
+ * {@code ctl}; no OkHttp.
+ */
+package io.mq.ctl.cli.chaos;

@@ -1,0 +1,32 @@
+package io.mq.ctl.cli.cluster;
+
+import io.mq.ctl.cli.base.CommandGroup;
+import io.mq.ctl.cli.observe.StatusCommand;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** {@code mqctl cluster}, a group of commands. */
+@Command(
+    name = "cluster",
+    description = "Manage clusters",
+    footer = {"  mqctl cluster up -n 5", "  mqctl cluster scale 7", "  mqctl cluster down --purge"})
+public final class ClusterCommand extends CommandGroup {
+
+  /** Returns the command with its subcommands. */
+  public static CommandLine create() {
+    return group(
+        new ClusterCommand(),
+        new ClusterUpCommand(),
+        new ClusterDownCommand(),
+        new ClusterListCommand(),
+        new ClusterUseCommand(),
+        new ClusterBackupCommand(),
+        new ClusterExportCommand(),
+        new ClusterRestartCommand(),
+        new ClusterAddCommand(),
+        new ClusterRemoveCommand(),
+        new ClusterScaleCommand(),
+        new ClusterAdoptCommand(),
+        new StatusCommand());
+  }
+}

@@ -1,0 +1,47 @@
+package io.mq.ctl.cli.cluster;
+
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.shared.id.NodeId;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code mqctl cluster down}. */
+@Command(
+    name = "down",
+    description = "Stop all nodes but keep their data",
+    footer = {"  mqctl cluster down", "  mqctl cluster down --purge --cluster demo"})
+final class ClusterDownCommand extends BaseCommand {
+
+  @Option(names = "--purge", description = "Also remove the cluster with all its data")
+  boolean purge;
+
+  @Override
+  protected ExitCode run() {
+    Cluster cluster = cluster();
+    String name = cluster.folder().name();
+    if (purge) {
+      List<String> elsewhere =
+          cluster.folder().dataElsewhere(cluster.state()).stream().map(Path::toString).toList();
+      confirm(
+          "Remove cluster "
+              + name
+              + " with all its messages"
+              + (elsewhere.isEmpty()
+                  ? ""
+                  : ", including its files in " + String.join(", ", elsewhere))
+              + "?");
+    }
+    List<NodeId> stopped = cluster.down(purge, STOP_MILLIS, progress());
+    note(
+        (stopped.isEmpty() ? "No node of " + name + " was running" : "Stopped " + names(stopped))
+            + (purge ? "; removed cluster " + name + "." : "."));
+    if (purge) {
+      forgetMissingCluster();
+    }
+    return ExitCode.OK;
+  }
+}

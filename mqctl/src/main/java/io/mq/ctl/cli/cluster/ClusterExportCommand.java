@@ -1,0 +1,46 @@
+package io.mq.ctl.cli.cluster;
+
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cluster.state.ClusterExport;
+import io.mq.ctl.cluster.state.ClusterState;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code mqctl cluster export}. */
+@Command(
+    name = "export",
+    description = {
+      "Print a file that recreates the cluster",
+      "",
+      "yaml is a cluster file with nodes, ports and settings. rrmq lists only the",
+      "nodes' addresses, in the format of the RRMQ course, for other clients. Neither",
+      "contains secrets."
+    },
+    footer = {
+      "  mqctl cluster export > demo.yaml",
+      "  mqctl cluster export --format rrmq > addresses.json"
+    })
+final class ClusterExportCommand extends BaseCommand {
+
+  /** File formats. */
+  enum Format {
+    YAML,
+    RRMQ
+  }
+
+  @Option(names = "--format", paramLabel = "FORMAT", description = "yaml or rrmq (default: yaml)")
+  Format format = Format.YAML;
+
+  @Override
+  protected ExitCode run() {
+    ClusterState state = cluster().state();
+    String text =
+        switch (format) {
+          case YAML -> ClusterExport.yaml(state);
+          case RRMQ -> ClusterExport.rrmq(state);
+        };
+    out().print(text);
+    return ExitCode.OK;
+  }
+}

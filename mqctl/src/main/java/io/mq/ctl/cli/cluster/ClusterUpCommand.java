@@ -1,0 +1,184 @@
+package io.mq.ctl.cli.cluster;
+
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cli.observe.StatusCommand;
+import io.mq.ctl.cli.output.Table;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.StateHome;
+import io.mq.ctl.cluster.UpPlan;
+import io.mq.ctl.cluster.backup.Backup;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.backup.BackupSummary;
+import io.mq.shared.config.ConfigException;
+import io.mq.shared.id.NodeId;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code mqctl cluster up}. */
+@Command(
+    name = "up",
+    description = {
+      "Start a cluster and wait until its leader has committed",
+      "",
+      "Leaves running nodes alone, so the command can be repeated. Without options, it",
+      "starts the default cluster, or the only one."
+    },
+    footer = {
+      "  mqctl cluster up -n 5",
+      "  mqctl cluster up -f examples/clusters/five.yaml --name demo",
+      "  mqctl cluster up -f examples/clusters/figure7.yaml --dry-run",
+      "  mqctl cluster up --from orders.backup --name restored"
+    })
+final class ClusterUpCommand extends BaseCommand {
+
+  @Option(
+      names = {"-n", "--nodes"},
+      paramLabel = "N",
+      description = "Number of nodes (default: 3)")
+  Integer nodes;
+
+  @Option(
+      names = {"-f", "--file"},
+      paramLabel = "FILE",
+      description = "Cluster file, YAML or JSON")
+  Path file;
+
+  @Option(
+      names = "--from",
+      paramLabel = "FILE",
+      description = "Start a new cluster with the data of a backup (see mqctl cluster backup)")
+  Path backup;
+
+  @Option(names = "--name", paramLabel = "NAME", description = "Name of the cluster")
+  String name;
+
+  @Option(names = "--timeout", paramLabel = "TIME", description = "Timeout (default: 60s)")
+  TimeSpan timeout = TimeSpan.parse("60s");
+
+  @Option(
+      names = "--temporary",
+      description = "In a script: make this the default cluster and remove it at the end")
+  boolean temporary;
+
+  @Option(
+      names = "--dry-run",
+      description = "Show what would be started, with which settings, and change nothing")
+  boolean dryRun;
+
+  @Override
+  protected ExitCode run() throws ConfigException {
+    Optional<ClusterFile> settings = settings().map(read -> temporary ? read.temporary() : read);
+    String cluster = chooseName(settings);
+    Optional<Path> from = Optional.ofNullable(backup);
+    Optional<BackupSummary> restored = from.map(Backup::verify);
+    if (dryRun) {
+      return showPlan(cluster, settings);
+    }
+    if (temporary) {
+      if (context().clusters().home().folder(cluster).exists()) {
+        throw ClusterException.usage(
+            "cluster " + cluster + " exists; --temporary only works with a new cluster.");
+      }
+      context()
+          .scriptCluster()
+          .orElseThrow(
+              () -> ClusterException.usage("--temporary only works in a script (mqctl run FILE)."))
+          .use(cluster);
+    }
+    Cluster started =
+        context().clusters().up(cluster, settings, from, timeout.millis(), progress());
+    printer().rows(StatusCommand.table(started.health()));
+    started
+        .state()
+        .sharedUrl()
+        .ifPresent(
+            url -> note("Clients and AWS SDKs for SQS reach any running node at " + url + "."));
+    restored.ifPresent(
+        data ->
+            note(
+                "Restored %s, saved at %s."
+                    .formatted(ClusterBackupCommand.describe(data), data.createdAt())));
+    return ExitCode.OK;
+  }
+
+  private Optional<ClusterFile> settings() throws ConfigException {
+    requireSize(nodes, file);
+    return file != null
+        ? Optional.of(new ClusterFileReader(this::warn).read(file))
+        : Optional.ofNullable(nodes).map(ClusterFile::ofSize);
+  }
+
+  private String chooseName(Optional<ClusterFile> settings) {
+    if (name != null) {
+      return name;
+    }
+    if (temporary) {
+      return context()
+          .clusters()
+          .unusedName("script-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX));
+    }
+    return settings
+        .flatMap(ClusterFile::name)
+        .or(this::clusterName)
+        .or(this::defaultCluster)
+        .orElse(StateHome.DEFAULT_NAME);
+  }
+
+  private Optional<String> defaultCluster() {
+    if (file != null) {
+      return Optional.empty(); // A file describes its own cluster, even if it has no name.
+    }
+    if (!dryRun) {
+      forgetMissingCluster();
+    }
+    StateHome home = context().clusters().home();
+    List<ClusterFolder> all = nodes == null && backup == null ? home.folders() : List.of();
+    return home.current()
+        .or(() -> all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty())
+        .map(ClusterFolder::name);
+  }
+
+  private ExitCode showPlan(String cluster, Optional<ClusterFile> settings) {
+    UpPlan plan = context().clusters().plan(cluster, settings, backup != null);
+    Table table = new Table(plan.nodes().getFirst().fields().keySet().toArray(String[]::new));
+    plan.nodes().forEach(node -> table.add(node.fields().values().toArray()));
+    if (isTable()) {
+      for (Map<String, Object> node : table.objects()) {
+        printer().record(node);
+        out().println();
+      }
+    } else {
+      printer().rows(table);
+    }
+    out().flush();
+    if (plan.needsProxies()) {
+      note("A process with the proxies between the nodes would be started first.");
+    }
+    List<NodeId> starts = plan.toBeStarted();
+    note(
+        "Cluster "
+            + plan.name()
+            + (plan.isNew() ? " would be created; " : " exists; ")
+            + (starts.isEmpty() ? "nothing" : names(starts))
+            + " would be started.");
+    if (file != null && !plan.isNew()) {
+      note(
+          "Only the node count of "
+              + file
+              + " would be applied. Run mqctl cluster down --purge first to apply all settings.");
+    }
+    if (plan.trouble().isPresent()) {
+      throw plan.trouble().get();
+    }
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,44 @@
+package io.mq.ctl.cli.cluster;
+
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.ctl.proxy.ProxyServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.concurrent.CountDownLatch;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code mqctl proxies}, which {@code mqctl cluster up} starts for nodes of other programs. */
+@Command(
+    name = "proxies",
+    hidden = true,
+    description = {
+      "Run the proxies between nodes of other programs",
+      "",
+      "For clusters whose file has the field command. mqctl cluster up starts them,",
+      "mqctl cluster down stops them."
+    },
+    footer = "  mqctl proxies proxies.json")
+public final class ProxiesCommand extends BaseCommand {
+
+  @Parameters(paramLabel = "FILE", description = "proxies.json in the cluster's folder")
+  Path file;
+
+  @Override
+  protected ExitCode run() throws Exception {
+    ProxyConfig plan = ProxyConfig.parse(Files.readString(file));
+    try (ProxyServer _ = ProxyServer.start(plan, this::log)) {
+      log(plan.links().size() + " proxies, admin API on port " + plan.controlPort());
+      new CountDownLatch(1).await(); // Runs until the process is terminated.
+    }
+    return ExitCode.OK;
+  }
+
+  private void log(String line) {
+    out().println(Instant.now() + " " + line);
+    out().flush();
+  }
+}

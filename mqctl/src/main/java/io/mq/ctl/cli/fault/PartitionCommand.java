@@ -1,0 +1,36 @@
+package io.mq.ctl.cli.fault;
+
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.fault.Partition;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code mqctl partition}. */
+@Command(
+    name = "partition",
+    description = "Split the cluster into groups that cannot communicate",
+    footer = {
+      "  mqctl partition \"n1 n2 | n3 n4 n5\"",
+      "  mqctl partition \"minority | majority\"",
+      "  mqctl partition \"leader | rest\" --lease 30s"
+    })
+public final class PartitionCommand extends InjectingCommand {
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "GROUPS",
+      description = "Nodes or selectors, groups separated by |; rest means all other nodes")
+  List<String> groups;
+
+  @Override
+  protected ExitCode run() {
+    Cluster cluster = cluster();
+    List<NodeId> all = cluster.state().nodeIds();
+    String text = String.join(" ", groups);
+    Partition partition = Partition.parse(text, all, selectors(cluster)::resolve);
+    return inject(cluster.state(), partition.plan(lease.millis()), "Cut " + partition.describe());
+  }
+}

@@ -1,0 +1,20 @@
+package io.mq.ctl.cli.node;
+
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.NodesCommand;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code mqctl kill}. */
+@Command(
+    name = "kill",
+    description = "Kill nodes (SIGKILL), like a crash",
+    footer = {"  mqctl kill n2", "  mqctl kill leader n3"})
+public final class KillCommand extends NodesCommand {
+  @Override
+  protected ExitCode run(Cluster cluster, List<NodeId> selected) {
+    return report("Killed", selected, cluster.kill(selected));
+  }
+}

@@ -1,0 +1,45 @@
+package io.mq.ctl.cli.node;
+
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.NodesCommand;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.ProgramDisks;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+import java.util.OptionalLong;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code mqctl power-loss}. */
+@Command(
+    name = "power-loss",
+    description = {
+      "Kill nodes and discard the data they had not fsynced",
+      "",
+      "After kill, by contrast, the operating system still writes that data."
+    },
+    footer = {"  mqctl power-loss n2", "  mqctl power-loss all"})
+public final class PowerLossCommand extends NodesCommand {
+
+  @Option(
+      names = "--seed",
+      paramLabel = "NUMBER",
+      description = "Discard only a random part, for other programs than mqnode")
+  Long seed;
+
+  @Override
+  protected ExitCode run(Cluster cluster, List<NodeId> selected) {
+    if (cluster.state().program().isEmpty()) {
+      if (seed != null) {
+        throw ClusterException.usage("mqnode always discards all unsynced data; omit --seed.");
+      }
+      return report("Cut the power of", selected, cluster.losePower(selected));
+    }
+    OptionalLong part = seed == null ? OptionalLong.empty() : OptionalLong.of(seed);
+    var losses = new ProgramDisks(cluster).losePower(selected, part);
+    ExitCode result = report("Cut the power of", selected, List.copyOf(losses.keySet()));
+    losses.forEach((node, loss) -> note(loss.describe(node.toString())));
+    return result;
+  }
+}

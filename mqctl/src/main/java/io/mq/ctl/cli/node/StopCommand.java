@@ -1,0 +1,20 @@
+package io.mq.ctl.cli.node;
+
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.NodesCommand;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code mqctl stop}. */
+@Command(
+    name = "stop",
+    description = "Stop nodes gracefully (SIGTERM)",
+    footer = {"  mqctl stop n2", "  mqctl stop leader"})
+public final class StopCommand extends NodesCommand {
+  @Override
+  protected ExitCode run(Cluster cluster, List<NodeId> selected) {
+    return report("Stopped", selected, cluster.stop(selected, STOP_MILLIS, progress()));
+  }
+}

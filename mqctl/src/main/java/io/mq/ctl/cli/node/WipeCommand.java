@@ -1,0 +1,28 @@
+package io.mq.ctl.cli.node;
+
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.NodesCommand;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code mqctl wipe}. */
+@Command(
+    name = "wipe",
+    description = {
+      "Kill nodes and delete their data, like a dead disk",
+      "",
+      "Wiped nodes refuse to start because they no longer know their votes. Replace",
+      "them with mqctl node rejoin."
+    },
+    footer = "  mqctl wipe n3")
+public final class WipeCommand extends NodesCommand {
+  @Override
+  protected ExitCode run(Cluster cluster, List<NodeId> selected) {
+    confirm("Delete all data of " + names(selected) + "?");
+    cluster.wipe(selected, progress());
+    note("Wiped " + names(selected) + ".");
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,88 @@
+package io.mq.ctl.cli.observe;
+
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.output.Table;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.doctor.CheckResult;
+import io.mq.ctl.doctor.CheckResult.Level;
+import io.mq.ctl.doctor.Doctor;
+import io.mq.ctl.doctor.ProgramChecks;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.config.ConfigException;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code mqctl doctor}. */
+@Command(
+    name = "doctor",
+    description = {
+      "Check this machine and its clusters for problems",
+      "",
+      "Covers Java, the build, ports, disk speed and space, limits, secrets, stale",
+      "state, orphaned processes and active faults. Changes nothing. With -f, starts",
+      "the program of a cluster file instead, and shows how it answers and which",
+      "peers_dial fits. Exit code 1 if there is a problem."
+    },
+    footer = {"  mqctl doctor", "  mqctl doctor -f program.yaml"})
+public final class DoctorCommand extends BaseCommand {
+
+  @Option(
+      names = {"-f", "--file"},
+      paramLabel = "FILE",
+      description = "Check the program of this cluster file")
+  Path file;
+
+  @Override
+  protected ExitCode run() throws ConfigException {
+    List<CheckResult> results = file == null ? Doctor.run(context().environment()) : program();
+    if (isTable()) {
+      print(results);
+    } else {
+      Table table = new Table("check", "result", "found", "advice");
+      for (CheckResult each : results) {
+        String advice = each.advice().isEmpty() ? null : each.advice();
+        table.add(each.check(), each.level().word(), each.found(), advice);
+      }
+      printer().rows(table);
+    }
+    boolean problem = results.stream().anyMatch(each -> each.level() == Level.PROBLEM);
+    return problem ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  private List<CheckResult> program() throws ConfigException {
+    ClusterFile settings = new ClusterFileReader(this::warn).read(file);
+    OtherProgram program =
+        settings
+            .program()
+            .filter(other -> other.system().isEmpty())
+            .orElseThrow(
+                () ->
+                    ClusterException.usage(
+                        file + " names no program with the RRMQ API in its field command."));
+    return ProgramChecks.run(context().clusters(), settings, program);
+  }
+
+  /** Prints the advice on lines of its own, because sentences are too wide for a column. */
+  private void print(List<CheckResult> results) {
+    int checkWidth = results.stream().mapToInt(each -> each.check().length()).max().orElse(0);
+    int levelWidth = Level.PROBLEM.word().length();
+    for (CheckResult each : results) {
+      String level = each.level().word();
+      out()
+          .println(
+              style().state(level)
+                  + " ".repeat(levelWidth - level.length() + 2)
+                  + each.check()
+                  + " ".repeat(checkWidth - each.check().length() + 2)
+                  + each.found());
+      if (!each.advice().isEmpty()) {
+        out().println(" ".repeat(levelWidth + checkWidth + 4) + "-> " + each.advice());
+      }
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.mq.ctl.cli.observe;
+
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.explain.Diagnosis;
+import io.mq.ctl.fault.Faults;
+import io.mq.shared.json.Json;
+import picocli.CommandLine.Command;
+
+/** {@code mqctl explain}. */
+@Command(
+    name = "explain",
+    description = {
+      "Explain why the cluster can or cannot serve requests",
+      "",
+      "Shows which nodes respond, which can reach each other, active faults, and nodes",
+      "whose log is behind. Exit code 3 if no leader can commit."
+    },
+    footer = {"  mqctl explain", "  mqctl explain -o json"})
+public final class ExplainCommand extends BaseCommand {
+  @Override
+  protected ExitCode run() {
+    Cluster cluster = cluster();
+    Diagnosis diagnosis;
+    try (Faults faults = new Faults(cluster.state())) {
+      diagnosis = Diagnosis.of(cluster.health(), faults.list().succeeded());
+    }
+    if (isTable()) {
+      out().println(diagnosis.verdict());
+      diagnosis.reasons().forEach(reason -> out().println("- " + reason));
+    } else {
+      printer().record(Json.fields(diagnosis));
+    }
+    return diagnosis.serves() ? ExitCode.OK : ExitCode.UNREACHABLE;
+  }
+}

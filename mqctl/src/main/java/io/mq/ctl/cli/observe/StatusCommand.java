@@ -1,0 +1,102 @@
+package io.mq.ctl.cli.observe;
+
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.output.Table;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.shared.wire.AdminState;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import picocli.CommandLine.Command;
+
+/** {@code mqctl status}. */
+@Command(
+    name = "status",
+    description = {
+      "Show each node's process, role, term and log positions",
+      "",
+      "Exit code 3 if there is no leader."
+    },
+    footer = {"  mqctl status", "  mqctl status -o json", "  mqctl cluster status"})
+public final class StatusCommand extends BaseCommand {
+
+  @Override
+  protected ExitCode run() {
+    Cluster cluster = cluster();
+    ClusterHealth health = cluster.health();
+    printer().rows(table(health));
+    ClusterState saved = cluster.state();
+    saved.program().ifPresent(program -> noteProxies(Host.of(saved), program));
+    health.pendingUpgrade().ifPresent(this::note);
+    health.nodes().forEach(node -> node.diskFindings().forEach(this::note));
+    if (health.leader().isEmpty()) {
+      note("There is no leader.");
+      return ExitCode.UNREACHABLE;
+    }
+    return ExitCode.OK;
+  }
+
+  private void noteProxies(Host host, ProgramState program) {
+    note(
+        program
+            .process()
+            .filter(_ -> host.runsProxies(program))
+            .map(process -> "The proxies between the nodes are running, pid " + process.pid())
+            .orElse("The proxies between the nodes are down; mqctl cluster up starts them")
+            .concat("."));
+  }
+
+  public static Table table(ClusterHealth health) {
+    Table table =
+        new Table(
+            "node", "state", "role", "term", "commit", "applied", "last", "faults", "pid", "url");
+    for (NodeHealth node : health.nodes()) {
+      Optional<AdminState> state = node.state();
+      table.add(
+          node.id().toString(),
+          node.condition().word(),
+          role(node, health),
+          state.map(AdminState::term).orElse(null),
+          position(state, AdminState::commitIndex),
+          position(state, AdminState::appliedIndex),
+          position(state, AdminState::lastIndex),
+          state.map(known -> (long) known.faults()).orElse(null),
+          node.condition() == NodeHealth.Condition.DOWN
+              ? null
+              : node.node().process().map(ProcessIdentity::pid).orElse(null),
+          node.node().clientUrl());
+    }
+    return table;
+  }
+
+  /** Returns null for positions that other programs do not report. */
+  private static Long position(Optional<AdminState> state, ToLongFunction<AdminState> field) {
+    return state.map(field::applyAsLong).filter(index -> index >= 0).orElse(null);
+  }
+
+  /** Distinguishes followers with and without a vote, as the leader sees them if there is one. */
+  private static String role(NodeHealth node, ClusterHealth health) {
+    if (!node.role().equals("follower")) {
+      return node.role();
+    }
+    String membership = node.state().map(AdminState::membership).orElse("voter");
+    String suffrage =
+        health
+            .leader()
+            .flatMap(NodeHealth::state)
+            .filter(leader -> !leader.members().isEmpty()) // Other programs report no members.
+            .map(leader -> leader.suffrage(node.id().toString()))
+            .orElse(membership);
+    return switch (suffrage) {
+      case "learner" -> "learner";
+      case "none" -> membership.equals("removed") ? "removed" : "joining";
+      default -> "follower";
+    };
+  }
+}

@@ -1,0 +1,235 @@
+package io.mq.ctl.cli.output;
+
+import io.mq.shared.json.Json;
+import io.mq.shared.json.Yaml;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Prints results on stdout in one of the formats of {@code --output}. */
+public abstract class Printer {
+
+  final PrintWriter out;
+  final Style style;
+
+  private Printer(PrintWriter out, Style style) {
+    this.out = out;
+    this.style = style;
+  }
+
+  /** The formats of {@code --output}. */
+  public enum Format {
+    TABLE,
+    JSON,
+    YAML,
+    TSV;
+
+    public Printer printer(PrintWriter out, Style style) {
+      return switch (this) {
+        case TABLE -> new TablePrinter(out, style);
+        case JSON -> new DocumentPrinter(out, style, false);
+        case YAML -> new DocumentPrinter(out, style, true);
+        case TSV -> new TsvPrinter(out, style);
+      };
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Prints a list of objects. */
+  public abstract void rows(Table table);
+
+  /** Prints one object. */
+  public abstract void record(Map<String, Object> record);
+
+  /** Prints one of several objects with the same fields that are not all known yet. */
+  public abstract void item(Map<String, Object> item);
+
+  /** Prints texts such as messages, unescaped if the format allows it. */
+  public abstract void texts(String field, List<String> texts);
+
+  /** Aligned columns for people. */
+  private static final class TablePrinter extends Printer {
+
+    private static final String GAP = "  ";
+
+    TablePrinter(PrintWriter out, Style style) {
+      super(out, style);
+    }
+
+    @Override
+    public void rows(Table table) {
+      int[] widths = new int[table.columns().size()];
+      List<List<String>> lines = new ArrayList<>();
+      lines.add(table.columns().stream().map(TablePrinter::heading).toList());
+      table.rows().forEach(row -> lines.add(row.stream().map(this::text).toList()));
+      for (List<String> line : lines) {
+        for (int i = 0; i < widths.length; i++) {
+          widths[i] = Math.max(widths[i], line.get(i).length());
+        }
+      }
+      for (int row = 0; row < lines.size(); row++) {
+        StringBuilder line = new StringBuilder();
+        for (int i = 0; i < widths.length; i++) {
+          String cell = lines.get(row).get(i);
+          boolean number = row > 0 && table.rows().get(row - 1).get(i) instanceof Number;
+          String padding = " ".repeat(widths[i] - cell.length());
+          String colored = row == 0 ? style.heading(cell) : style.state(cell);
+          line.append(i == 0 ? "" : GAP).append(number ? padding + colored : colored + padding);
+        }
+        out.println(line.toString().stripTrailing());
+      }
+    }
+
+    @Override
+    public void record(Map<String, Object> record) {
+      int width = record.keySet().stream().mapToInt(String::length).max().orElse(0);
+      record.forEach(
+          (name, value) ->
+              out.println(heading(name) + " ".repeat(width - name.length()) + GAP + text(value)));
+    }
+
+    @Override
+    public void item(Map<String, Object> item) {
+      out.println(
+          String.join(GAP, item.values().stream().map(this::text).toList()).stripTrailing());
+    }
+
+    @Override
+    public void texts(String field, List<String> texts) {
+      texts.forEach(text -> out.println(style.text(text)));
+    }
+
+    private static String heading(String column) {
+      return column.toUpperCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    private String text(Object value) {
+      return style.text(cell(value));
+    }
+
+    private static String cell(Object value) {
+      // Not a switch over types, because its bootstrap would slow down quick commands.
+      if (value == null) {
+        return "-";
+      }
+      if (value instanceof Boolean truth) {
+        return truth ? "yes" : "no";
+      }
+      if (value instanceof Double number) {
+        return String.format(Locale.ROOT, "%.3f", number);
+      }
+      if (value instanceof List<?> list) {
+        return String.join(" ", list.stream().map(String::valueOf).toList());
+      }
+      return value.toString();
+    }
+  }
+
+  /** JSON on one line, or YAML. */
+  private static final class DocumentPrinter extends Printer {
+
+    private final boolean yaml;
+
+    DocumentPrinter(PrintWriter out, Style style, boolean yaml) {
+      super(out, style);
+      this.yaml = yaml;
+    }
+
+    @Override
+    public void rows(Table table) {
+      print(table.objects());
+    }
+
+    @Override
+    public void record(Map<String, Object> record) {
+      print(record);
+    }
+
+    @Override
+    public void item(Map<String, Object> item) {
+      if (yaml) {
+        out.println("---");
+      }
+      print(item);
+    }
+
+    @Override
+    public void texts(String field, List<String> texts) {
+      print(Map.of(field, texts));
+    }
+
+    private void print(Object value) {
+      out.print(style.text(yaml ? Yaml.write(value) : Json.write(value) + "\n"));
+    }
+  }
+
+  /**
+   * Tab-separated values with a header. Tabs, line breaks and backslashes in values are escaped as
+   * {@code \t}, {@code \n}, {@code \r} and {@code \\}. Unknown values are empty, lists are
+   * separated by commas.
+   */
+  private static final class TsvPrinter extends Printer {
+
+    private boolean headerPrinted;
+
+    TsvPrinter(PrintWriter out, Style style) {
+      super(out, style);
+    }
+
+    @Override
+    public void rows(Table table) {
+      line(table.columns());
+      table.rows().forEach(this::line);
+    }
+
+    @Override
+    public void record(Map<String, Object> record) {
+      line(record.keySet());
+      line(record.values());
+    }
+
+    @Override
+    public void item(Map<String, Object> item) {
+      if (!headerPrinted) {
+        line(item.keySet());
+        headerPrinted = true;
+      }
+      line(item.values());
+    }
+
+    @Override
+    public void texts(String field, List<String> texts) {
+      line(List.of(field));
+      texts.forEach(text -> line(List.of(text)));
+    }
+
+    private void line(Collection<?> values) {
+      String line = values.stream().map(TsvPrinter::cell).collect(Collectors.joining("\t"));
+      out.println(style.text(line));
+    }
+
+    private static String cell(Object value) {
+      return switch (value) {
+        case null -> "";
+        case Map<?, ?> map -> escape(Json.write(map));
+        case List<?> list -> list.stream().map(TsvPrinter::cell).collect(Collectors.joining(","));
+        default -> escape(value.toString());
+      };
+    }
+
+    private static String escape(String text) {
+      return text.replace("\\", "\\\\")
+          .replace("\t", "\\t")
+          .replace("\n", "\\n")
+          .replace("\r", "\\r");
+    }
+  }
+}

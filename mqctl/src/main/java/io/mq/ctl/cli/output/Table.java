@@ -1,0 +1,49 @@
+package io.mq.ctl.cli.output;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Rows with named columns. Scripts depend on the names, so they must not change. */
+public final class Table {
+
+  private final List<String> columns;
+  private final List<List<Object>> rows = new ArrayList<>();
+
+  public Table(String... columns) {
+    this.columns = List.of(columns);
+  }
+
+  /** Adds a row with one value, possibly null, for each column. */
+  public Table add(Object... values) {
+    if (values.length != columns.size()) {
+      throw new IllegalArgumentException(values.length + " values for " + columns);
+    }
+    rows.add(Collections.unmodifiableList(Arrays.asList(values)));
+    return this;
+  }
+
+  List<String> columns() {
+    return columns;
+  }
+
+  List<List<Object>> rows() {
+    return rows;
+  }
+
+  /** Returns each row as a map from column to value. */
+  public List<Map<String, Object>> objects() {
+    List<Map<String, Object>> objects = new ArrayList<>();
+    for (List<Object> row : rows) {
+      Map<String, Object> object = new LinkedHashMap<>();
+      for (int i = 0; i < row.size(); i++) {
+        object.put(columns.get(i), row.get(i));
+      }
+      objects.add(object);
+    }
+    return objects;
+  }
+}

@@ -1,0 +1,45 @@
+package io.mq.ctl.cli.output;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Whether stdin, stdout and stderr are terminals. */
+public record Terminals(boolean in, boolean out, boolean err) {
+
+  public static final Terminals NONE = new Terminals(false, false, false);
+
+  private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
+
+  /** Detects terminals without loading a terminal library, which would be slow. */
+  public static Terminals detect() {
+    return Files.exists(DESCRIPTORS)
+        ? new Terminals(isTerminal(0), isTerminal(1), isTerminal(2))
+        : askShell(new ProcessBuilder().inheritIO());
+  }
+
+  /** Java itself only tells whether both stdin and stdout are terminals. */
+  static Terminals askShell(ProcessBuilder streams) {
+    String script =
+        "s=0; for d in 2 1 0; do s=$((s * 2)); [ -t $d ] && s=$((s + 1)); done; exit $((s + 64))";
+    try {
+      int bits = streams.command("/bin/sh", "-c", script).start().onExit().join().exitValue() - 64;
+      return bits >> 3 == 0
+          ? new Terminals((bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0)
+          : NONE;
+    } catch (IOException e) {
+      return NONE;
+    }
+  }
+
+  private static boolean isTerminal(int descriptor) {
+    try {
+      String target = Files.readSymbolicLink(DESCRIPTORS.resolve("" + descriptor)).toString();
+      return target.startsWith("/dev/pts/")
+          || target.startsWith("/dev/tty")
+          || target.equals("/dev/console");
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.mq.ctl.cli.queue;
+
+import io.mq.ctl.bench.BenchPlan;
+import io.mq.shared.client.MqSession;
+import picocli.CommandLine.Command;
+
+/** {@code mqctl bench put}. */
+@Command(
+    name = "put",
+    description = "Put messages as fast as the cluster acknowledges them",
+    footer = "  mqctl bench put -c 64 -d 10s --size 100")
+final class BenchPutCommand extends BenchmarkCommand {
+
+  BenchPutCommand() {
+    super(BenchPlan.Operation.PUT);
+  }
+
+  @Override
+  void prepare(MqSession session) {
+    createTopic(session);
+  }
+}

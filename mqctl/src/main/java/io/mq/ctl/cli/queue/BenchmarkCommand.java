@@ -1,0 +1,195 @@
+package io.mq.ctl.cli.queue;
+
+import io.mq.ctl.bench.BenchClient;
+import io.mq.ctl.bench.BenchPlan;
+import io.mq.ctl.bench.BenchResult;
+import io.mq.ctl.bench.BenchRun;
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.RequestException;
+import io.mq.ctl.cli.base.ShutdownGuard;
+import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
+import io.mq.shared.client.ClientSettings;
+import io.mq.shared.client.MqClient;
+import io.mq.shared.client.MqSession;
+import io.mq.shared.client.Outcome;
+import io.mq.shared.json.Json;
+import io.mq.shared.wire.ErrorCode;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** Base class of the measurements. */
+abstract class BenchmarkCommand extends BaseCommand {
+
+  private static final int PREPARE_MILLIS = 60_000;
+  private static final int MAX_CLIENTS = 10_000;
+
+  @Option(
+      names = {"-c", "--clients"},
+      paramLabel = "N",
+      description = "Number of concurrent requests (default: 1)")
+  int clients = 1;
+
+  @Option(
+      names = {"-d", "--duration"},
+      paramLabel = "TIME",
+      description = "Duration of the measurement (default: 10s)")
+  TimeSpan duration = TimeSpan.parse("10s");
+
+  @Option(
+      names = "--warmup",
+      paramLabel = "TIME",
+      description = "Duration of the warm-up before it (default: 2s)")
+  TimeSpan warmup = TimeSpan.parse("2s");
+
+  @Option(
+      names = "--size",
+      paramLabel = "BYTES",
+      description = "Size of each message (default: 100)")
+  int size = 100;
+
+  @Option(names = "--batch", paramLabel = "K", description = "Messages per request (default: 1)")
+  int batch = 1;
+
+  @Option(
+      names = "--topic",
+      paramLabel = "TOPIC",
+      description = "Topic to use and keep (default: a temporary one)")
+  String topic;
+
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      split = ",",
+      description = "Client URLs of the nodes, if mqctl did not start the cluster")
+  List<String> urls;
+
+  private final BenchPlan.Operation operation;
+
+  BenchmarkCommand(BenchPlan.Operation operation) {
+    this.operation = operation;
+  }
+
+  /** Prepares the topic for the measurement. */
+  abstract void prepare(MqSession session);
+
+  @Override
+  protected final ExitCode run() throws InterruptedException {
+    boolean temporaryTopic = topic == null;
+    if (temporaryTopic) {
+      topic = "bench-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
+    }
+    BenchPlan plan = plan();
+    Optional<ClusterState> cluster =
+        urls != null ? Optional.empty() : Optional.of(cluster().state());
+    ClientSettings settings =
+        cluster
+            .map(ClusterState::clientSettings)
+            .orElse(ClientSettings.DEFAULT)
+            .withMaxIdleConnections(plan.clients());
+    BenchResult result;
+    try (ShutdownGuard _ = new ShutdownGuard();
+        MqClient client =
+            new MqClient(cluster.map(Context::urlsRunningFirst).orElse(urls), settings)) {
+      try {
+        prepare(patientSession(client));
+        result = new BenchRun(plan, this::print).run(() -> new BenchClient(plan, client.session()));
+      } finally {
+        if (temporaryTopic) {
+          Threads.finish(() -> deleteTopic(patientSession(client)));
+        }
+      }
+    }
+    printer().record(record(result));
+    if (result.ranEmpty()) {
+      note("The topic was empty before the end; use a larger --prefill.");
+    }
+    if (!result.lastProblem().isEmpty()) {
+      note("Some requests failed, the last one with: " + result.lastProblem() + ".");
+    }
+    return result.operations() == 0 ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  /** Returns a session for the steps before and after the measurement. */
+  private static MqSession patientSession(MqClient client) {
+    MqSession session = client.session();
+    session.setDeadlineMillis(PREPARE_MILLIS);
+    return session;
+  }
+
+  private BenchPlan plan() {
+    requireRange("-c", clients, 1, MAX_CLIENTS);
+    try {
+      return new BenchPlan(
+          operation,
+          topic,
+          clients,
+          Duration.ofMillis(warmup.millis()),
+          Duration.ofMillis(duration.millis()),
+          size,
+          batch);
+    } catch (IllegalArgumentException e) {
+      throw ClusterException.usage(e.getMessage() + ".");
+    }
+  }
+
+  final void createTopic(MqSession session) {
+    Outcome<Boolean> created = session.createTopic(topic);
+    boolean exists =
+        created instanceof Outcome.Refused<Boolean>(ErrorCode code, String _)
+            && code == ErrorCode.TOPIC_EXISTS;
+    if (!exists) {
+      RequestException.require(created);
+    }
+  }
+
+  private void deleteTopic(MqSession session) {
+    Outcome<Boolean> deleted = session.deleteTopic(topic);
+    if (!(deleted instanceof Outcome.Done<Boolean>)) {
+      warn("could not delete topic " + topic + ": " + deleted.detail() + ".");
+    }
+  }
+
+  private void print(BenchRun.Progress progress) {
+    note(
+        String.format(
+            Locale.ROOT,
+            "%5.1f s  %8.0f messages/s  p50 %7d us  p99 %7d us%s%s",
+            progress.elapsedSeconds(),
+            progress.messagesPerSecond(),
+            progress.p50Micros(),
+            progress.p99Micros(),
+            progress.refused() + progress.unknown() == 0
+                ? ""
+                : "  refused " + progress.refused() + ", unknown " + progress.unknown(),
+            progress.warmingUp() ? "  (warm-up)" : ""));
+  }
+
+  private static Map<String, Object> record(BenchResult result) {
+    Map<String, Object> record = new LinkedHashMap<>();
+    record.put("operation", result.plan().operation().toString());
+    record.put("topic", result.plan().topic());
+    record.put("clients", result.plan().clients());
+    record.put("batch", result.plan().batch());
+    record.put("message_bytes", result.plan().sizeBytes());
+    record.put("seconds", result.seconds());
+    record.put("requests", result.operations());
+    record.put("messages", result.messages());
+    record.put("requests_per_s", result.operationsPerSecond());
+    record.put("messages_per_s", result.messagesPerSecond());
+    Json.fields(result.latencyMicros()).forEach((name, micros) -> record.put(name + "_us", micros));
+    record.put("refused", result.refused());
+    record.put("unknown", result.unknown());
+    record.put("ran_empty", result.ranEmpty());
+    return record;
+  }
+}

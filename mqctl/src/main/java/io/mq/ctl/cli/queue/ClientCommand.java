@@ -1,0 +1,54 @@
+package io.mq.ctl.cli.queue;
+
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.state.NodeKind;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.client.ClientSettings;
+import io.mq.shared.client.MqClient;
+import io.mq.shared.client.MqSession;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** Base class of commands that use the client API. */
+abstract class ClientCommand extends BaseCommand {
+
+  @Option(names = "--timeout", paramLabel = "TIME", description = "Timeout (default: 10s)")
+  TimeSpan timeout = TimeSpan.parse("10s");
+
+  @Option(
+      names = "--node",
+      paramLabel = "NODE",
+      description = "Send requests only to this node and follow no redirects")
+  String node;
+
+  abstract ExitCode run(MqSession session) throws Exception;
+
+  @Override
+  protected final ExitCode run() throws Exception {
+    int deadlineMillis = (int) timeout.millis();
+    Cluster cluster = cluster();
+    if (cluster.state().kind() instanceof NodeKind.WithClient) {
+      throw ClusterException.usage(
+          "the nodes do not speak mqnode's API; mqctl chaos run --workload uses them through their"
+              + " client program.");
+    }
+    if (node == null) {
+      MqSession session = context().session(cluster);
+      session.setDeadlineMillis(deadlineMillis);
+      return run(session);
+    }
+    String url = cluster.state().node(selectOne(cluster, node)).clientUrl();
+    // There is no other node to try before the deadline.
+    ClientSettings settings =
+        ClientSettings.DEFAULT
+            .withoutRedirects()
+            .withTryTimeoutMillis(deadlineMillis)
+            .withDeadlineMillis(deadlineMillis);
+    try (MqClient client = new MqClient(List.of(url), settings)) {
+      return run(client.session());
+    }
+  }
+}

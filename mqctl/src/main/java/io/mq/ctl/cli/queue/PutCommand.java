@@ -1,0 +1,156 @@
+package io.mq.ctl.cli.queue;
+
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.RequestException;
+import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.script.Utf8Lines;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.client.MqSession;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code mqctl put}. */
+@Command(
+    name = "put",
+    description = {
+      "Append messages to a topic, each exactly once",
+      "",
+      "Succeeds once the messages are on the disks of a majority."
+    },
+    footer = {
+      "  mqctl put orders hello",
+      "  seq 100 | mqctl put orders -        one message per line",
+      "  mqctl put orders hello --delay 5m --attribute color=blue"
+    })
+public final class PutCommand extends ClientCommand {
+
+  private static final String STDIN = "-";
+
+  /** Limits of a request, well below what a node accepts. */
+  private static final int BATCH = 256;
+
+  private static final int BATCH_CHARS = 64 << 10;
+
+  @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic")
+  String topic;
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "MESSAGE",
+      description = "Messages; a single - reads one message per line from stdin")
+  List<String> messages;
+
+  @Option(
+      names = "--delay",
+      paramLabel = "TIME",
+      description = "Deliver the messages after this time (default: that of the topic)")
+  TimeSpan delay;
+
+  @Option(names = "--group", paramLabel = "NAME", description = "Group of the messages")
+  String group;
+
+  @Option(names = "--id", paramLabel = "ID", description = "Deduplication id, for a single message")
+  String id;
+
+  @Option(
+      names = "--attribute",
+      paramLabel = "NAME=VALUE",
+      description = "Attribute of the messages; may be repeated")
+  List<String> attributes;
+
+  @Option(names = "--literal", description = "Put a single - as that text instead of reading stdin")
+  boolean literal;
+
+  private long count;
+
+  @Override
+  ExitCode run(MqSession session) throws IOException {
+    boolean readsStdin = !literal && messages.equals(List.of(STDIN));
+    if (id != null && (messages.size() > 1 || readsStdin)) {
+      throw ClusterException.usage("--id requires a single message.");
+    }
+    count = 0;
+    try {
+      if (readsStdin) {
+        putLines(session);
+      } else {
+        put(session, messages);
+      }
+    } catch (RequestException | IOException e) {
+      if (count > 0) {
+        warn("put " + count(count, "message") + " before the failure.");
+      }
+      throw e;
+    }
+    if (isTable()) {
+      note("Put " + count(count, "message") + ".");
+    } else {
+      Map<String, Object> record = new LinkedHashMap<>();
+      record.put("topic", topic);
+      record.put("count", count);
+      printer().record(record);
+    }
+    return ExitCode.OK;
+  }
+
+  /** Puts lines that arrive together in one request. */
+  private void putLines(MqSession session) throws IOException {
+    Utf8Lines in = new Utf8Lines(context().in(), "stdin");
+    List<String> lines = new ArrayList<>();
+    int chars = 0;
+    try {
+      for (Optional<String> line = in.next(); line.isPresent(); line = in.next()) {
+        lines.add(line.get());
+        chars += line.get().length();
+        if (lines.size() == BATCH || chars >= BATCH_CHARS || !in.isReady()) {
+          put(session, lines);
+          lines.clear();
+          chars = 0;
+        }
+      }
+    } catch (Utf8Lines.InvalidLineException e) {
+      put(session, lines); // So that the user can continue at the line that the error names.
+      throw e;
+    }
+    put(session, lines);
+  }
+
+  /** Splits at the first equals sign. Picocli would give quotes a meaning. */
+  private Map<String, String> attributes() {
+    Map<String, String> split = new LinkedHashMap<>();
+    for (String attribute : attributes) {
+      int equals = attribute.indexOf('=');
+      if (equals < 0) {
+        throw ClusterException.usage("--attribute must be NAME=VALUE; got " + attribute + ".");
+      }
+      split.put(attribute.substring(0, equals), attribute.substring(equals + 1));
+    }
+    return split;
+  }
+
+  private void put(MqSession session, List<String> batch) {
+    Map<String, Object> options = new LinkedHashMap<>();
+    options.put("delayMillis", delay == null ? null : delay.millis());
+    options.put("group", group);
+    options.put("deduplicationId", id);
+    options.put("attributes", attributes == null ? null : attributes());
+    options.values().removeIf(value -> value == null);
+    if (batch.size() > 1 && options.isEmpty() && cluster().state().kind().isMqnode()) {
+      RequestException.require(topic, session.putAll(topic, batch));
+      count += batch.size();
+      return;
+    }
+    for (String message : batch) {
+      RequestException.require(topic, session.put(topic, message, options));
+      count++;
+    }
+  }
+}

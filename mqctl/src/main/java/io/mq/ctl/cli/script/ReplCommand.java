@@ -1,0 +1,102 @@
+package io.mq.ctl.cli.script;
+
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.Commands;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.complete.Completions;
+import io.mq.ctl.complete.LiveValues;
+import io.mq.ctl.complete.LiveValues.Snapshot;
+import io.mq.ctl.script.CommandRunner;
+import io.mq.ctl.script.Interpreter;
+import io.mq.ctl.script.LineReader;
+import io.mq.ctl.script.TextLines;
+import io.mq.ctl.shell.Shell;
+import io.mq.ctl.shell.TerminalLines;
+import io.mq.ctl.shell.TerminalLines.Prompt;
+import io.mq.ctl.shell.Tty;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+
+/** {@code mqctl repl}. */
+@Command(
+    name = "repl",
+    description = {
+      "Open a shell for mqctl commands",
+      "",
+      "On a terminal, Tab completes commands, nodes and topics, Ctrl-C cancels the",
+      "running command, and Ctrl-D or exit leaves the shell. Also reads commands from a",
+      "pipe; the exit code is then that of the last command that failed."
+    },
+    footer = {"  mqctl repl", "  echo 'put orders hello' | mqctl repl"})
+public final class ReplCommand extends BaseCommand {
+
+  @Override
+  protected ExitCode run() throws IOException {
+    passOptionsOn();
+    Commands commands = commands(context());
+    if (context().terminals().in()) {
+      runOnTerminal(commands);
+      return ExitCode.OK;
+    }
+    try (LineReader lines = new TextLines(context().in(), "")) {
+      return ExitCode.of(run(commands, lines));
+    }
+  }
+
+  private void runOnTerminal(Commands commands) throws IOException {
+    try (LiveValues live = new LiveValues(context().clusters(), context()::cluster)) {
+      TerminalLines.Settings settings =
+          new TerminalLines.Settings(
+              new Completions(commands.model(), live),
+              () -> prompt(live.snapshot()),
+              context().clusters().home().historyFile(),
+              style().colored());
+      try (Tty tty = Tty.open();
+          TerminalLines lines = new TerminalLines(tty, settings)) {
+        live.onChange(lines::redraw);
+        context().setTty(tty);
+        context().setPrompt(lines::ask);
+        run(new Refreshing(commands, live), lines);
+      }
+    }
+  }
+
+  private int run(CommandRunner runner, LineReader lines) throws IOException {
+    try (Interpreter interpreter = new Interpreter(runner, out(), err())) {
+      return new Shell(interpreter, err()).run(lines);
+    }
+  }
+
+  private static Prompt prompt(Snapshot snapshot) {
+    if (snapshot.cluster().isEmpty()) {
+      return new Prompt("mqctl", false);
+    }
+    String name = "mqctl " + snapshot.cluster().get();
+    if (!snapshot.running()) {
+      return new Prompt(name + " (down)", true);
+    }
+    return snapshot
+        .leader()
+        .map(leader -> new Prompt(name + " (" + leader.node() + ", t" + leader.term() + ")", false))
+        .orElseGet(() -> new Prompt(name + " (no leader)", true));
+  }
+
+  /** Refreshes the prompt after each command. */
+  private record Refreshing(CommandRunner commands, LiveValues live) implements CommandRunner {
+
+    @Override
+    public int run(List<String> words, PrintWriter out, PrintWriter err) {
+      int status = commands.run(words, out, err);
+      live.refresh();
+      return status;
+    }
+
+    @Override
+    public Optional<CommandRunner> forBackground() {
+      return commands.forBackground();
+    }
+  }
+}

@@ -1,0 +1,289 @@
+package io.mq.ctl.cluster.admin;
+
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.shared.backup.BackupWriter;
+import io.mq.shared.client.Http;
+import io.mq.shared.client.HttpRequest;
+import io.mq.shared.client.HttpResponse;
+import io.mq.shared.client.NoResponseException;
+import io.mq.shared.fault.FaultJson;
+import io.mq.shared.fault.FaultJson.Renewal;
+import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.fault.FaultView;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.journal.JournalEvent.Cell;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.AdminState;
+import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.ErrorCode.RetryRule;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Client of the admin API that nodes serve on their peer ports. Thread-safe. */
+public final class AdminClient implements AutoCloseable {
+
+  private static final int CONNECT_TIMEOUT_MILLIS = 300;
+
+  /** For reads, which are repeated, and for renewals, which must not delay each other. */
+  private static final int TIMEOUT_MILLIS = 1_000;
+
+  /** For changes, which should succeed even if the machine is busy. */
+  private static final int ACT_TIMEOUT_MILLIS = 5_000;
+
+  /** For membership changes: longer than a leader waits for a majority. */
+  private static final int CHANGE_TIMEOUT_MILLIS = 7_000;
+
+  /** Ends a backup if no byte arrives for so long. */
+  private static final int BACKUP_IDLE_MILLIS = 15_000;
+
+  private static final int MAX_IDLE_CONNECTIONS = 16;
+
+  /** A node has answered a request with an error. */
+  public static final class RefusedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private final int status;
+    private final Optional<ErrorCode> code;
+    private final String detail;
+
+    private RefusedException(HttpResponse answer) {
+      super(
+          "answered "
+              + answer.status()
+              + (answer.detail().isEmpty() ? "" : ": " + answer.detail()));
+      this.status = answer.status();
+      this.code =
+          Stream.of(ErrorCode.values())
+              .filter(known -> answer.errorCode().equals(Optional.of(known.name())))
+              .findFirst();
+      this.detail = answer.detail();
+    }
+
+    /** Returns the node's error message, or an empty string. */
+    public String detail() {
+      return detail;
+    }
+
+    /** Returns true if the same request may succeed later. */
+    public boolean isRetryable() {
+      return code.filter(known -> known.retryRule() != RetryRule.NEVER).isPresent();
+    }
+  }
+
+  private final Http http = new Http(CONNECT_TIMEOUT_MILLIS, MAX_IDLE_CONNECTIONS);
+  private final String token;
+  private final Host host;
+
+  /** Creates a client that authenticates with the cluster's admin token. */
+  public AdminClient(ClusterState cluster) {
+    this(cluster.adminToken(), Host.of(cluster));
+  }
+
+  /** Creates a client with any token, which asks the host whether a node is paused. */
+  public AdminClient(String token, Host host) {
+    this.token = token;
+    this.host = host;
+  }
+
+  /**
+   * Returns the state of a node.
+   *
+   * @throws IOException if it does not answer; the message continues a sentence about the node, as
+   *     in all methods of this class
+   */
+  public AdminState state(NodeRecord node) throws IOException {
+    JsonObject state = send(node, HttpRequest.of("GET", "/admin/state"));
+    var _ = state.text("role"); // Fails if something else answers.
+    return state.as(AdminState.class);
+  }
+
+  /**
+   * Some log entries of a node.
+   *
+   * @param after the index before the first of them
+   */
+  public record LogExcerpt(long after, List<Cell> entries) {}
+
+  /** Returns up to {@code max} log entries after an index, except for compacted ones. */
+  public LogExcerpt log(NodeRecord node, long after, int max) throws IOException {
+    String path = "/admin/log?after=" + after + "&max=" + max;
+    JsonObject json = send(node, HttpRequest.of("GET", path));
+    List<Cell> cells = new ArrayList<>();
+    for (JsonObject entry : json.objects("entries")) {
+      cells.add(entry.as(Cell.class));
+    }
+    return new LogExcerpt(json.number("after"), cells);
+  }
+
+  /** Returns the active faults of a node. */
+  public List<FaultView> faults(NodeRecord node) throws IOException {
+    return FaultJson.readAnswer(send(node, HttpRequest.of("GET", "/admin/faults")));
+  }
+
+  /** Injects faults into a node, all or none. */
+  public List<FaultView> addFaults(NodeRecord node, List<FaultSpec> faults) throws IOException {
+    String body = FaultJson.request(faults);
+    return FaultJson.readAnswer(act(node, HttpRequest.json("PUT", "/admin/faults", body)));
+  }
+
+  /** Renews the leases of faults, and returns those that were still active. */
+  public List<FaultView> renewFaults(NodeRecord node, Renewal renewal) throws IOException {
+    String body = FaultJson.renewal(renewal);
+    return FaultJson.readAnswer(send(node, HttpRequest.json("POST", "/admin/faults", body)));
+  }
+
+  /** Clears all faults of a node and returns them. */
+  public List<FaultView> clearFaults(NodeRecord node) throws IOException {
+    return FaultJson.readAnswer(act(node, HttpRequest.of("DELETE", "/admin/faults")));
+  }
+
+  /** Clears one fault of a node and returns it, or an empty list if it was no longer active. */
+  public List<FaultView> clearFault(NodeRecord node, String id) throws IOException {
+    try {
+      return FaultJson.readAnswer(act(node, HttpRequest.of("DELETE", "/admin/faults?id=" + id)));
+    } catch (RefusedException e) {
+      if (e.status != 404) {
+        throw e;
+      }
+      return List.of();
+    }
+  }
+
+  /**
+   * Asks the leader to transfer leadership.
+   *
+   * @param target the next leader; empty lets the leader choose
+   * @return the node to which leadership is being transferred
+   */
+  public NodeId transfer(NodeRecord leader, Optional<NodeId> target) throws IOException {
+    Map<String, Object> body = new LinkedHashMap<>();
+    target.ifPresent(node -> body.put("target", node.toString()));
+    String next =
+        act(leader, HttpRequest.json("POST", "/admin/transfer", Json.write(body))).text("target");
+    return NodeId.parse(next)
+        .orElseThrow(() -> new IOException("answered with an unknown node \"" + next + "\""));
+  }
+
+  /** Makes a node start an election after a delay. */
+  public void startElection(NodeRecord node, long afterMillis) throws IOException {
+    String body = Json.write(Map.of("afterMillis", afterMillis));
+    act(node, HttpRequest.json("POST", "/admin/election", body));
+  }
+
+  /** Simulates a power loss of a node. Fails only if the node refuses. */
+  public void losePower(NodeRecord node) throws IOException {
+    try {
+      exchange(node, HttpRequest.of("POST", "/admin/power-loss"), TIMEOUT_MILLIS);
+    } catch (NoResponseException e) {
+      // A node that has lost its power does not answer.
+    }
+  }
+
+  /** Lets a node leave the port that all nodes share, because it is about to be paused. */
+  public void preparePause(NodeRecord node) throws IOException {
+    send(node, HttpRequest.of("POST", "/admin/pause"));
+  }
+
+  /** Asks the leader to add nodes as learners. */
+  public void addLearners(NodeRecord leader, List<NodeRecord> nodes) throws IOException {
+    List<Map<String, Object>> list = new ArrayList<>();
+    for (NodeRecord node : nodes) {
+      Map<String, Object> json = new LinkedHashMap<>();
+      json.put("node", node.id().toString());
+      json.put("clientUrl", node.clientUrl());
+      json.put("peerUrl", node.adminUrl());
+      list.add(json);
+    }
+    changeMembers(leader, "add", list);
+  }
+
+  /** Asks the leader to promote learners to voters. */
+  public void promote(NodeRecord leader, List<NodeId> nodes) throws IOException {
+    changeMembers(leader, "promote", names(nodes));
+  }
+
+  /** Asks the leader to remove members. */
+  public void removeMembers(NodeRecord leader, List<NodeId> nodes) throws IOException {
+    changeMembers(leader, "remove", names(nodes));
+  }
+
+  private static List<String> names(List<NodeId> nodes) {
+    return nodes.stream().map(NodeId::toString).toList();
+  }
+
+  private void changeMembers(NodeRecord leader, String action, List<?> nodes) throws IOException {
+    HttpRequest call =
+        HttpRequest.json("POST", "/admin/members", Json.write(Map.of(action, nodes)));
+    send(leader, call, CHANGE_TIMEOUT_MILLIS);
+  }
+
+  /** Passes a backup of all queues to {@code reader} while the leader sends it. */
+  public <T> T backup(NodeRecord leader, Http.BodyReader<T> reader) throws IOException {
+    HttpRequest call =
+        HttpRequest.of("GET", "/admin/backup?version=" + BackupWriter.NEWEST_VERSION)
+            .with("Authorization", "Bearer " + token);
+    return http.receive(leader.adminUrl(), call, BACKUP_IDLE_MILLIS, reader, AdminClient::refusal);
+  }
+
+  /** Returns true if the node serves linearizable reads, or runs another program. */
+  public boolean servesReads(NodeRecord node) {
+    if (node.proxiedAdminUrl().isPresent()) {
+      return true;
+    }
+    try {
+      return http.send(node.clientUrl(), HttpRequest.of("GET", "/topic"), TIMEOUT_MILLIS).status()
+          == 200;
+    } catch (NoResponseException e) {
+      return false;
+    }
+  }
+
+  private JsonObject act(NodeRecord node, HttpRequest call) throws IOException {
+    return send(node, call, ACT_TIMEOUT_MILLIS);
+  }
+
+  private JsonObject send(NodeRecord node, HttpRequest call) throws IOException {
+    return send(node, call, TIMEOUT_MILLIS);
+  }
+
+  private JsonObject send(NodeRecord node, HttpRequest call, int timeoutMillis) throws IOException {
+    if (isPaused(node)) {
+      throw new IOException("paused");
+    }
+    return exchange(node, call, timeoutMillis);
+  }
+
+  private boolean isPaused(NodeRecord node) {
+    return node.proxiedAdminUrl().isEmpty() && host.state(node) == RunState.PAUSED;
+  }
+
+  private JsonObject exchange(NodeRecord node, HttpRequest call, int timeoutMillis)
+      throws IOException {
+    HttpResponse answer =
+        http.send(node.adminUrl(), call.with("Authorization", "Bearer " + token), timeoutMillis);
+    if (!answer.isSuccess()) {
+      throw refusal(answer);
+    }
+    return answer.json();
+  }
+
+  private static IOException refusal(HttpResponse answer) {
+    return answer.status() == 401
+        ? new IOException("refused the admin token")
+        : new RefusedException(answer);
+  }
+
+  @Override
+  public void close() {
+    http.close();
+  }
+}

@@ -1,0 +1,125 @@
+package io.mq.ctl.cluster.admin;
+
+import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.client.CallThreads;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.AdminState;
+import io.mq.shared.wire.Formats;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The status of all nodes of a cluster, sorted by id. */
+public record ClusterHealth(List<NodeHealth> nodes) {
+
+  /** Asks all nodes in parallel. */
+  public static ClusterHealth of(ClusterState cluster, AdminClient admin) {
+    Map<NodeId, RunState> states = Host.of(cluster).states(cluster.nodes());
+    List<CompletableFuture<NodeHealth>> views = new ArrayList<>();
+    try (ExecutorService threads = CallThreads.open()) {
+      for (NodeRecord node : cluster.nodes()) {
+        views.add(
+            CompletableFuture.supplyAsync(() -> ask(node, states.get(node.id()), admin), threads));
+      }
+    }
+    return new ClusterHealth(views.stream().map(CompletableFuture::join).toList());
+  }
+
+  private static NodeHealth ask(NodeRecord node, RunState state, AdminClient admin) {
+    if (state == RunState.DOWN) {
+      return new NodeHealth(node, Condition.DOWN, Optional.empty(), "not running");
+    }
+    if (state == RunState.PAUSED) {
+      return new NodeHealth(node, Condition.PAUSED, Optional.empty(), "paused");
+    }
+    try {
+      return new NodeHealth(node, Condition.UP, Optional.of(admin.state(node)), "");
+    } catch (IOException e) {
+      return new NodeHealth(node, Condition.SILENT, Optional.empty(), e.getMessage());
+    }
+  }
+
+  /** Returns the leader: of the nodes that claim to lead, the one with the highest term. */
+  public Optional<NodeHealth> leader() {
+    return nodes.stream()
+        .filter(NodeHealth::claimsToLead)
+        .max(Comparator.comparingLong(NodeHealth::term));
+  }
+
+  /** Returns true if there is no leader, but enough nodes answer to elect one. */
+  public boolean mayElect() {
+    return leader().isEmpty() && 2 * countUp() > nodes.size();
+  }
+
+  private long countUp() {
+    return nodes.stream().filter(node -> node.condition() == Condition.UP).count();
+  }
+
+  /** Returns what waits for the upgrade of which nodes, if they run different versions. */
+  public Optional<String> pendingUpgrade() {
+    Optional<AdminState> upgraded =
+        nodes.stream()
+            .filter(node -> formats(node).isPresent())
+            .max(Comparator.comparingInt(node -> formats(node).get().newest()))
+            .flatMap(NodeHealth::state);
+    if (upgraded.isEmpty()) {
+      return Optional.empty();
+    }
+    int newest = Formats.parse(upgraded.get().version()).orElseThrow().newest();
+    int current =
+        nodes.stream()
+            .flatMap(node -> formats(node).stream())
+            .mapToInt(Formats::current)
+            .max()
+            .getAsInt();
+    // A node that does not answer may still run the older version.
+    int unknown = current < newest ? 0 : newest;
+    String others = names(node -> formats(node).map(Formats::newest).orElse(unknown) < newest);
+    String refused = names(node -> formats(node).map(Formats::newest).orElse(newest) < current);
+    if (others.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        refused.isEmpty()
+            ? "New features of mq %s wait until it runs on %s."
+                .formatted(upgraded.get().version(), others)
+            : "The cluster refuses %s until it runs mq %s."
+                .formatted(refused, upgraded.get().version()));
+  }
+
+  private static Optional<Formats> formats(NodeHealth node) {
+    return node.state().flatMap(state -> Formats.parse(state.version()));
+  }
+
+  private String names(Predicate<NodeHealth> which) {
+    return nodes.stream()
+        .filter(which)
+        .map(node -> node.id().toString())
+        .collect(Collectors.joining(" "));
+  }
+
+  /**
+   * Returns the leader.
+   *
+   * @throws ClusterException if the cluster has no leader
+   */
+  public NodeHealth requireLeader() {
+    return leader()
+        .orElseThrow(
+            () ->
+                ClusterException.unreachable(
+                    "there is no leader; " + countUp() + " of " + nodes.size() + " nodes answer."));
+  }
+}

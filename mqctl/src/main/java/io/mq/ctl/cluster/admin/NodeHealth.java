@@ -1,0 +1,89 @@
+package io.mq.ctl.cluster.admin;
+
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.AdminState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The status of a node.
+ *
+ * @param state empty if the node did not answer
+ * @param trouble why the node did not answer, or an empty string
+ */
+public record NodeHealth(
+    NodeRecord node, Condition condition, Optional<AdminState> state, String trouble) {
+
+  /** The condition of a node's process. */
+  public enum Condition {
+    /** Runs and answers. */
+    UP,
+    /** Stopped by SIGSTOP. */
+    PAUSED,
+    /** Runs but does not answer. */
+    SILENT,
+    /** Does not run. */
+    DOWN;
+
+    /** Returns the name in lower case. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Returns the id of the node. */
+  public NodeId id() {
+    return node.id();
+  }
+
+  /** Returns true if the node claims to be the leader. */
+  public boolean claimsToLead() {
+    return state.filter(known -> known.role().equals("LEADER")).isPresent();
+  }
+
+  /** Returns the term, or -1 if it is unknown. */
+  public long term() {
+    return state.map(AdminState::term).orElse(-1L);
+  }
+
+  /** Returns true if the node has lost data, and does not vote until it is repaired. */
+  public boolean isRepairing() {
+    return state.filter(known -> known.damage() != null).isPresent();
+  }
+
+  /** Returns a sentence for each damage that the node has found on its disk. */
+  public List<String> diskFindings() {
+    List<String> findings = new ArrayList<>();
+    state
+        .map(AdminState::damage)
+        .ifPresent(
+            damage ->
+                findings.add(
+                    "%s has lost data and does not vote until a leader has repaired it: %s."
+                        .formatted(id(), damage)));
+    for (String damage : state.map(AdminState::damagedFiles).orElse(List.of())) {
+      findings.add(
+          "%s has a damaged file, which it repairs from its memory or from another node: %s."
+              .formatted(id(), damage));
+    }
+    state
+        .map(AdminState::repairedDamage)
+        .ifPresent(
+            damage ->
+                findings.add(
+                    "%s has repaired damage since it started, so check its disk: %s."
+                        .formatted(id(), damage)));
+    return findings;
+  }
+
+  /** Returns the role in lower case, {@code repairing}, or a dash if it is unknown. */
+  public String role() {
+    if (isRepairing()) {
+      return "repairing";
+    }
+    return state.map(known -> known.role().toLowerCase(Locale.ROOT).replace('_', '-')).orElse("-");
+  }
+}

@@ -1,0 +1,93 @@
+package io.mq.ctl.cluster.host;
+
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.support.ClusterException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Starts processes that outlive mqctl and do not receive the Ctrl-C of its terminal. */
+final class DetachedProcess {
+
+  /**
+   * Starts the program as a grandchild: a JVM that exits waits 300 ms for its children. The shell
+   * writes the pid file, so that the program is found even if mqctl is killed now. All files that
+   * the program creates are private.
+   */
+  private static final String SCRIPT = "umask 077; \"$0\" \"$@\" >&2 & echo $! > pid; echo $!";
+
+  private static final String PERL = "/usr/bin/perl";
+
+  /** Does what setsid does. macOS lacks that program, but has Perl. */
+  static final List<String> WITH_PERL =
+      List.of(
+          PERL,
+          "-MPOSIX",
+          "-e",
+          "setsid(); exec {$ARGV[0]} @ARGV or die \"$ARGV[0]: $!\\n\"",
+          "--");
+
+  private DetachedProcess() {}
+
+  /**
+   * Starts a program, and writes its pid to the file {@code pid} in its working directory.
+   *
+   * @param name used in error messages
+   * @param environment added to the environment of mqctl
+   * @param log file to which the output is appended
+   */
+  static LocalProcess start(
+      String name, List<String> command, Map<String, String> environment, Path folder, Path log) {
+    List<String> shell = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT));
+    shell.addAll(newSession());
+    shell.addAll(command);
+    ProcessBuilder builder = new ProcessBuilder(shell);
+    builder.environment().putAll(environment);
+    builder.directory(folder.toFile());
+    builder.redirectInput(Redirect.from(Path.of("/dev/null").toFile()));
+    builder.redirectError(Redirect.appendTo(log.toFile()));
+    try {
+      if (!Files.exists(log)) {
+        ClusterFolder.createPrivately(log);
+      }
+      return ProcessHandle.of(readPid(builder.start()))
+          .flatMap(LocalProcess::of)
+          .orElseThrow(
+              () ->
+                  ClusterException.failed(
+                      name + " exited immediately; its output is in " + log + "."));
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot start " + command.getFirst() + ": " + e.getMessage());
+    }
+  }
+
+  private static long readPid(Process shell) throws IOException {
+    try (InputStream in = shell.getInputStream()) {
+      String text = new String(in.readAllBytes(), StandardCharsets.US_ASCII).strip();
+      try {
+        return Long.parseLong(text);
+      } catch (NumberFormatException e) {
+        throw new IOException("the shell printed no pid, but \"" + text + "\"", e);
+      }
+    }
+  }
+
+  /** The prefix that runs a command in a session of its own, with the same pid. */
+  static List<String> newSession() {
+    for (String setsid : List.of("/usr/bin/setsid", "/bin/setsid")) {
+      if (Files.isExecutable(Path.of(setsid))) {
+        return List.of(setsid);
+      }
+    }
+    if (Files.isExecutable(Path.of(PERL))) {
+      return WITH_PERL;
+    }
+    return List.of("/bin/sh", "-c", "trap '' HUP; exec \"$0\" \"$@\"");
+  }
+}

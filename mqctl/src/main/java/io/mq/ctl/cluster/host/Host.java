@@ -1,0 +1,107 @@
+package io.mq.ctl.cluster.host;
+
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.support.Progress;
+import io.mq.shared.id.NodeId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Where the nodes of a cluster run. Only a host knows whether a node runs, and can start or signal
+ * it; all other code sees saved state and HTTP endpoints. {@link #of} returns it.
+ *
+ * <p>A host that cannot do something, such as one that only knows endpoints, throws a {@code
+ * ClusterException} that names the action. Callers hold the cluster's lock for all changes.
+ */
+public interface Host {
+
+  /** Whether a node runs, regardless of whether it answers. */
+  enum RunState {
+    RUNNING,
+    PAUSED,
+    DOWN
+  }
+
+  /** Signals that nodes are sent. */
+  enum Signal {
+    TERM,
+    KILL,
+    STOP,
+    CONT
+  }
+
+  /** Returns where the nodes of a cluster run. */
+  static Host of(ClusterState cluster) {
+    return LocalHost.INSTANCE;
+  }
+
+  /**
+   * Reads the state of a cluster, if it exists, with all processes that were started for it.
+   *
+   * @throws ClusterException if the file is damaged
+   */
+  static Optional<ClusterState> load(ClusterFolder folder) {
+    return folder.read().map(saved -> of(saved).recover(folder, saved));
+  }
+
+  /** Returns true if any node of a cluster runs or is paused. */
+  static boolean isRunning(ClusterState cluster) {
+    return !of(cluster).alive(cluster.nodes()).isEmpty();
+  }
+
+  /** Returns the states of many nodes in one call, which may be a request to another machine. */
+  Map<NodeId, RunState> states(Collection<NodeRecord> nodes);
+
+  /** Returns the state of one node. */
+  default RunState state(NodeRecord node) {
+    return states(List.of(node)).get(node.id());
+  }
+
+  /** Returns true if a node runs or is paused. */
+  default boolean isAlive(NodeRecord node) {
+    return state(node) != RunState.DOWN;
+  }
+
+  /** Returns those of the nodes that run or are paused. */
+  default List<NodeRecord> alive(List<NodeRecord> nodes) {
+    Map<NodeId, RunState> states = states(nodes);
+    return nodes.stream().filter(node -> states.get(node.id()) != RunState.DOWN).toList();
+  }
+
+  /** Completes a saved state with what was started, but not saved because mqctl was killed. */
+  ClusterState recover(ClusterFolder folder, ClusterState saved);
+
+  /**
+   * Starts a node that outlives mqctl, without waiting until it answers.
+   *
+   * @param environment that of mqctl, which may name the program
+   * @return its record, which the caller saves
+   */
+  NodeRecord start(
+      ClusterFolder folder, ClusterState state, NodeRecord node, Map<String, String> environment);
+
+  /** Sends a signal to a node. Returns false if it was down. */
+  boolean signal(NodeRecord node, Signal signal);
+
+  /** Waits until a node is down, and ends what it has left running. Returns false on timeout. */
+  boolean awaitEnd(NodeRecord node, long timeoutMillis);
+
+  /** Deletes the data of stopped nodes, and nothing else. */
+  void deleteData(
+      ClusterFolder folder, ClusterState state, Collection<NodeId> nodes, Progress progress);
+
+  /** Returns true if the proxies between the nodes of another program run. */
+  boolean runsProxies(ProgramState program);
+
+  /** Starts the proxies if the cluster has any and they are down, and waits until they listen. */
+  void startProxies(
+      ClusterFolder folder, ClusterState state, Progress progress, long timeoutMillis);
+
+  /** Stops the proxies, if any. */
+  void stopProxies(ClusterFolder folder, ClusterState state);
+}

@@ -1,0 +1,183 @@
+package io.mq.ctl.cluster.host;
+
+import io.mq.ctl.cluster.host.Host.Signal;
+import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A process of this machine, which may have ended. */
+record LocalProcess(ProcessIdentity identity) {
+
+  private static final Path PROC = Path.of("/proc");
+
+  /** Position of the number of threads in {@code /proc/PID/stat}, counted from the state. */
+  private static final int THREADS_FIELD = 17;
+
+  private static final int START_FIELD = 19;
+
+  private static final String BOOT_ID =
+      read(PROC.resolve("sys/kernel/random/boot_id")).orElse("").strip();
+
+  long pid() {
+    return identity.pid();
+  }
+
+  /** Returns a process; empty if it has ended. */
+  static Optional<LocalProcess> of(ProcessHandle handle) {
+    Optional<String> ticks = stat(handle.pid()).map(fields -> BOOT_ID + "/" + fields[START_FIELD]);
+    return handle
+        .info()
+        .startInstant()
+        .map(
+            start ->
+                new LocalProcess(new ProcessIdentity(handle.pid(), start.toEpochMilli(), ticks)));
+  }
+
+  /**
+   * Returns the complete identity of this process; empty if it has ended. Pid files and earlier
+   * releases record only a wall-clock time, so the process with this pid also counts if its output
+   * goes to the log that it was started with.
+   */
+  Optional<ProcessIdentity> recognize(Path log) {
+    return ProcessHandle.of(pid())
+        .flatMap(LocalProcess::of)
+        .map(LocalProcess::identity)
+        .filter(now -> identity.isSame(now) || writesTo(log));
+  }
+
+  private boolean writesTo(Path log) {
+    try {
+      return Files.isSameFile(PROC.resolve(pid() + "/fd/2"), log);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Returns the process if it is alive. */
+  Optional<ProcessHandle> find() {
+    return ProcessHandle.of(pid())
+        .filter(ProcessHandle::isAlive)
+        .filter(handle -> of(handle).filter(now -> identity.isSame(now.identity)).isPresent())
+        .filter(_ -> state() != 'Z');
+  }
+
+  /** Returns true if the process runs or is paused. */
+  boolean isAlive() {
+    return find().isPresent();
+  }
+
+  /** Returns true if the process is stopped by SIGSTOP. */
+  boolean isPaused() {
+    return state() == 'T';
+  }
+
+  /**
+   * Returns the process, followed by its descendants; empty if it has ended. A cluster file's
+   * command may be a script around the real program.
+   */
+  List<ProcessHandle> tree() {
+    return find().stream()
+        .flatMap(root -> Stream.concat(Stream.of(root), root.descendants()))
+        .toList();
+  }
+
+  /**
+   * Sends a signal to the process and its descendants.
+   *
+   * @return false if the process had ended
+   */
+  boolean signal(Signal signal) {
+    List<ProcessHandle> tree = tree();
+    if (tree.isEmpty()) {
+      return false;
+    }
+    boolean sent = send(signal, tree.getFirst());
+    tree.stream().skip(1).forEach(child -> send(signal, child));
+    return sent;
+  }
+
+  /**
+   * Kills what the process has started and left behind. Call it right after the end of a process
+   * that led its process group, before the system can reuse the pid.
+   */
+  void killGroup() {
+    kill(Signal.KILL, "-" + pid());
+  }
+
+  private static boolean send(Signal signal, ProcessHandle process) {
+    return switch (signal) {
+      case TERM -> process.destroy();
+      case KILL -> process.destroyForcibly();
+      case STOP, CONT -> kill(signal, Long.toString(process.pid()));
+    };
+  }
+
+  private static boolean kill(Signal signal, String target) {
+    try {
+      // The kill built into sh: small images lack the program.
+      Process kill =
+          new ProcessBuilder("sh", "-c", "kill -" + signal + " " + target)
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      return kill.waitFor() == 0;
+    } catch (IOException e) {
+      throw ClusterException.failed("kill -" + signal + " cannot be run: " + e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /**
+   * Waits until the process has ended.
+   *
+   * @return false if it is still alive after the timeout
+   */
+  boolean awaitEnd(long timeoutMillis) {
+    return Threads.await(5, timeoutMillis, () -> !isAlive());
+  }
+
+  /** The state that {@code ps} shows, or a space. A process with threads is no zombie. */
+  private char state() {
+    if (Files.isDirectory(PROC.resolve("self"))) {
+      return stat(pid()).map(LocalProcess::state).orElse(' ');
+    }
+    try {
+      Process ps = new ProcessBuilder("ps", "-o", "state=", "-p", Long.toString(pid())).start();
+      String text =
+          new String(ps.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
+      return text.isEmpty() ? ' ' : text.charAt(0);
+    } catch (IOException e) {
+      return ' ';
+    }
+  }
+
+  private static char state(String[] stat) {
+    // A killed process keeps its ports until its last thread has ended.
+    boolean hasThreads = Integer.parseInt(stat[THREADS_FIELD]) > 1;
+    return stat[0].equals("Z") && hasThreads ? 'R' : stat[0].charAt(0);
+  }
+
+  /** Returns the fields of {@code /proc/PID/stat} from the state on. */
+  private static Optional<String[]> stat(long pid) {
+    return read(PROC.resolve(pid + "/stat"))
+        .map(line -> line.substring(line.lastIndexOf(')') + 1).strip().split(" "))
+        .filter(fields -> fields.length > START_FIELD);
+  }
+
+  private static Optional<String> read(Path file) {
+    try {
+      return Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+}

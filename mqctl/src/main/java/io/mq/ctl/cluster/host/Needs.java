@@ -1,0 +1,105 @@
+package io.mq.ctl.cluster.host;
+
+import io.mq.ctl.cluster.state.NodeUser;
+import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.config.OtherSystem;
+import io.mq.ctl.power.Requirements;
+import io.mq.ctl.support.ClusterException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Checks the field {@code needs} of a cluster file: programs, files and modules of Python. */
+public final class Needs {
+
+  private static final String IMPORT = "import ";
+  private static final long IMPORT_TIMEOUT_SECONDS = 60;
+
+  private Needs() {}
+
+  /** Rejects a program that lacks a program or file. Quick enough for each start of a node. */
+  static void requireFiles(OtherProgram program, Map<String, String> environment) {
+    Map<String, String> needs = new LinkedHashMap<>(program.needs());
+    NodeUser.of(program).ifPresent(_ -> needs.putAll(NodeUser.NEEDS));
+    needs.keySet().removeIf(name -> name.startsWith(IMPORT));
+    List<String> path = List.of(environment.getOrDefault("PATH", "").split(":"));
+    needs.forEach(
+        (name, advice) -> {
+          boolean isInstalled =
+              name.contains("/")
+                  ? Files.exists(Path.of(name))
+                  : path.stream().anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
+          if (!isInstalled) {
+            String problem = name.contains("/") ? " does not exist; " : " is not installed; ";
+            throw ClusterException.failed(name + problem + advice + ".");
+          }
+        });
+  }
+
+  /** Rejects a program whose Python cannot import a module, wherever that may be installed. */
+  public static void requireModules(OtherProgram program) {
+    program
+        .needs()
+        .forEach(
+            (name, advice) -> {
+              if (name.startsWith(IMPORT)
+                  && !canImport(program, name.substring(IMPORT.length()).strip())) {
+                throw ClusterException.failed(
+                    python(program) + " cannot " + name + "; " + advice + ".");
+              }
+            });
+  }
+
+  /** Returns the Python of the client, else that of the nodes: a machine may have several. */
+  private static String python(OtherProgram program) {
+    return Stream.concat(
+            program.system().map(OtherSystem::client).stream(), Stream.of(program.command()))
+        .map(List::getFirst)
+        .filter(word -> word.matches("(.*/)?(python|pypy)[0-9.]*"))
+        .findFirst()
+        .orElse("python3");
+  }
+
+  private static boolean canImport(OtherProgram program, String module) {
+    // The first entry of the path is the current folder, which the client will not see.
+    String script =
+        "import importlib, sys; sys.path = [p for p in sys.path if p];"
+            + " importlib.import_module(sys.argv[1])";
+    ProcessBuilder builder =
+        new ProcessBuilder(python(program), "-c", script, module)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    builder.environment().putAll(program.env());
+    try {
+      Process python = builder.start();
+      try {
+        return python.waitFor(IMPORT_TIMEOUT_SECONDS, TimeUnit.SECONDS) && python.exitValue() == 0;
+      } finally {
+        python.destroyForcibly();
+      }
+    } catch (IOException e) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ClusterException.failed("interrupted while importing " + module + ".");
+    }
+  }
+
+  /**
+   * Checks that this system can supervise nodes.
+   *
+   * @throws ClusterException naming what it lacks
+   */
+  public static void requireSupervisor() {
+    Optional<String> lack = Requirements.missing();
+    if (lack.isPresent()) {
+      throw ClusterException.failed(lack.get() + "; bit-flip and truncate work on any system.");
+    }
+  }
+}

@@ -1,0 +1,259 @@
+package io.mq.ctl.cluster.host;
+
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.NodeUser;
+import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.config.OtherProgram.PeerPort;
+import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.ctl.support.ClusterException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A program that runs as a node: mqnode or one that the cluster file names. */
+public interface NodeProgram {
+
+  /**
+   * Returns the command that starts a node. Ports that are not chosen yet stay placeholders.
+   *
+   * @param restoreOptions see {@link ClusterFolder#restoreOptions}
+   */
+  List<String> command(
+      ClusterFolder folder, ClusterState state, NodeRecord node, List<String> restoreOptions);
+
+  /** Returns the command that starts a node whose files exist. */
+  default List<String> command(ClusterFolder folder, ClusterState state, NodeRecord node) {
+    return command(folder, state, node, folder.restoreOptions(node));
+  }
+
+  /** Returns the environment variables of a node, without secrets. */
+  Map<String, String> environment(ClusterState state, NodeRecord node);
+
+  /** Returns the environment variables that contain secrets. */
+  Map<String, String> secrets(ClusterState state);
+
+  /** Returns the names of the variables that the program inherits from mqctl and reads. */
+  List<String> inherited();
+
+  /** Returns the words before the command that prepare the process. */
+  default List<String> launcher(ClusterFolder folder, NodeRecord node) {
+    return List.of();
+  }
+
+  /** Starts a node that outlives mqctl. */
+  default ProcessIdentity start(ClusterFolder folder, ClusterState state, NodeRecord node) {
+    List<String> command = new ArrayList<>(launcher(folder, node));
+    command.addAll(command(folder, state, node));
+    Map<String, String> variables = new LinkedHashMap<>(secrets(state));
+    variables.putAll(environment(state, node));
+    if (state.disks().isSupervised()) {
+      return SupervisorClient.start(folder, state, node, command, variables);
+    }
+    return DetachedProcess.start(
+            node.id().toString(),
+            command,
+            variables,
+            folder.nodeFolder(node.id()),
+            folder.logFile(node.id()))
+        .identity();
+  }
+
+  /**
+   * Returns the given program, else the mqnode that {@code $MQNODE} names, else the one installed
+   * with mqctl.
+   *
+   * @throws ClusterException if mqnode is not executable
+   */
+  static NodeProgram find(Map<String, String> environment, Optional<OtherProgram> other) {
+    if (other.isPresent()) {
+      Needs.requireFiles(other.get(), environment);
+      if (other.get().disks().isSupervised()) {
+        Needs.requireSupervisor();
+      }
+      return new Other(other.get());
+    }
+    String named = environment.getOrDefault("MQNODE", "");
+    Path program =
+        named.isEmpty() ? installed("mqnode").toAbsolutePath() : Path.of(named).toAbsolutePath();
+    if (!Files.isExecutable(program)) {
+      throw ClusterException.failed(program + " does not exist or is not executable.");
+    }
+    return new Mqnode(program);
+  }
+
+  /**
+   * Returns the launcher of {@code mqctl} or {@code mqnode}.
+   *
+   * @throws ClusterException if mqctl was not started by its launcher
+   */
+  static Path installed(String name) {
+    String home = System.getProperty("mq.home", "");
+    if (home.isEmpty()) {
+      throw ClusterException.failed(
+          "cannot find mqnode; start mqctl with its launcher, or set MQNODE to the path of"
+              + " mqnode.");
+    }
+    return Path.of(home, name, "bin", name);
+  }
+
+  /** {@code mqnode CONFIG.json INDEX --data DIR}. */
+  record Mqnode(Path program) implements NodeProgram {
+
+    @Override
+    public List<String> command(
+        ClusterFolder folder, ClusterState state, NodeRecord node, List<String> restoreOptions) {
+      List<String> command = new ArrayList<>();
+      command.add(program.toString());
+      command.add(folder.configFile(node.id()).toString());
+      command.add(Integer.toString(state.indexOf(node.id())));
+      command.add("--data");
+      command.add(folder.dataFolder(node.id()).toString());
+      command.add("--allow-faults");
+      if (node.hasData()) {
+        command.add("--existing");
+      }
+      if (node.joins()) {
+        command.add("--join");
+      }
+      command.addAll(restoreOptions);
+      return command;
+    }
+
+    @Override
+    public Map<String, String> environment(ClusterState state, NodeRecord node) {
+      Map<String, String> variables = new LinkedHashMap<>();
+      NodeOverrides own = node.overrides();
+      own.heap().or(state::heap).ifPresent(heap -> variables.put("MQ_HEAP", heap));
+      List<String> options = new ArrayList<>(state.jvmOptions());
+      options.addAll(own.jvmOptions());
+      if (!options.isEmpty()) {
+        variables.put("MQ_JAVA_OPTS", String.join(" ", options));
+      }
+      return variables;
+    }
+
+    @Override
+    public Map<String, String> secrets(ClusterState state) {
+      Map<String, String> variables = new LinkedHashMap<>();
+      variables.put("MQ_CLUSTER_SECRET", state.secret());
+      variables.put("MQ_ADMIN_TOKEN", state.adminToken());
+      return variables;
+    }
+
+    @Override
+    public List<String> inherited() {
+      return List.of("MQ_JAVA_HOME", "JAVA_HOME", "MQ_HEAP", "MQ_JAVA_OPTS");
+    }
+  }
+
+  /** Another program. */
+  record Other(OtherProgram program) implements NodeProgram {
+
+    /** Limits each file to 4 GiB, so that an endless log cannot fill the disk. */
+    private static final String SCRIPT = "ulimit -f 8388608; cd \"$0\" && exec \"$@\"";
+
+    @Override
+    public List<String> command(
+        ClusterFolder folder, ClusterState state, NodeRecord node, List<String> restoreOptions) {
+      return new ArrayList<>(program.command(values(folder, state, node)));
+    }
+
+    /** Returns the values of all placeholders. */
+    public Map<String, String> values(ClusterFolder folder, ClusterState state, NodeRecord node) {
+      Map<String, String> values = address(state, node);
+      values.put("config", folder.configFile(node.id()).toString());
+      values.put("index", Integer.toString(node.id().number() - 1));
+      values.put("data", folder.dataFolder(node.id()).toString());
+      if (NodeUser.of(program).isPresent()) {
+        Path data = NodeUser.realPath(folder.dataFolder(node.id()));
+        values.put("config", data.resolve("config.json").toString());
+        values.put("data", data.toString());
+      }
+      if (program.system().isPresent()) {
+        for (NodeRecord each : state.nodes()) {
+          address(state, each).forEach((name, value) -> values.put(each.id() + "." + name, value));
+        }
+        String peer = program.system().get().peer();
+        List<String> peers =
+            state.nodes().stream()
+                .map(each -> OtherProgram.fill(peer, address(state, each)))
+                .toList();
+        values.put("peers", String.join(",", peers));
+        values.put("peer_lines", String.join("\n", peers));
+      }
+      return values;
+    }
+
+    private static Map<String, String> address(ClusterState state, NodeRecord node) {
+      Map<String, String> values = new LinkedHashMap<>();
+      values.put("node", node.id().toString());
+      values.put("number", Integer.toString(node.id().number()));
+      values.put("ip", node.ip());
+      node.chosenPort().ifPresent(port -> values.put("port", port.toString()));
+      node.chosenInternalPort().ifPresent(port -> values.put("internal_port", port.toString()));
+      Optional<Integer> toClientPort = proxy(state, node, PeerPort.PORT);
+      toClientPort.ifPresent(port -> values.put("proxied_port", port.toString()));
+      proxy(state, node, PeerPort.INTERNAL_PORT)
+          .or(() -> toClientPort)
+          .ifPresent(port -> values.put("peer_port", port.toString()));
+      return values;
+    }
+
+    private static Optional<Integer> proxy(ClusterState state, NodeRecord node, PeerPort reaches) {
+      return state.program().flatMap(other -> other.port(node.id(), node.id(), reaches));
+    }
+
+    /** Writes the files of the cluster file before the first start. */
+    @Override
+    public ProcessIdentity start(ClusterFolder folder, ClusterState state, NodeRecord node) {
+      Path data = folder.dataFolder(node.id());
+      Map<String, String> values = values(folder, state, node);
+      program
+          .files()
+          .forEach((name, text) -> writeOnce(data.resolve(name), OtherProgram.fill(text, values)));
+      NodeUser.of(program).ifPresent(user -> user.own(data, program.files().keySet()));
+      return NodeProgram.super.start(folder, state, node);
+    }
+
+    private static void writeOnce(Path file, String text) {
+      if (!Files.exists(file)) {
+        ClusterFolder.writePrivately(file, text);
+      }
+    }
+
+    @Override
+    public List<String> launcher(ClusterFolder folder, NodeRecord node) {
+      String cwd = program.cwd().orElseGet(() -> folder.dataFolder(node.id()).toString());
+      List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, cwd));
+      NodeUser.of(program).ifPresent(user -> words.addAll(user.launcher()));
+      return words;
+    }
+
+    @Override
+    public Map<String, String> environment(ClusterState state, NodeRecord node) {
+      Map<String, String> variables = new LinkedHashMap<>(program.env());
+      if (program.system().isPresent()) {
+        variables.put(ProxyConfig.NODE_VARIABLE, node.id().toString());
+      }
+      return variables;
+    }
+
+    @Override
+    public Map<String, String> secrets(ClusterState state) {
+      return Map.of();
+    }
+
+    @Override
+    public List<String> inherited() {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.mq.ctl.cluster.host;
+
+import io.mq.ctl.proxy.Sockets;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the process that listens on a port; see {@link Sockets}. */
+public final class PortOwners {
+
+  private PortOwners() {}
+
+  /** A process and its command line. */
+  public record Owner(long pid, List<String> command) {
+
+    private static final int MAX_LENGTH = 90;
+
+    /** Returns the pid and a shortened command line, such as {@code pid 42 (python3 -m pip)}. */
+    public String describe() {
+      String text = String.join(" ", withoutJvmOptions());
+      return "pid "
+          + pid
+          + " ("
+          + (text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "..." : text)
+          + ")";
+    }
+
+    private List<String> withoutJvmOptions() {
+      if (!command.getFirst().endsWith("java")) {
+        return command;
+      }
+      for (int i = 1; i < command.size(); i++) {
+        if (List.of("-cp", "-classpath", "--class-path").contains(command.get(i))) {
+          i++;
+        } else if (!command.get(i).startsWith("-")) {
+          return command.subList(i, command.size());
+        }
+      }
+      return command;
+    }
+  }
+
+  /** Returns the process that listens on a port, if it can be seen. */
+  public static Optional<Owner> find(int port) {
+    return Sockets.listeners(port)
+        .findFirst()
+        .map(
+            process ->
+                new Owner(
+                    Long.parseLong(process.getFileName().toString()),
+                    List.of(
+                        String.join(" ", Sockets.lines(process.resolve("cmdline"))).split("\0"))));
+  }
+}

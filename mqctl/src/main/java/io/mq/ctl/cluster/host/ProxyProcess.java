@@ -1,0 +1,124 @@
+package io.mq.ctl.cluster.host;
+
+import io.mq.ctl.cluster.host.Host.Signal;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.config.OtherProgram.PeerPort;
+import io.mq.ctl.config.OtherSystem;
+import io.mq.ctl.power.Supervisor;
+import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.ctl.proxy.Sockets;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
+import io.mq.ctl.support.Threads;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The process with the proxies between nodes that run another program: {@code mqctl proxies FILE}.
+ * Callers hold the cluster's lock.
+ */
+final class ProxyProcess {
+
+  private static final long POLL_MILLIS = 20;
+  private static final long STOP_TIMEOUT_MILLIS = 5_000;
+  private static final int LOG_LINES = 4;
+
+  /** Delays buffer up to 64 MiB, and each direction of a connection up to 256 KiB. */
+  private static final long HEAP_MIB = 192;
+
+  private static final String NEEDS_LINUX =
+      "they need Linux, whose /proc tells which node has opened a connection";
+
+  private final ClusterFolder folder;
+  private final ClusterState state;
+
+  ProxyProcess(ClusterFolder folder, ClusterState state) {
+    this.folder = folder;
+    this.state = state;
+  }
+
+  /** Starts the process if the cluster needs it and it is down, and waits until it listens. */
+  void start(Progress progress, long timeoutMillis) {
+    if (state.kind().isMqnode() || Host.of(state).runsProxies(state.program().get())) {
+      return;
+    }
+    ClusterFolder.writePrivately(folder.proxyConfigFile(), config().write());
+    NodeLog log = new NodeLog(folder.proxyLogFile());
+    long offset = log.size();
+    LocalProcess process =
+        DetachedProcess.start(
+            "the proxy process",
+            List.of(
+                NodeProgram.installed("mqctl").toString(),
+                "proxies",
+                folder.proxyConfigFile().toString()),
+            Map.of("MQ_JAVA_OPTS", "-Xms16m -Xmx" + heapMib() + "m -XX:+ExitOnOutOfMemoryError"),
+            folder.path(),
+            folder.proxyLogFile());
+    folder.save(state.withProxies(Optional.of(process.identity())));
+    progress.note("Starting the proxies between the nodes, pid " + process.pid() + ".");
+    int port = state.program().get().controlPort();
+    var _ =
+        Threads.await(
+            POLL_MILLIS,
+            timeoutMillis,
+            () -> !process.isAlive() || FreePorts.isListening(ProgramState.CONTROL_IP, port));
+    if (!process.isAlive() || !FreePorts.isListening(ProgramState.CONTROL_IP, port)) {
+      throw ClusterException.failed(
+          "the proxies between the nodes %s. Their output:\n  %s"
+              .formatted(
+                  process.isAlive() ? "did not start in time" : "exited during startup",
+                  String.join("\n  ", log.tail(offset, LOG_LINES))));
+    }
+  }
+
+  private long heapMib() {
+    int supervisors = state.disks().isSupervised() ? state.nodes().size() : 0;
+    return HEAP_MIB + supervisors * 2L * (Supervisor.MAX_MEMORY_BYTES >> 20);
+  }
+
+  private ProxyConfig config() {
+    ProgramState program = state.program().orElseThrow();
+    Optional<OtherSystem> system = program.program().system();
+    Optional<String> noNetworkFaults = system.flatMap(OtherSystem::noNetworkFaults);
+    return new ProxyConfig(
+        state.adminToken(),
+        program.controlPort(),
+        state.nodes().stream()
+            .map(
+                node ->
+                    new ProxyConfig.Node(
+                        node.id(), node.clientUrl(), folder.nodeFolder(node.id()).toString()))
+            .toList(),
+        noNetworkFaults.isPresent()
+            ? List.of()
+            : program.proxies().stream().map(this::link).toList(),
+        system.map(OtherSystem::client).orElse(List.of()),
+        noNetworkFaults
+            .or(() -> system.filter(_ -> !Sockets.areVisible()).map(_ -> NEEDS_LINUX))
+            .orElse(null));
+  }
+
+  private ProxyConfig.Link link(ProgramState.Proxy proxy) {
+    NodeRecord to = state.node(proxy.to());
+    int target = proxy.reaches() == PeerPort.PORT ? to.port() : to.internalPort();
+    return new ProxyConfig.Link(proxy.from(), proxy.to(), proxy.port(), to.ip(), target);
+  }
+
+  void stop() {
+    Optional<LocalProcess> process =
+        state.program().flatMap(ProgramState::process).map(LocalProcess::new);
+    if (process.isEmpty()) {
+      return;
+    }
+    if (process.get().signal(Signal.TERM) && !process.get().awaitEnd(STOP_TIMEOUT_MILLIS)) {
+      process.get().signal(Signal.KILL);
+    }
+    folder.save(state.withProxies(Optional.empty()));
+  }
+}

@@ -1,0 +1,126 @@
+package io.mq.ctl.cluster.host;
+
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.power.DiskRecord;
+import io.mq.ctl.power.PowerLoss;
+import io.mq.ctl.proxy.NodeStart;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.client.Http;
+import io.mq.shared.client.HttpRequest;
+import io.mq.shared.client.HttpResponse;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Requests to the supervisors of nodes, which run in the process of the proxies. */
+public final class SupervisorClient {
+
+  private static final int CONNECT_TIMEOUT_MILLIS = 300;
+
+  /** Longer than the supervisor waits for killed processes. */
+  private static final int TIMEOUT_MILLIS = 60_000;
+
+  private static final String SCRIPT = "umask 077; echo $$ > pid; exec \"$0\" \"$@\"";
+
+  private SupervisorClient() {}
+
+  /** Has the supervisor start a node, as {@link DetachedProcess} would. */
+  static ProcessIdentity start(
+      ClusterFolder folder,
+      ClusterState state,
+      NodeRecord node,
+      List<String> command,
+      Map<String, String> variables) {
+    List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT));
+    words.addAll(command);
+    Map<String, String> environment = new LinkedHashMap<>(System.getenv());
+    environment.putAll(variables);
+    Path log = folder.logFile(node.id());
+    NodeStart start =
+        new NodeStart(
+            words,
+            environment.entrySet().stream()
+                .map(each -> each.getKey() + "=" + each.getValue())
+                .toList(),
+            folder.dataFolder(node.id()).toAbsolutePath().toString(),
+            log.toAbsolutePath().toString(),
+            state.disks().isStrict());
+    ClusterFolder.writePrivately(
+        folder.nodeFolder(node.id()).resolve(NodeStart.FILE), Json.write(Json.fields(start)));
+    try {
+      return ProcessHandle.of(ask(state, node.id(), "POST", "start").number("pid"))
+          .flatMap(LocalHost::identify)
+          .orElseThrow(
+              () ->
+                  ClusterException.failed(
+                      node.id() + " exited immediately; its output is in " + log + "."));
+    } catch (IOException e) {
+      throw failed("start", node.id(), e);
+    }
+  }
+
+  /** Cuts the power of a node, and returns what it has lost if it ran. */
+  public static Optional<PowerLoss> losePower(ClusterState state, NodeId node, OptionalLong seed) {
+    String query = seed.isPresent() ? "?seed=" + (seed.getAsLong() + node.number()) : "";
+    try {
+      JsonObject answer = ask(state, node, "POST", "power-loss" + query);
+      return answer.has("cause") ? Optional.of(answer.as(PowerLoss.class)) : Optional.empty();
+    } catch (IOException e) {
+      throw failed("cut the power of", node, e);
+    }
+  }
+
+  /** Counts all that a node has written so far as synced. */
+  public static void sync(ClusterState state, NodeId node) {
+    try {
+      var _ = ask(state, node, "POST", "sync");
+    } catch (IOException e) {
+      throw failed("sync the disk of", node, e);
+    }
+  }
+
+  /** Returns what has happened on a node's disk since a time, in milliseconds since the epoch. */
+  public static DiskRecord record(ClusterState state, NodeId node, long sinceMillis) {
+    try {
+      return ask(state, node, "GET", "disk?since=" + sinceMillis).as(DiskRecord.class);
+    } catch (IOException e) {
+      throw failed("ask about the disk of", node, e);
+    }
+  }
+
+  private static JsonObject ask(ClusterState state, NodeId node, String method, String route)
+      throws IOException {
+    HttpRequest request =
+        HttpRequest.of(method, "/admin/" + route)
+            .with("Authorization", "Bearer " + state.adminToken());
+    try (Http http = new Http(CONNECT_TIMEOUT_MILLIS, 1)) {
+      HttpResponse answer = http.send(state.node(node).adminUrl(), request, TIMEOUT_MILLIS);
+      if (answer.status() == 401) {
+        throw new IOException("refused the admin token");
+      }
+      if (!answer.isSuccess()) {
+        throw new IOException(
+            "answered "
+                + answer.status()
+                + (answer.detail().isEmpty() ? "" : ": " + answer.detail()));
+      }
+      return answer.json();
+    }
+  }
+
+  private static ClusterException failed(String action, NodeId node, IOException cause) {
+    return ClusterException.failed(
+        "cannot %s %s: the supervisor %s.".formatted(action, node, cause.getMessage()));
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Job: where nodes run. {@code Host} starts and signals them and tells their states; {@code
+ * LocalHost} does so for processes of this machine.
+ *
+ * <p>Import rule: the JDK, {@code shared}, {@code cluster.state} and what it uses, {@code
+ * ctl.proxy} and {@code ctl.power}.
+ */
+package io.mq.ctl.cluster.host;

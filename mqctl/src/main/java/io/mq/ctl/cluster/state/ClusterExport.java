@@ -1,0 +1,61 @@
+package io.mq.ctl.cluster.state;
+
+import io.mq.ctl.config.ClusterFile;
+import io.mq.shared.json.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Writes files that describe a cluster, without its secrets. */
+public final class ClusterExport {
+
+  private ClusterExport() {}
+
+  /** Returns a cluster file that creates the same nodes at the same ports. */
+  public static String yaml(ClusterState state) {
+    StringBuilder text = new StringBuilder();
+    text.append("# Cluster ").append(state.name()).append(". To create it again at the same ports");
+    text.append(
+        state.nodes().stream().anyMatch(node -> node.overrides().data().isPresent())
+            ? " and data directories, run\n"
+            : ", run\n");
+    text.append("# mqctl cluster down --purge, then mqctl cluster up -f FILE.\n");
+    text.append("# This file does not contain messages, logs, faults and secrets.\n");
+    if (state.nodeIds().getLast().number() > state.nodes().size()) {
+      text.append("# New clusters number their nodes from n1.\n");
+    }
+    return text.append(file(state).toYaml()).toString();
+  }
+
+  /** Returns the settings of an existing cluster. */
+  static ClusterFile file(ClusterState state) {
+    return new ClusterFile(
+        Optional.of(state.name()),
+        state.nodes().stream()
+            .map(
+                node ->
+                    new ClusterFile.Node(
+                        node.ip(),
+                        Optional.of(node.port()),
+                        Optional.of(node.internalPort()),
+                        node.overrides(),
+                        Optional.empty()))
+            .toList(),
+        state.timing(),
+        state.snapshots(),
+        state.heap(),
+        state.jvmOptions(),
+        Optional.empty(),
+        state.program().map(ProgramState::program));
+  }
+
+  /** Returns the addresses of all nodes, in the format of the RRMQ course. */
+  public static String rrmq(ClusterState state) {
+    String prefix = state.kind() instanceof NodeKind.Other other ? other.program().ipPrefix() : "";
+    List<Map<String, Object>> addresses =
+        state.nodes().stream()
+            .map(node -> NodeConfig.address(prefix + node.ip(), node.port(), node.internalPort()))
+            .toList();
+    return Json.writePretty(Map.of("addresses", addresses)) + "\n";
+  }
+}

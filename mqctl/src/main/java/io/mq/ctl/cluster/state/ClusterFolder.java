@@ -1,0 +1,305 @@
+package io.mq.ctl.cluster.state;
+
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
+import io.mq.shared.id.NodeId;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The files of one cluster. Only their owner can read them.
+ *
+ * <pre>
+ * cluster.json     {@link ClusterState}, with secrets
+ * config.json      addresses of all mqnodes, in the format of the RRMQ course
+ * lock             held while the state changes
+ * backup           restored by the nodes of a new cluster, then deleted
+ * proxies.json     configuration of the proxies between nodes of another program
+ * proxies.log      their output
+ * pid              their pid
+ * setup.log        output of the setup command; setup.done exists once that has succeeded
+ * n1/              working directory of node n1
+ * n1/config.json   its configuration
+ * n1/initial.json  the log with which it starts for the first time, if the cluster file has one
+ * n1/data/         its data directory, or a link to it; other programs run there
+ * n1/data-origin   whether the target of that link was created, empty or shared
+ * n1/log           its output, of all starts
+ * n1/pid           its pid, written by the shell that starts it
+ * </pre>
+ */
+public final class ClusterFolder {
+
+  private static final Set<PosixFilePermission> PRIVATE_FILE =
+      PosixFilePermissions.fromString("rw-------");
+  private static final Set<PosixFilePermission> PRIVATE_FOLDER =
+      PosixFilePermissions.fromString("rwx------");
+
+  private final Path folder;
+
+  public ClusterFolder(Path folder) {
+    this.folder = folder;
+  }
+
+  /** Returns the directory. */
+  public Path path() {
+    return folder;
+  }
+
+  /** Returns the name of the cluster. */
+  public String name() {
+    return folder.getFileName().toString();
+  }
+
+  /** Returns true if the name can be used as a directory name. */
+  public static boolean isName(String name) {
+    return name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+  }
+
+  /** Returns true if another mqctl is changing the cluster. */
+  public boolean isBeingChanged() {
+    return ClusterLock.isHeld(this);
+  }
+
+  /** Returns true if the cluster exists. */
+  public boolean exists() {
+    return Files.exists(stateFile());
+  }
+
+  private Path stateFile() {
+    return folder.resolve("cluster.json");
+  }
+
+  public Path lockFile() {
+    return folder.resolve("lock");
+  }
+
+  public Path backupFile() {
+    return folder.resolve("backup");
+  }
+
+  public Path proxyConfigFile() {
+    return folder.resolve("proxies.json");
+  }
+
+  /** Returns the file with the output of the proxies. */
+  public Path proxyLogFile() {
+    return folder.resolve("proxies.log");
+  }
+
+  public Path nodeFolder(NodeId node) {
+    return folder.resolve(node.toString());
+  }
+
+  public Path configFile(NodeId node) {
+    return nodeFolder(node).resolve("config.json");
+  }
+
+  public Path initialFile(NodeId node) {
+    return nodeFolder(node).resolve("initial.json");
+  }
+
+  /** Returns the data directory of a node. */
+  public Path dataFolder(NodeId node) {
+    return nodeFolder(node).resolve("data");
+  }
+
+  /** Returns the file with the output of a node. */
+  public Path logFile(NodeId node) {
+    return nodeFolder(node).resolve("log");
+  }
+
+  /**
+   * Reads the cluster's state as it was saved, if it exists. Processes may be missing in it, which
+   * {@code Host.load} finds.
+   *
+   * @throws ClusterException if the file is damaged
+   */
+  public Optional<ClusterState> read() {
+    Path file = stateFile();
+    try {
+      return Optional.of(ClusterStateJson.parse(Files.readString(file)));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw ClusterException.failed(
+          "cannot read %s: %s. Repair it, or stop the nodes and remove %s."
+              .formatted(file, e.getMessage(), folder));
+    }
+  }
+
+  /** Writes the state. */
+  public void save(ClusterState state) {
+    writePrivately(stateFile(), ClusterStateJson.write(state));
+  }
+
+  /** Writes the state and the configuration of all nodes, and creates their directories. */
+  public void write(ClusterState state) {
+    prepare(state);
+    writeConfig(state);
+    save(state);
+  }
+
+  public void writeConfig(ClusterState state) {
+    if (state.kind().isMqnode()) {
+      writePrivately(folder.resolve("config.json"), NodeConfig.write(state));
+    }
+    for (NodeRecord node : state.nodes()) {
+      String config = NodeConfig.write(state, node);
+      writePrivately(configFile(node.id()), config);
+      if (!state.kind().isMqnode()) {
+        // Some programs ignore their arguments and read it from the folder in which they run.
+        writePrivately(dataFolder(node.id()).resolve("config.json"), config);
+      }
+    }
+  }
+
+  public void prepare(ClusterState state) {
+    try {
+      for (NodeRecord node : state.nodes()) {
+        Files.createDirectories(nodeFolder(node.id()));
+        new DataFolder(this, state, node.id()).prepare();
+      }
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot create " + e.getMessage() + ".");
+    }
+  }
+
+  /** Writes the logs with which nodes start for the first time. */
+  public void writeInitial(ClusterFile file) {
+    int number = 0;
+    for (ClusterFile.Node node : file.nodes()) {
+      NodeId id = new NodeId(++number);
+      if (node.initial().isPresent()) {
+        writePrivately(initialFile(id), node.initial().get().write());
+      }
+    }
+  }
+
+  /** Links or copies a backup here, so that the nodes can read it even if the original is gone. */
+  public void keepBackup(Path backup) {
+    dropBackup();
+    try {
+      try {
+        Files.createLink(backupFile(), backup.toRealPath());
+      } catch (IOException | UnsupportedOperationException e) {
+        Files.copy(backup, backupFile()); // It is on another file system.
+      }
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot copy " + backup + ": " + e.getMessage() + ".");
+    }
+  }
+
+  public void dropBackup() {
+    try {
+      Files.deleteIfExists(backupFile());
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
+    }
+  }
+
+  /** Returns the options of mqnode that give a new node its first log or a backup. */
+  public List<String> restoreOptions(NodeRecord node) {
+    if (Files.exists(initialFile(node.id()))) {
+      return List.of("--initial", initialFile(node.id()).toString());
+    }
+    return !node.joins() && Files.exists(backupFile())
+        ? List.of("--restore", backupFile().toString())
+        : List.of();
+  }
+
+  /** Returns the folders outside of this one that hold data of nodes. */
+  public List<Path> dataElsewhere(ClusterState state) {
+    return data(state, state.nodeIds()).stream()
+        .flatMap(data -> data.elsewhere().stream())
+        .toList();
+  }
+
+  private List<DataFolder> data(ClusterState state, Collection<NodeId> nodes) {
+    return nodes.stream().distinct().map(node -> new DataFolder(this, state, node)).toList();
+  }
+
+  /**
+   * Deletes the data of nodes, but not their output.
+   *
+   * @throws ClusterException if a process has locked any of it; nothing is deleted then
+   */
+  public void deleteData(ClusterState state, Collection<NodeId> nodes, Progress progress) {
+    List<DataFolder> folders = data(state, nodes);
+    List<Closeable> locks = new ArrayList<>();
+    try {
+      try {
+        for (DataFolder data : folders) {
+          locks.add(data.lock());
+        }
+        for (DataFolder data : folders) {
+          data.delete(progress::deleted);
+        }
+      } finally {
+        for (Closeable lock : locks) {
+          lock.close();
+        }
+      }
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
+    }
+  }
+
+  /** Deletes the cluster, once its data is gone. */
+  public void delete(Progress progress) {
+    try {
+      DataFolder.deleteTree(folder);
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
+    }
+    progress.deleted("Removed " + folder + ".");
+  }
+
+  /** Writes a file atomically, readable by its owner only. */
+  public static void writePrivately(Path file, String text) {
+    try {
+      Path parent = Files.createDirectories(file.getParent());
+      // A fixed name might be that of a user's file. Temporary files are private.
+      Path temporary = Files.createTempFile(parent, file.getFileName() + ".", ".new");
+      Files.writeString(temporary, text, StandardOpenOption.WRITE);
+      Files.move(
+          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot write " + file + ": " + e.getMessage() + ".");
+    }
+  }
+
+  public static void createPrivately(Path file) throws IOException {
+    Files.createFile(file, PosixFilePermissions.asFileAttribute(PRIVATE_FILE));
+  }
+
+  /** Restricts the permissions of files that earlier versions created. */
+  void makePrivate() throws IOException {
+    Files.setPosixFilePermissions(folder, PRIVATE_FOLDER);
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+      for (Path entry : entries) {
+        if (Files.isSymbolicLink(entry) || entry.equals(backupFile())) {
+          continue; // Links, whose permissions are those of a user's file.
+        }
+        boolean isNode = Files.isDirectory(entry);
+        Files.setPosixFilePermissions(entry, isNode ? PRIVATE_FOLDER : PRIVATE_FILE);
+        if (isNode && Files.exists(entry.resolve("log"))) {
+          Files.setPosixFilePermissions(entry.resolve("log"), PRIVATE_FILE);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.mq.ctl.cluster.state;
+
+import io.mq.ctl.config.DiskSettings;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.client.ClientSettings;
+import io.mq.shared.config.NodeSnapshots;
+import io.mq.shared.config.NodeTiming;
+import io.mq.shared.id.NodeId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The saved state of a cluster, {@code cluster.json}. It contains the ports, so that nodes keep
+ * theirs when they restart (lesson 38).
+ *
+ * @param secret with which nodes authenticate to each other
+ * @param adminToken with which mqctl authenticates to nodes
+ * @param timing empty for the defaults of mqnode, like {@code snapshots} and {@code heap}
+ * @param program runs instead of mqnode
+ * @param sharedPort a second client port, the same for all nodes; 0 for none
+ * @param lastNumber the highest number of a node so far; numbers are never reused (lesson 26)
+ */
+public record ClusterState(
+    String name,
+    String clusterId,
+    String secret,
+    String adminToken,
+    Optional<NodeTiming> timing,
+    Optional<NodeSnapshots> snapshots,
+    Optional<String> heap,
+    List<String> jvmOptions,
+    Optional<ProgramState> program,
+    int sharedPort,
+    List<NodeRecord> nodes,
+    int lastNumber) {
+
+  /** Raises {@code lastNumber} to that of the nodes. */
+  public ClusterState {
+    for (NodeRecord node : nodes) {
+      lastNumber = Math.max(lastNumber, node.id().number());
+    }
+  }
+
+  /**
+   * Returns a node.
+   *
+   * @throws ClusterException if the cluster does not have it
+   */
+  public NodeRecord node(NodeId id) {
+    return nodes.stream()
+        .filter(node -> node.id().equals(id))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                ClusterException.usage(
+                    "cluster " + name + " has no node " + id + ", only " + nodeNames() + "."));
+  }
+
+  /** Returns the names of all nodes, such as {@code n1 to n5}. */
+  public String nodeNames() {
+    return names(nodeIds());
+  }
+
+  public static String names(List<NodeId> ids) {
+    NodeId first = ids.getFirst();
+    NodeId last = ids.getLast();
+    boolean consecutive = last.number() - first.number() == ids.size() - 1;
+    return ids.size() > 2 && consecutive
+        ? first + " to " + last
+        : String.join(", ", ids.stream().map(NodeId::toString).toList());
+  }
+
+  /** Returns the ids of all nodes. */
+  public List<NodeId> nodeIds() {
+    return nodes.stream().map(NodeRecord::id).toList();
+  }
+
+  /** Returns the URL at which any running node answers. */
+  public Optional<String> sharedUrl() {
+    return sharedPort == 0
+        ? Optional.empty()
+        : Optional.of("http://" + nodes.getFirst().ip() + ":" + sharedPort);
+  }
+
+  /** Returns the client URLs of all nodes. */
+  public List<String> clientUrls() {
+    return nodes.stream().map(NodeRecord::clientUrl).toList();
+  }
+
+  /** Returns a copy with another process of a node. */
+  public ClusterState with(NodeId id, Optional<ProcessIdentity> process) {
+    return with(node(id).with(process));
+  }
+
+  public ClusterState withProxies(Optional<ProcessIdentity> process) {
+    return with(program.map(each -> each.with(process)), nodes);
+  }
+
+  public ClusterState with(NodeRecord record) {
+    return with(
+        program,
+        nodes.stream().map(node -> node.id().equals(record.id()) ? record : node).toList());
+  }
+
+  public ClusterState plus(List<NodeRecord> more) {
+    return with(program, Stream.concat(nodes.stream(), more.stream()).toList());
+  }
+
+  public ClusterState without(Collection<NodeId> gone) {
+    return with(program, nodes.stream().filter(node -> !gone.contains(node.id())).toList());
+  }
+
+  private ClusterState with(Optional<ProgramState> program, List<NodeRecord> nodes) {
+    return new ClusterState(
+        name,
+        clusterId,
+        secret,
+        adminToken,
+        timing,
+        snapshots,
+        heap,
+        jvmOptions,
+        program,
+        sharedPort,
+        nodes,
+        lastNumber);
+  }
+
+  /** Returns the position of a node in the configuration file. */
+  public int indexOf(NodeId id) {
+    return nodes.indexOf(node(id));
+  }
+
+  /** Returns the settings of clients: other programs need not redirect to their leader. */
+  public ClientSettings clientSettings() {
+    return kind().isMqnode() ? ClientSettings.DEFAULT : ClientSettings.DEFAULT.askingForLeader();
+  }
+
+  /** Returns true if the process is a node, or runs the proxies between the nodes. */
+  public boolean contains(ProcessIdentity process) {
+    return Stream.concat(
+            nodes.stream().map(NodeRecord::process), program.stream().map(ProgramState::process))
+        .flatMap(Optional::stream)
+        .anyMatch(process::isSame);
+  }
+
+  /** Returns what the nodes run. */
+  public NodeKind kind() {
+    return NodeKind.of(program.map(ProgramState::program));
+  }
+
+  /** Returns what the cluster file says about disks. */
+  public DiskSettings disks() {
+    return program.map(other -> other.program().disks()).orElse(DiskSettings.NONE);
+  }
+}

@@ -1,0 +1,171 @@
+package io.mq.ctl.cluster.state;
+
+import io.mq.ctl.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.config.OtherProgram.PeerPort;
+import io.mq.shared.config.ConfigException;
+import io.mq.shared.config.NodeSnapshots;
+import io.mq.shared.config.NodeTiming;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads and writes {@link ClusterState} as JSON. */
+final class ClusterStateJson {
+
+  private static final long VERSION = 1;
+
+  private ClusterStateJson() {}
+
+  static String write(ClusterState state) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("version", VERSION);
+    json.put("name", state.name());
+    json.put("clusterId", state.clusterId());
+    json.put("secret", state.secret());
+    json.put("adminToken", state.adminToken());
+    state.timing().ifPresent(timing -> json.put("timing", timing.fields()));
+    state.snapshots().ifPresent(snapshots -> json.put("snapshots", snapshots.fields()));
+    state.heap().ifPresent(heap -> json.put("heap", heap));
+    json.put("jvmOptions", state.jvmOptions());
+    state.program().ifPresent(program -> json.put("program", program(program)));
+    json.put("sharedPort", state.sharedPort());
+    json.put("lastNumber", state.lastNumber());
+    json.put("nodes", state.nodes().stream().map(ClusterStateJson::node).toList());
+    return Json.writePretty(json) + "\n";
+  }
+
+  static ClusterState parse(String text) throws IOException {
+    JsonObject json = Json.parse(text);
+    if (json.number("version") != VERSION) {
+      throw new IOException("expected version " + VERSION + ", got " + json.number("version"));
+    }
+    Optional<ProgramState> program =
+        json.has("program") ? Optional.of(program(json.object("program"))) : Optional.empty();
+    List<NodeRecord> nodes = new ArrayList<>();
+    for (JsonObject each : json.objects("nodes")) {
+      nodes.add(node(each, program));
+    }
+    if (nodes.isEmpty()) {
+      throw new IOException("field nodes must list at least one node");
+    }
+    return new ClusterState(
+        json.text("name"),
+        json.text("clusterId"),
+        json.text("secret"),
+        json.text("adminToken"),
+        record(json, "timing", NodeTiming.class),
+        record(json, "snapshots", NodeSnapshots.class),
+        Optional.ofNullable(json.text("heap", null)),
+        json.texts("jvmOptions"),
+        program,
+        (int) json.number("sharedPort", 0),
+        nodes,
+        (int) json.number("lastNumber", 0));
+  }
+
+  private static <R extends Record> Optional<R> record(JsonObject json, String field, Class<R> type)
+      throws IOException {
+    return json.has(field) ? Optional.of(json.object(field).as(type)) : Optional.empty();
+  }
+
+  private static Map<String, Object> node(NodeRecord node) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("node", node.id().toString());
+    json.put("ip", node.ip());
+    json.put("port", node.port());
+    json.put("internalPort", node.internalPort());
+    if (!node.overrides().equals(NodeOverrides.NONE)) {
+      json.put("overrides", Json.fields(node.overrides()));
+    }
+    json.put("joins", node.joins());
+    json.put("hasData", node.hasData());
+    process(node.process(), json);
+    return json;
+  }
+
+  private static NodeRecord node(JsonObject json, Optional<ProgramState> program)
+      throws IOException {
+    NodeId id = nodeId(json, "node");
+    return new NodeRecord(
+        id,
+        json.text("ip"),
+        (int) json.number("port"),
+        (int) json.number("internalPort"),
+        program.map(each -> each.adminUrl(id)),
+        record(json, "overrides", NodeOverrides.class).orElse(NodeOverrides.NONE),
+        json.truth("joins", false),
+        json.truth("hasData", false),
+        process(json));
+  }
+
+  private static NodeId nodeId(JsonObject json, String field) throws IOException {
+    String name = json.text(field);
+    return NodeId.parse(name)
+        .orElseThrow(() -> new IOException("field " + field + " must be n1, n2, ..., got " + name));
+  }
+
+  private static void process(Optional<ProcessIdentity> process, Map<String, Object> json) {
+    process.ifPresent(
+        known -> {
+          json.put("pid", known.pid());
+          json.put("startMillis", known.startMillis());
+          known.startTicks().ifPresent(ticks -> json.put("startTicks", ticks));
+        });
+  }
+
+  private static Optional<ProcessIdentity> process(JsonObject json) throws IOException {
+    return json.has("pid")
+        ? Optional.of(
+            new ProcessIdentity(
+                json.number("pid"),
+                json.number("startMillis"),
+                Optional.ofNullable(json.text("startTicks", null))))
+        : Optional.empty();
+  }
+
+  private static Map<String, Object> program(ProgramState state) {
+    Map<String, Object> json = new LinkedHashMap<>(state.program().fields());
+    json.put("controlPort", state.controlPort());
+    List<Map<String, Object>> proxies = new ArrayList<>();
+    for (ProgramState.Proxy proxy : state.proxies()) {
+      Map<String, Object> each = new LinkedHashMap<>();
+      each.put("from", proxy.from());
+      each.put("to", proxy.to());
+      each.put("reaches", proxy.reaches().word());
+      each.put("port", proxy.port());
+      proxies.add(each);
+    }
+    json.put("proxies", proxies);
+    process(state.process(), json);
+    return json;
+  }
+
+  /** The program has the same fields as in a cluster file. */
+  private static ProgramState program(JsonObject json) throws IOException {
+    Map<String, Object> file = new LinkedHashMap<>(json.fields());
+    file.put("nodes", 1);
+    OtherProgram program;
+    try {
+      program =
+          new ClusterFileReader(_ -> {}).parse(Json.write(file), true).program().orElseThrow();
+    } catch (ConfigException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    List<ProgramState.Proxy> proxies = new ArrayList<>();
+    for (JsonObject each : json.objects("proxies")) {
+      PeerPort reaches = PeerPort.parse(each.text("reaches")).orElse(PeerPort.INTERNAL_PORT);
+      proxies.add(
+          new ProgramState.Proxy(
+              nodeId(each, "from"), nodeId(each, "to"), reaches, (int) each.number("port")));
+    }
+    return new ProgramState(program, (int) json.number("controlPort"), proxies, process(json));
+  }
+}

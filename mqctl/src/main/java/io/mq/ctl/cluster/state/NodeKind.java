@@ -1,0 +1,40 @@
+package io.mq.ctl.cluster.state;
+
+import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.config.OtherSystem;
+import java.util.Optional;
+
+/** What the nodes of a cluster run. */
+public sealed interface NodeKind {
+
+  /** mqnode, which serves the admin API and injects faults itself. */
+  record Mqnode() implements NodeKind {}
+
+  /** Another program. Proxies inject its network faults, and serve the admin API for it. */
+  sealed interface Other extends NodeKind {
+    /** Returns how its nodes are started. */
+    OtherProgram program();
+  }
+
+  /** A program that speaks the RRMQ API. */
+  record Rrmq(OtherProgram program) implements Other {}
+
+  /** A system with a protocol of its own, which mqctl uses through a client program. */
+  record WithClient(OtherProgram program, OtherSystem system) implements Other {}
+
+  /** Returns the kind that a cluster file describes; mqnode if it names no program. */
+  static NodeKind of(Optional<OtherProgram> program) {
+    if (program.isEmpty()) {
+      return new Mqnode();
+    }
+    Optional<OtherSystem> system = program.get().system();
+    return system.isPresent()
+        ? new WithClient(program.get(), system.get())
+        : new Rrmq(program.get());
+  }
+
+  /** Returns true for {@link Mqnode}. */
+  default boolean isMqnode() {
+    return this instanceof Mqnode;
+  }
+}

@@ -1,0 +1,103 @@
+package io.mq.ctl.cluster.state;
+
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** The output of a node. */
+public final class NodeLog {
+
+  private static final int MAX_TAIL_BYTES = 256 * 1024;
+  private static final int MAX_COPY = 8 << 20;
+  private static final long POLL_MILLIS = 100;
+
+  private final Path file;
+
+  /** Uses a file that need not exist. */
+  public NodeLog(Path file) {
+    this.file = file;
+  }
+
+  /** Returns the size in bytes. */
+  public long size() {
+    try {
+      return Files.exists(file) ? Files.size(file) : 0;
+    } catch (IOException e) {
+      return 0;
+    }
+  }
+
+  /** Returns up to {@code count} last lines behind {@code offset}. */
+  public List<String> tail(long offset, int count) {
+    if (!Files.exists(file)) {
+      return List.of();
+    }
+    try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
+      long start = Math.max(offset, in.length() - MAX_TAIL_BYTES);
+      in.seek(start);
+      byte[] bytes = new byte[(int) Math.max(0, in.length() - start)];
+      in.readFully(bytes);
+      List<String> lines = new String(bytes, StandardCharsets.UTF_8).lines().toList();
+      return lines.subList(Math.max(0, lines.size() - count), lines.size());
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot read " + file + ": " + e.getMessage() + ".");
+    }
+  }
+
+  /**
+   * Copies the output behind {@code offset}; of a long one only the last {@value #MAX_COPY} bytes.
+   */
+  public void copy(long offset, Path target) throws IOException {
+    if (Files.exists(file)) {
+      try (FileChannel in = FileChannel.open(file);
+          FileChannel out =
+              FileChannel.open(target, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        long start = Math.max(Math.min(offset, in.size()), in.size() - MAX_COPY);
+        in.transferTo(start, MAX_COPY, out);
+      }
+    }
+  }
+
+  /** Follows the output from {@code offset} on, in whole lines, until {@code stop}. */
+  public void follow(long offset, Consumer<String> text, BooleanSupplier stop) {
+    long at = offset;
+    while (!stop.getAsBoolean()) {
+      if (size() > at) {
+        try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
+          in.seek(at);
+          byte[] bytes = new byte[(int) Math.min(MAX_TAIL_BYTES, in.length() - at)];
+          in.readFully(bytes);
+          int whole = wholeLines(bytes);
+          at += whole;
+          text.accept(new String(bytes, 0, whole, StandardCharsets.UTF_8));
+          if (whole == 0) {
+            Threads.sleep(POLL_MILLIS);
+          }
+        } catch (IOException e) {
+          throw ClusterException.failed("cannot read " + file + ": " + e.getMessage() + ".");
+        }
+      } else {
+        Threads.sleep(POLL_MILLIS);
+      }
+    }
+  }
+
+  /** Returns the length of all complete lines; a line that fills the buffer counts as complete. */
+  private static int wholeLines(byte[] bytes) {
+    for (int length = bytes.length; length > 0; length--) {
+      if (bytes[length - 1] == '\n') {
+        return length;
+      }
+    }
+    return bytes.length == MAX_TAIL_BYTES ? bytes.length : 0;
+  }
+}

@@ -1,0 +1,42 @@
+package io.mq.ctl.support;
+
+/** An operation has failed. The message is for the user and says what to do. */
+public final class ClusterException extends RuntimeException {
+
+  /** Determines the exit code. */
+  public enum Kind {
+    /** The request was wrong. */
+    USAGE,
+    /** The operation failed. */
+    FAILED,
+    /** No node answered, or no leader was elected in time. */
+    UNREACHABLE
+  }
+
+  private final Kind kind;
+
+  private ClusterException(Kind kind, String message) {
+    super(message);
+    this.kind = kind;
+  }
+
+  /** The request was wrong. */
+  public static ClusterException usage(String message) {
+    return new ClusterException(Kind.USAGE, message);
+  }
+
+  /** The operation failed. */
+  public static ClusterException failed(String message) {
+    return new ClusterException(Kind.FAILED, message);
+  }
+
+  /** No node answered, or no leader was elected in time. */
+  public static ClusterException unreachable(String message) {
+    return new ClusterException(Kind.UNREACHABLE, message);
+  }
+
+  /** Returns the kind of failure. */
+  public Kind kind() {
+    return kind;
+  }
+}

@@ -1,0 +1,88 @@
+package io.mq.ctl.support;
+
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Sleeping, polling, and work that interrupts do not end. */
+public final class Threads {
+
+  private Threads() {}
+
+  /**
+   * Sleeps.
+   *
+   * @throws ClusterException if the thread is interrupted
+   */
+  public static void sleep(long millis) {
+    try {
+      Thread.sleep(millis);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ClusterException.failed("interrupted");
+    }
+  }
+
+  /**
+   * Polls until a value is present.
+   *
+   * @return the value; empty after the timeout
+   * @throws ClusterException if the thread is interrupted
+   */
+  public static <T> Optional<T> poll(
+      long periodMillis, long timeoutMillis, Supplier<Optional<T>> source) {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    while (true) {
+      Optional<T> value = source.get();
+      if (value.isPresent() || System.nanoTime() - end >= 0) {
+        return value;
+      }
+      sleep(periodMillis);
+    }
+  }
+
+  /** Polls until a condition is true; returns false after the timeout. */
+  public static boolean await(long periodMillis, long timeoutMillis, BooleanSupplier condition) {
+    return poll(
+            periodMillis,
+            timeoutMillis,
+            () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty())
+        .isPresent();
+  }
+
+  /** Runs a clean-up to its end, even if the caller is interrupted. The interrupt stays pending. */
+  public static void finish(Runnable cleanUp) {
+    finish(cleanUp, Long.MAX_VALUE);
+  }
+
+  /** Like {@link #finish(Runnable)}, but gives up {@code graceMillis} after an interrupt. */
+  public static void finish(Runnable work, long graceMillis) {
+    FutureTask<Boolean> task = new FutureTask<>(work, true);
+    Thread thread = Thread.ofPlatform().daemon().name("clean-up").start(task);
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          task.get(interrupted ? graceMillis : Long.MAX_VALUE, TimeUnit.MILLISECONDS);
+          return;
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+    } catch (TimeoutException e) {
+      thread.interrupt();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException trouble
+          ? trouble
+          : new IllegalStateException(e.getCause());
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

@@ -1,0 +1,6 @@
+/**
+ * Job: how the actions of mqctl fail, report progress and wait.
+ *
+ * <p>Import rule: the JDK and {@code shared}; nothing else of mqctl.
+ */
+package io.mq.ctl.support;

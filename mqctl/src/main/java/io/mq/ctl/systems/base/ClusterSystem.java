@@ -1,0 +1,163 @@
+package io.mq.ctl.systems.base;
+
+import io.mq.ctl.chaos.nemesis.Disks;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.events.EventFeed;
+import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.fault.Faults;
+import io.mq.ctl.proxy.ClientProgram;
+import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.ctl.support.Progress;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.Checkpoint;
+import io.mq.shared.wire.NodeEvent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** A system whose nodes are the processes of a {@link Cluster}, and which has an admin API. */
+public abstract class ClusterSystem implements SystemUnderTest {
+
+  private static final long STOP_MILLIS = 8_000;
+
+  private final Cluster cluster;
+  private final AdminClient admin;
+  private final Faults faults;
+  private final LeasedFaults leasedFaults;
+  private final PauseGuard pauseGuard = new PauseGuard();
+  private final ClientLogs clientLogs = new ClientLogs();
+  private final long proxyLogSize;
+  private final Map<NodeId, Long> logSizes = new TreeMap<>();
+
+  protected ClusterSystem(Cluster cluster) {
+    this.cluster = cluster;
+    this.admin = new AdminClient(cluster.state());
+    this.faults = new Faults(cluster::state);
+    this.leasedFaults = new LeasedFaults(faults);
+    nodes().forEach(node -> logSizes.put(node, cluster.log(node).size()));
+    proxyLogSize = new NodeLog(cluster.folder().proxyLogFile()).size();
+  }
+
+  /** Starts a client program whose standard error is kept with the logs of the nodes. */
+  protected final ClientProgram startClient(
+      String name, List<String> command, List<ProxyConfig.Node> addresses) {
+    ClientProgram program = ClientProgram.of(name, command, addresses, clientLogs.of(name));
+    try {
+      program.start();
+    } catch (IOException e) {
+      // The first request tries it again and reports the reason.
+    }
+    return program;
+  }
+
+  public final Cluster cluster() {
+    return cluster;
+  }
+
+  @Override
+  public final List<NodeId> nodes() {
+    return cluster.state().nodeIds();
+  }
+
+  /** Returns those nodes that still exist and can be started. */
+  protected List<NodeId> startable(List<NodeId> nodes) {
+    return nodes;
+  }
+
+  /** Returns all nodes that have existed since this object was created. */
+  protected Collection<NodeId> everNodes() {
+    return nodes();
+  }
+
+  @Override
+  public final SystemStatus status() {
+    return SystemStatus.of(health());
+  }
+
+  /** Asks all nodes through their admin API. */
+  protected final ClusterHealth health() {
+    return ClusterHealth.of(cluster.state(), admin);
+  }
+
+  @Override
+  public final void start(List<NodeId> nodes) {
+    cluster.launch(startable(nodes));
+  }
+
+  @Override
+  public final List<NodeId> stop(List<NodeId> nodes, boolean gracefully) {
+    return gracefully ? cluster.stop(nodes, STOP_MILLIS, Progress.NONE) : cluster.kill(nodes);
+  }
+
+  @Override
+  public final List<NodeId> pause(List<NodeId> nodes) {
+    nodes.forEach(node -> pauseGuard.watch(node, cluster.state().node(node).process()));
+    return cluster.pause(nodes);
+  }
+
+  @Override
+  public final void resume(List<NodeId> nodes) {
+    List<NodeId> present = nodes();
+    cluster.resume(nodes.stream().filter(present::contains).toList());
+  }
+
+  @Override
+  public final Injection inject(FaultPlan plan) {
+    return leasedFaults.inject(plan);
+  }
+
+  @Override
+  public final Optional<Disks> disks() {
+    return cluster.state().program().map(_ -> new ClusterDisks(cluster));
+  }
+
+  @Override
+  public final void heal() {
+    var _ = faults.heal();
+  }
+
+  @Override
+  public final Runnable follow(Consumer<NodeEvent> events, Consumer<Checkpoint> checkpoints) {
+    EventFeed feed = new EventFeed(cluster::state, checkpoints);
+    feed.follow(events);
+    return feed::close;
+  }
+
+  @Override
+  public final String lastOutput(NodeId node) {
+    return String.join("", cluster.log(node).tail(0, 1));
+  }
+
+  @Override
+  public final void keepLogs(Path folder) throws IOException {
+    Files.createDirectories(folder);
+    for (NodeId node : everNodes()) {
+      new NodeLog(cluster.folder().logFile(node))
+          .copy(logSizes.getOrDefault(node, 0L), folder.resolve(node + ".log"));
+    }
+    clientLogs.save(folder);
+    if (Files.exists(cluster.folder().proxyLogFile())) {
+      new NodeLog(cluster.folder().proxyLogFile())
+          .copy(proxyLogSize, folder.resolve("proxies.log"));
+    }
+  }
+
+  @Override
+  public void close() {
+    pauseGuard.close();
+    leasedFaults.close();
+    faults.close();
+    admin.close();
+  }
+}

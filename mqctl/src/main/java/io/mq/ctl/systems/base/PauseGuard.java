@@ -1,0 +1,66 @@
+package io.mq.ctl.systems.base;
+
+import io.mq.ctl.cluster.host.LocalHost;
+import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Resumes paused processes when this program ends, even if it is killed. A small shell process
+ * reads their pids and resumes them at the end of its input.
+ */
+public final class PauseGuard implements AutoCloseable {
+
+  private static final String SCRIPT =
+      "pids=; while read -r pid; do pids=\"$pids $pid\"; done;"
+          + " for pid in $pids; do kill -CONT \"$pid\" 2>/dev/null; done";
+
+  private Process process;
+
+  /** Registers a node and its child processes. Must be called before they are paused. */
+  public void watch(NodeId node, Optional<ProcessIdentity> running) {
+    if (running.isEmpty()) {
+      return;
+    }
+    try {
+      if (process == null) {
+        process = start();
+      }
+      OutputStream in = process.getOutputStream();
+      for (long pid : LocalHost.pids(running.get())) {
+        in.write((pid + "\n").getBytes(StandardCharsets.US_ASCII));
+      }
+      in.flush();
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot pause " + node + " safely: " + e.getMessage() + ".");
+    }
+  }
+
+  /** Uses a separate session, so that signals to this program's process group do not reach it. */
+  private static Process start() throws IOException {
+    List<String> command = new ArrayList<>(LocalHost.newSession());
+    command.addAll(List.of("/bin/sh", "-c", SCRIPT));
+    return new ProcessBuilder(command)
+        .redirectOutput(Redirect.DISCARD)
+        .redirectError(Redirect.DISCARD)
+        .start();
+  }
+
+  @Override
+  public void close() {
+    if (process != null) {
+      try {
+        process.getOutputStream().close();
+      } catch (IOException e) {
+        process.destroy();
+      }
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package io.mq.ctl.systems.maelstrom;
+
+import io.mq.ctl.chaos.nemesis.Disks;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest.Injection;
+import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.power.DiskRecord;
+import io.mq.ctl.power.FileDamage;
+import io.mq.ctl.power.PowerLoss;
+import io.mq.ctl.power.Supervisor;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.fault.Effect.SlowForce;
+import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.fault.FaultTable;
+import io.mq.shared.fault.FaultView;
+import io.mq.shared.fault.Timers.SystemTimers;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.random.RandomGenerator;
+
+/** The folders in which nodes for Maelstrom may keep data, and their supervisors if asked for. */
+final class MaelstromDisks implements Disks, AutoCloseable {
+
+  /** The environment variable that tells a node its folder. */
+  static final String FOLDER_VARIABLE = "MQ_DATA";
+
+  private final Path root;
+  private final SystemTimers timers = new SystemTimers();
+  private final Map<NodeId, FaultTable> faults = new TreeMap<>();
+  private final Map<NodeId, Supervisor> supervisors = new TreeMap<>();
+  private final Set<NodeId> damaged = new TreeSet<>();
+  private final Set<NodeId> afflicted = ConcurrentHashMap.newKeySet();
+
+  MaelstromDisks(Path root, List<NodeId> nodes, boolean isSupervised) throws IOException {
+    this.root = root;
+    for (NodeId node : nodes) {
+      Files.createDirectory(folder(node));
+      if (isSupervised) {
+        faults.put(node, new FaultTable(TreeSet::new, timers, _ -> {}));
+        supervisors.put(node, new Supervisor(folder(node), false, faults.get(node), _ -> {}));
+      }
+    }
+  }
+
+  private Path folder(NodeId node) {
+    return root.resolve(node.toString());
+  }
+
+  Process start(NodeId node, ProcessBuilder builder) throws IOException {
+    builder.environment().put(FOLDER_VARIABLE, folder(node).toString());
+    return supervisors.containsKey(node) ? supervisors.get(node).start(builder) : builder.start();
+  }
+
+  /** Returns true if a fault of its disk gives a node a reason to end. Thread-safe. */
+  boolean excuses(NodeId node) {
+    return afflicted.contains(node);
+  }
+
+  /** Injects a plan if its faults are those of disks. They end with this process anyway. */
+  Optional<Injection> inject(FaultPlan plan) {
+    if (!plan.specs().values().stream()
+        .flatMap(List::stream)
+        .allMatch(spec -> Supervisor.injects(spec.effect()))) {
+      return Optional.empty();
+    }
+    List<Runnable> ends = new ArrayList<>();
+    plan.specs()
+        .forEach(
+            (node, specs) -> {
+              if (specs.stream().anyMatch(spec -> !(spec.effect() instanceof SlowForce))) {
+                afflicted.add(node);
+              }
+              FaultTable table = faults.get(node);
+              List<String> ids = table.add(specs).stream().map(FaultView::id).toList();
+              table.renew(ids, FaultSpec.MAX_LEASE_MILLIS);
+              ends.add(() -> ids.forEach(table::clear));
+            });
+    return Optional.of(new Injection(() -> ends.forEach(Runnable::run), Optional::empty));
+  }
+
+  void heal() {
+    faults.values().forEach(FaultTable::clearAll);
+  }
+
+  @Override
+  public Map<NodeId, PowerLoss> losePower(List<NodeId> nodes, OptionalLong seed) {
+    afflicted.addAll(nodes);
+    Map<NodeId, PowerLoss> losses = new TreeMap<>();
+    for (NodeId node : nodes) {
+      OptionalLong own =
+          seed.isPresent() ? OptionalLong.of(seed.getAsLong() + node.number()) : seed;
+      supervisors.get(node).losePower(own).ifPresent(loss -> losses.put(node, loss));
+    }
+    return losses;
+  }
+
+  @Override
+  public void sync() {
+    supervisors.values().forEach(Supervisor::sync);
+  }
+
+  @Override
+  public Map<NodeId, DiskRecord> records(long sinceMillis) {
+    Map<NodeId, DiskRecord> records = new TreeMap<>();
+    supervisors.forEach((node, each) -> records.put(node, each.record(sinceMillis)));
+    return records;
+  }
+
+  @Override
+  public Map<NodeId, String> damage(List<NodeId> nodes, FileDamage damage, RandomGenerator random) {
+    Map<NodeId, String> done = new TreeMap<>();
+    try {
+      for (NodeId node : nodes) {
+        damage.apply(folder(node), "**", random).ifPresent(what -> done.put(node, what));
+      }
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot damage a file: " + e.getMessage() + ".");
+    } finally {
+      damaged.addAll(done.keySet());
+      afflicted.addAll(done.keySet());
+    }
+    if (done.isEmpty()) {
+      throw ClusterException.failed("the nodes keep no data in $" + FOLDER_VARIABLE + ".");
+    }
+    return done;
+  }
+
+  @Override
+  public List<NodeId> damaged() {
+    return List.copyOf(damaged);
+  }
+
+  @Override
+  public void close() throws IOException {
+    timers.close();
+    for (Supervisor supervisor : supervisors.values()) {
+      supervisor.close();
+    }
+  }
+}

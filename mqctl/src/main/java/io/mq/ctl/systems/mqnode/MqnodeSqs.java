@@ -1,0 +1,88 @@
+package io.mq.ctl.systems.mqnode;
+
+import io.mq.ctl.chaos.nemesis.FaultKind;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.proxy.ClientProgram;
+import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.systems.base.ProgramClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A cluster of mqnode whose clients are programs with boto3, the AWS SDK for Python. They use the
+ * address that all nodes share.
+ */
+public final class MqnodeSqs extends Mqnode {
+
+  private final List<String> command;
+
+  private MqnodeSqs(Cluster cluster, List<String> command) {
+    super(cluster);
+    this.command = command;
+  }
+
+  /**
+   * Opens a running cluster.
+   *
+   * @throws ClusterException if boto3 is not installed
+   */
+  public static MqnodeSqs open(Cluster cluster) {
+    try (InputStream script = MqnodeSqs.class.getResourceAsStream("/io/mq/ctl/systems/client.py")) {
+      String text = new String(script.readAllBytes(), StandardCharsets.UTF_8);
+      List<String> command = List.of("python3", "-c", text);
+      try (ClientProgram program = ClientProgram.of("setup", command, address(cluster), _ -> {})) {
+        program.start();
+      } catch (IOException e) {
+        throw ClusterException.usage(
+            "cannot start a client with boto3, the AWS SDK for Python: %s. To install it, run pip install boto3."
+                .formatted(e.getMessage()));
+      }
+      return new MqnodeSqs(cluster, command);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Leaves out the faults of clocks: a message may come twice if they run fast. */
+  public static Traits traits(int nodes) {
+    Traits all = Mqnode.traits(nodes);
+    List<FaultKind> faults =
+        all.faults().stream().filter(fault -> !fault.name().startsWith("clock-")).toList();
+    return new Traits(nodes, faults, true, all.messages(), "", 1);
+  }
+
+  @Override
+  public Traits traits() {
+    return traits(members().initialSize());
+  }
+
+  private static List<ProxyConfig.Node> address(Cluster cluster) {
+    NodeRecord first = cluster.state().nodes().getFirst();
+    return List.of(
+        new ProxyConfig.Node(first.id(), cluster.state().sharedUrl().orElse(first.clientUrl())));
+  }
+
+  @Override
+  public Client connect(String name, int firstNode, boolean withSession) {
+    List<ProxyConfig.Node> address = address(cluster());
+    ClientProgram program = startClient(name, command, address);
+    return new ProgramClient(program, address.getFirst().id().toString(), null);
+  }
+
+  /** SQS cannot peek. */
+  @Override
+  public Optional<Client> connectReader() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<String> delete(List<String> queues) {
+    return super.delete(queues.stream().map(queue -> queue + ".fifo").toList());
+  }
+}

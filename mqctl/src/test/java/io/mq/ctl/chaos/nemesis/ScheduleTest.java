@@ -1,0 +1,234 @@
+package io.mq.ctl.chaos.nemesis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.FakeSystem;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest.Selectable;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.schedule.PlannedFault;
+import io.mq.ctl.chaos.schedule.PlannedFault.Trigger;
+import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.schedule.ScheduleFile;
+import io.mq.ctl.chaos.workload.QueueWorkload;
+import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.systems.Systems;
+import io.mq.ctl.trigger.Facts;
+import io.mq.shared.config.ConfigException;
+import io.mq.shared.fault.Effect;
+import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.fault.MessageType;
+import io.mq.shared.id.NodeId;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ScheduleTest {
+
+  private static final FaultKind SLOW_DISK =
+      FaultKind.ofEffect(
+          Effect.Type.SLOW_FORCE, List.of("leader"), _ -> new Effect.SlowForce(5, 0));
+
+  private static final Traits FIVE = Systems.traits(5, Optional.empty(), QueueWorkload.QUEUE);
+  private static final List<String> KINDS = FIVE.faults().stream().map(FaultKind::name).toList();
+
+  @Test
+  void same_seed_generates_the_same_schedule() {
+    Schedule first = ScheduleGenerator.generate(7, KINDS, FIVE, 1_000, 60_000);
+
+    assertEquals(first, ScheduleGenerator.generate(7, KINDS, FIVE, 1_000, 60_000));
+    assertNotEquals(
+        first.faults(), ScheduleGenerator.generate(8, KINDS, FIVE, 1_000, 60_000).faults());
+  }
+
+  @Test
+  void schedule_contains_all_kinds_and_ends_in_time() {
+    Schedule schedule = ScheduleGenerator.generate(1, KINDS, FIVE, 2_000, 80_000);
+
+    assertEquals(
+        KINDS.stream().sorted().toList(),
+        schedule.faults().stream().map(PlannedFault::kind).distinct().sorted().toList());
+    assertTrue(
+        schedule.faults().stream().allMatch(f -> f.atMillis() >= 2_000 && f.atMillis() < 80_000));
+  }
+
+  @Test
+  void only_network_faults_are_restricted_to_messages() {
+    Schedule schedule = ScheduleGenerator.generate(1, KINDS, FIVE, 500, 200_000);
+
+    Map<String, List<Boolean>> restricted =
+        schedule.faults().stream()
+            .collect(
+                Collectors.groupingBy(
+                    PlannedFault::kind,
+                    Collectors.mapping(
+                        fault -> fault.settings().containsKey("messages"), Collectors.toList())));
+    List<String> network =
+        List.of("one-way", "delay", "drop", "duplicate", "reorder", "bandwidth", "reset");
+    restricted.forEach(
+        (kind, each) -> assertEquals(network.contains(kind), each.contains(true), kind));
+    network.forEach(kind -> assertTrue(restricted.get(kind).contains(false), kind));
+  }
+
+  @Test
+  void faults_overlap_if_they_may_last_longer_than_the_interval() {
+    Schedule schedule = ScheduleGenerator.generate(1, List.of("kill"), FIVE, 5_000, 20_000, 60_000);
+
+    assertTrue(schedule.faults().stream().anyMatch(fault -> fault.forMillis() > 10_000));
+    assertTrue(schedule.faults().stream().allMatch(fault -> fault.forMillis() < 20_000));
+  }
+
+  @Test
+  void reads_what_it_writes() throws ConfigException {
+    Schedule drawn = ScheduleGenerator.generate(3, KINDS, FIVE, 1_500, 30_000);
+
+    assertEquals(drawn, ScheduleFile.parse(ScheduleFile.write(drawn)));
+  }
+
+  @Test
+  void faults_can_wait_for_a_condition() throws ConfigException {
+    Schedule schedule =
+        ScheduleFile.parse(
+            """
+            duration: 20s
+            faults:
+              - when: leader(n3) and lag(n2) > 50
+                kind: one-way
+                nodes: n3
+                direction: out
+                messages: [append, vote-reply]
+                for: 2s
+            """);
+
+    PlannedFault fault = schedule.faults().getFirst();
+    assertEquals("out", fault.settings().get("direction"));
+    assertEquals(List.of(MessageType.APPEND, MessageType.VOTE_REPLY), LinkFaults.messages(fault));
+    Trigger trigger = fault.trigger().orElseThrow();
+    assertTrue(trigger.condition().holds(facts(3, 51, 0)));
+    assertFalse(trigger.condition().holds(facts(3, 50, 0)));
+    assertFalse(trigger.condition().holds(facts(2, 51, 0)));
+    assertTrue(Trigger.parse("elections(3)").condition().holds(facts(1, 0, 3)));
+  }
+
+  /** n{@code leads} leads, and n2 is behind by {@code lag} entries. */
+  private static Facts facts(int leads, long lag, long elections) {
+    TreeMap<NodeId, Long> last =
+        new TreeMap<>(Map.of(new NodeId(1), 100L, new NodeId(2), 100 - lag, new NodeId(3), 100L));
+    return new Facts(Optional.of(new NodeId(leads)), 1, 100, last, elections);
+  }
+
+  @Test
+  void rejects_faults_that_the_system_does_not_support() throws ConfigException {
+    Traits program = new Traits(3, FaultKinds.ALL, false);
+    for (String kind : List.of("duplicate", "reorder", "clock-jump")) {
+      Schedule schedule = ScheduleFile.parse("duration: 9s\nfaults:\n  - kind: " + kind + "\n");
+
+      ClusterException refused =
+          assertThrows(ClusterException.class, () -> program.require(schedule), kind);
+      assertTrue(refused.getMessage().endsWith("got \"" + kind + "\"."), refused.getMessage());
+    }
+    Schedule restricted =
+        ScheduleFile.parse(
+            "duration: 9s\nfaults:\n  - kind: drop\n    rate: 0.5\n    messages: vote\n");
+    ClusterException refused =
+        assertThrows(ClusterException.class, () -> program.require(restricted));
+    assertTrue(refused.getMessage().contains("the system does not support the setting messages"));
+    List<String> kinds = FaultKinds.ALL.stream().map(FaultKind::name).toList();
+    program.require(ScheduleGenerator.generate(1, kinds, program, 1_000, 60_000));
+  }
+
+  @Test
+  void the_documented_fault_drops_one_type_of_messages_from_one_node_to_another() throws Exception {
+    String page = Files.readString(Path.of("../docs/systems.md"));
+    Schedule schedule =
+        ScheduleFile.parse(
+            page.substring(page.lastIndexOf("```yaml") + 7, page.lastIndexOf("```")));
+    new Traits(3, FaultKinds.ALL, false, Selectable.ANY, "", 0).require(schedule);
+    List<FaultPlan> active = new ArrayList<>();
+    Target target =
+        new Target(new FakeSystem(false), null, new Random(1), plans -> active.addAll(plans));
+
+    PlannedFault fault = schedule.faults().getFirst();
+    target.system().traits().fault(fault.kind()).reader().apply(fault).inject(target);
+
+    List<FaultSpec> specs = active.getFirst().specs().get(new NodeId(1));
+    assertTrue(
+        specs.getFirst().describe().startsWith("drop 100% out n2 append_entries"),
+        specs.toString());
+  }
+
+  @Test
+  void nodes_that_forget_are_never_stopped_by_more_than_a_minority() {
+    Traits program = new Traits(5, FaultKinds.ALL, false);
+
+    Schedule schedule =
+        ScheduleGenerator.generate(1, List.of("kill", "restart"), program, 1_000, 200_000);
+
+    assertEquals(
+        List.of("leader", "minority", "n1", "n2", "n3", "n4", "n5"),
+        schedule.faults().stream().map(PlannedFault::nodes).distinct().sorted().toList());
+  }
+
+  @Test
+  void invalid_settings_are_refused_before_a_run_begins() throws Exception {
+    Traits mqnode =
+        new Traits(3, Stream.concat(FaultKinds.ALL.stream(), Stream.of(SLOW_DISK)).toList(), true);
+    for (String fault :
+        List.of(
+            "one-way, direction: up",
+            "load, clients: 0",
+            "delay, delayMillis: soon",
+            "disk-slow, rate: 1")) {
+      Schedule schedule = ScheduleFile.parse("duration: 9s\nfaults: [{kind: " + fault + "}]");
+
+      ClusterException refused =
+          assertThrows(ClusterException.class, () -> mqnode.require(schedule), fault);
+      assertTrue(
+          refused.getMessage().matches(".*(direction|clients|delayMillis).*"),
+          refused.getMessage());
+    }
+  }
+
+  @Test
+  void both_names_of_a_fault_give_the_same_schedule_under_the_name_that_was_asked_for() {
+    Traits disks = new Traits(3, List.of(SLOW_DISK), true);
+
+    Schedule old = ScheduleGenerator.generate(1, List.of("disk-slow"), disks, 1_000, 9_000);
+    Schedule same = ScheduleGenerator.generate(1, List.of("slow-force"), disks, 1_000, 9_000);
+
+    disks.require(old);
+    assertEquals("disk-slow", old.faults().getFirst().kind());
+    assertEquals(
+        ScheduleFile.write(same), ScheduleFile.write(old).replace("disk-slow", "slow-force"));
+  }
+
+  @Test
+  void errors_include_the_line() {
+    assertTrue(error("faults: []\n").contains("the field duration is required"));
+    assertTrue(error("duration: 5\n").startsWith("line 1, field duration: "));
+    assertTrue(
+        error("duration: 5s\nfaults:\n  - kind: kill\n    when: noon\n")
+            .startsWith("line 4, field faults[0].when: invalid condition"));
+    ClusterException unknown =
+        assertThrows(
+            ClusterException.class,
+            () -> ScheduleGenerator.generate(1, List.of("kill", "flood"), FIVE, 1_000, 9_000));
+    assertTrue(unknown.getMessage().contains("got \"flood\""), unknown.getMessage());
+  }
+
+  private static String error(String text) {
+    return assertThrows(ConfigException.class, () -> ScheduleFile.parse(text)).getMessage();
+  }
+}

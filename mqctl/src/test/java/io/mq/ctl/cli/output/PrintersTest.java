@@ -1,0 +1,102 @@
+package io.mq.ctl.cli.output;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Prints the same results in every format. */
+class PrintersTest {
+
+  private static String printed(Printer.Format format, Consumer<Printer> results) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text);
+    results.accept(format.printer(out, Style.PLAIN));
+    out.flush();
+    return text.toString();
+  }
+
+  private static Map<String, Object> thing(String name, Object size) {
+    Map<String, Object> thing = new LinkedHashMap<>();
+    thing.put("name", name);
+    thing.put("size", size);
+    return thing;
+  }
+
+  @Test
+  void prints_rows() {
+    Consumer<Printer> rows =
+        printer -> printer.rows(new Table("name", "size").add("a\tb", 10L).add("yes", null));
+    assertEquals("NAME  SIZE\na\tb     10\nyes   -\n", printed(Printer.Format.TABLE, rows));
+    assertEquals(
+        "[{\"name\":\"a\\tb\",\"size\":10},{\"name\":\"yes\",\"size\":null}]\n",
+        printed(Printer.Format.JSON, rows));
+    assertEquals(
+        "- name: \"a\\tb\"\n  size: 10\n- name: \"yes\"\n  size: null\n",
+        printed(Printer.Format.YAML, rows));
+    assertEquals("name\tsize\na\\tb\t10\nyes\t\n", printed(Printer.Format.TSV, rows));
+  }
+
+  @Test
+  void prints_a_record() {
+    Consumer<Printer> record = printer -> printer.record(thing("n1", List.of("x", "y")));
+    assertEquals("NAME  n1\nSIZE  x y\n", printed(Printer.Format.TABLE, record));
+    assertEquals(
+        "{\"name\":\"n1\",\"size\":[\"x\",\"y\"]}\n", printed(Printer.Format.JSON, record));
+    assertEquals("name: n1\nsize:\n- x\n- \"y\"\n", printed(Printer.Format.YAML, record));
+    assertEquals("name\tsize\nn1\tx,y\n", printed(Printer.Format.TSV, record));
+  }
+
+  @Test
+  void prints_items_one_by_one() {
+    Consumer<Printer> items =
+        printer -> {
+          printer.item(thing("n1", 1L));
+          printer.item(thing("n2", 2L));
+        };
+    assertEquals("n1  1\nn2  2\n", printed(Printer.Format.TABLE, items));
+    assertEquals(
+        "{\"name\":\"n1\",\"size\":1}\n{\"name\":\"n2\",\"size\":2}\n",
+        printed(Printer.Format.JSON, items));
+    assertEquals(
+        "---\nname: n1\nsize: 1\n---\nname: n2\nsize: 2\n", printed(Printer.Format.YAML, items));
+    assertEquals("name\tsize\nn1\t1\nn2\t2\n", printed(Printer.Format.TSV, items));
+  }
+
+  @Test
+  void escapes_texts_only_where_the_format_requires_it() {
+    Consumer<Printer> texts = printer -> printer.texts("messages", List.of("two\nlines", "\\"));
+    assertEquals("two\nlines\n\\\n", printed(Printer.Format.TABLE, texts));
+    assertEquals(
+        "{\"messages\":[\"two\\nlines\",\"\\\\\"]}\n", printed(Printer.Format.JSON, texts));
+    assertEquals("messages:\n- |-\n  two\n  lines\n- \\\n", printed(Printer.Format.YAML, texts));
+    assertEquals("messages\ntwo\\nlines\n\\\\\n", printed(Printer.Format.TSV, texts));
+  }
+
+  @Test
+  void escapes_control_characters_on_terminals() {
+    String hostile = "\u001b[2J\r\u0007\u007f\u009b31m";
+    for (Printer.Format format : Printer.Format.values()) {
+      StringWriter written = new StringWriter();
+      try (PrintWriter out = new PrintWriter(written)) {
+        Printer printer = format.printer(out, new Style(false, true));
+        printer.texts("messages", List.of("a\tb\nc" + hostile));
+        printer.rows(new Table("topic").add(hostile));
+        printer.record(Map.of("topic", hostile));
+        printer.item(Map.of("topic", hostile));
+      }
+
+      String shown = written.toString();
+      assertTrue(
+          shown.chars().noneMatch(c -> Character.isISOControl(c) && c != '\n' && c != '\t'), shown);
+      assertTrue(shown.toLowerCase(Locale.ROOT).matches("(?s).*(\\\\u00|\\\\x)9b31m.*"), shown);
+    }
+  }
+}

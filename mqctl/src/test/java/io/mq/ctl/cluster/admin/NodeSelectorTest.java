@@ -1,0 +1,148 @@
+package io.mq.ctl.cluster.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
+import io.mq.shared.wire.AdminState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class NodeSelectorTest {
+
+  private static final SplittableRandom RANDOM = new SplittableRandom(1);
+
+  private static ClusterState cluster(int size) {
+    List<NodeRecord> nodes =
+        IntStream.rangeClosed(1, size)
+            .mapToObj(
+                number ->
+                    new NodeRecord(
+                        new NodeId(number),
+                        "127.0.0.1",
+                        4000 + number,
+                        5000 + number,
+                        Optional.empty()))
+            .toList();
+    return new ClusterState(
+        "demo",
+        "id",
+        "s",
+        "t",
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        0,
+        nodes,
+        0);
+  }
+
+  /** Returns nodes that are up. Those in {@code leaders} claim to lead, each in a higher term. */
+  private static ClusterHealth health(ClusterState cluster, int... leaders) {
+    List<NodeHealth> views = new ArrayList<>();
+    for (NodeRecord node : cluster.nodes()) {
+      int number = node.id().number();
+      int at =
+          IntStream.range(0, leaders.length)
+              .filter(i -> leaders[i] == number)
+              .findFirst()
+              .orElse(-1);
+      String role = at < 0 ? "FOLLOWER" : "LEADER";
+      String json =
+          "{\"node\":\"" + node.id() + "\",\"role\":\"" + role + "\",\"term\":" + (5 + at) + "}";
+      try {
+        views.add(
+            new NodeHealth(
+                node, Condition.UP, Optional.of(Json.parse(json).as(AdminState.class)), ""));
+      } catch (IOException e) {
+        throw new AssertionError(e);
+      }
+    }
+    return new ClusterHealth(views);
+  }
+
+  private static String select(int size, int leader, String... words) {
+    ClusterState cluster = cluster(size);
+    ClusterHealth health = leader == 0 ? health(cluster) : health(cluster, leader);
+    List<NodeId> nodes =
+        new NodeSelector(
+                cluster.nodeIds(),
+                () -> SystemStatus.of(health),
+                () -> health.requireLeader().id(),
+                RANDOM)
+            .resolve(List.of(words));
+    return String.join(" ", nodes.stream().map(NodeId::toString).toList());
+  }
+
+  @Test
+  void returns_nodes_sorted_and_without_duplicates() {
+    assertEquals("n1 n4", select(5, 3, "n4", "n1", "n4"));
+    assertEquals("n2 n3", select(5, 3, "n3,n2"));
+    assertEquals("n3", select(5, 3, "leader"));
+    assertEquals("n1 n2 n4 n5", select(5, 3, "followers"));
+    assertEquals("n1 n2 n3 n4 n5", select(5, 3, "all", "n2"));
+  }
+
+  @Test
+  void the_minority_is_the_largest_one_and_includes_the_leader() {
+    assertEquals("n1 n3", select(5, 3, "minority"));
+    assertEquals("n2 n4 n5", select(5, 3, "majority"));
+    assertEquals("n2", select(3, 2, "minority"));
+    assertEquals("n1", select(4, 1, "minority"));
+    assertEquals("n1 n2", select(5, 0, "minority"));
+    assertEquals("", select(1, 1, "minority"));
+  }
+
+  @Test
+  void resolves_ids_without_asking_the_nodes() {
+    NodeSelector blind =
+        new NodeSelector(
+            cluster(3).nodeIds(),
+            () -> {
+              throw new AssertionError("asked for the status");
+            },
+            () -> {
+              throw new AssertionError("asked for the leader");
+            },
+            RANDOM);
+
+    assertEquals(List.of(new NodeId(2)), blind.resolve(List.of("n2")));
+  }
+
+  @Test
+  void random_selects_one_node() {
+    assertTrue(List.of("n1", "n2", "n3").contains(select(3, 1, "random")));
+  }
+
+  @Test
+  void the_leader_has_the_highest_term() {
+    assertEquals(new NodeId(1), health(cluster(3), 2, 1).requireLeader().id());
+  }
+
+  @Test
+  void reports_invalid_words() {
+    ClusterException unknown = assertThrows(ClusterException.class, () -> select(3, 1, "n9"));
+    assertEquals("there is no node n9, only n1 to n3.", unknown.getMessage());
+    assertEquals(ClusterException.Kind.USAGE, unknown.kind());
+
+    ClusterException word = assertThrows(ClusterException.class, () -> select(3, 1, "boss"));
+    assertTrue(word.getMessage().endsWith("got \"boss\"."), word.getMessage());
+
+    ClusterException none = assertThrows(ClusterException.class, () -> select(3, 0, "leader"));
+    assertEquals("there is no leader; 3 of 3 nodes answer.", none.getMessage());
+    assertEquals(ClusterException.Kind.UNREACHABLE, none.kind());
+  }
+}

@@ -1,0 +1,43 @@
+package io.mq.ctl.cluster.host;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.support.Threads;
+import org.junit.jupiter.api.Test;
+
+class LocalProcessTest {
+
+  @Test
+  void signals_only_the_process_that_was_started() throws Exception {
+    Process process = new ProcessBuilder("sleep", "60").start();
+    try {
+      LocalProcess local = LocalProcess.of(process.toHandle()).orElseThrow();
+      LocalProcess impostor =
+          new LocalProcess(
+              new ProcessIdentity(local.pid(), local.identity().startMillis() - 60_000));
+
+      assertTrue(local.isAlive());
+      assertFalse(impostor.isAlive());
+      assertFalse(impostor.signal(Host.Signal.KILL));
+
+      assertTrue(local.signal(Host.Signal.STOP));
+      awaitPaused(local, true);
+      assertTrue(local.signal(Host.Signal.CONT));
+      awaitPaused(local, false);
+      assertTrue(local.signal(Host.Signal.KILL));
+      assertTrue(local.awaitEnd(5_000));
+    } finally {
+      process.destroyForcibly().waitFor();
+    }
+  }
+
+  private static void awaitPaused(LocalProcess local, boolean paused) {
+    long end = System.nanoTime() + 5_000_000_000L;
+    while (local.isPaused() != paused) {
+      assertTrue(System.nanoTime() - end < 0, "not within 5 s: paused " + paused);
+      Threads.sleep(5);
+    }
+  }
+}
