@@ -28,6 +28,7 @@
 
     <!-- Libraries. jackson, kotlin and slf4j follow what Javalin is built against. -->
     <awssdk.version>2.59.7</awssdk.version>
+    <edn.version>0.7.1</edn.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
     <javalin.version>7.2.3</javalin.version>
@@ -117,6 +118,11 @@
             <artifactId>jetty-ee10-annotations</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>us.bpsm</groupId>
+        <artifactId>edn-java</artifactId>
+        <version>${edn.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -165,10 +165,60 @@ class Locks:
         reply({})
 
 
+class Database:
+    """Executes a transaction at once, or with "interleaves" one step every few milliseconds."""
+
+    def __init__(self):
+        self.values = {}
+
+    def handle(self, body, reply, done=0):
+        steps = body["txn"]
+        for step in steps[done:]:
+            f, key, value = step
+            if f == "r":
+                step[2] = self.values.get(key)
+            else:
+                self.values[key] = value if f == "w" else [*self.values.get(key, []), value]
+            done += 1
+            if "interleaves" in TRAITS and done < len(steps):
+                return threading.Timer(0.1, locked, (self.handle, body, reply, done)).start()
+        reply(error(30) if "false-aborts" in TRAITS and next(numbers) % 5 == 0 else {"txn": steps})
+
+
+def locked(function, *arguments):
+    with mutex:
+        function(*arguments)
+
+
+class Logs:
+    """Has gaps between its offsets, and returns at most three messages of a log."""
+
+    def __init__(self):
+        self.logs, self.committed = {}, {}
+
+    def handle(self, body, reply):
+        if body["type"] == "send":
+            log = self.logs.setdefault(body["key"], [])
+            offset = 10 + 2 * len(log)
+            is_dropped = "drops" in TRAITS and next(numbers) % 5 == 0
+            log.append(None if is_dropped else [offset, body["msg"]])
+            reply({"offset": offset})
+        elif body["type"] == "poll":
+            slack = 2 if "rewinds" in TRAITS else 0
+            found = {key: [each for each in self.logs.get(key, []) if each] for key in body["offsets"]}
+            reply({"msgs": {k: [e for e in log if e[0] >= body["offsets"][k] - slack][:3] for k, log in found.items()}})
+        elif body["type"] == "commit_offsets":
+            self.committed.update({} if "forgets-commits" in TRAITS else body["offsets"])
+            reply({})
+        else:
+            reply({"offsets": {key: self.committed[key] for key in body["keys"] if key in self.committed}})
+
+
 def create():
     if "seq-kv" in TRAITS:
         return StoredCounter()
     kinds = {"echo": Echo, "unique-ids": Ids, "broadcast": GrowingSet, "g-set": GrowingSet, "lin-kv": Registers}
+    kinds |= {"txn-list-append": Database, "txn-rw-register": Database, "kafka": Logs}
     return {**kinds, "g-counter": Counter, "pn-counter": Counter, "lock": Locks}[WORKLOAD]()
 
 
@@ -187,8 +237,8 @@ def receive(src, body):
         else:
             send(src, answer)
 
-    # Registers and locks are right because only n0 keeps them.
-    is_central = "central" in TRAITS or WORKLOAD in ("lin-kv", "lock") and "selfish" not in TRAITS
+    # These are right because only n0 keeps them.
+    is_central = "central" in TRAITS or isinstance(program, (Registers, Locks, Database, Logs)) and "selfish" not in TRAITS
     if "in_reply_to" in body:
         callbacks.pop(body["in_reply_to"])(body)
     elif kind == "init":

@@ -28,7 +28,8 @@ def execute(body):
             return {}
         queue = queues.setdefault(body["key"], [])
         if body["type"] == "enqueue":
-            queue.extend([body["value"]] * (2 if "doubles" in TRAITS else 1))
+            is_dropped = "drops" in TRAITS and body["value"].endswith(("1", "2", "3"))
+            queue.extend([body["value"]] * (2 if "doubles" in TRAITS else 0 if is_dropped else 1))
             return {}
         return {"value": queue.pop(0) if queue else None}
 

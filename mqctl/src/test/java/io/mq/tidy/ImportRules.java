@@ -131,6 +131,9 @@ final class ImportRules {
           headless("io.mq.ctl.config"),
           headless("io.mq.ctl.support"),
           headless("io.mq.ctl.systems"),
+          pure(
+              "io.mq.ctl.chaos.txn", "io\\.mq\\.(shared\\.(history|check)|ctl\\.chaos\\.txn)\\..*"),
+          headless("io.mq.ctl.jepsen"),
           headless("io.mq.ctl.report"),
           headless("io.mq.ctl.ui"));
 

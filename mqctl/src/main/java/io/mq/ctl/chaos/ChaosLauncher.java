@@ -17,6 +17,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
 import io.mq.ctl.systems.Systems;
+import io.mq.ctl.systems.maelstrom.Latency;
 import io.mq.ctl.systems.maelstrom.MaelstromSystem;
 import io.mq.shared.config.ConfigException;
 import java.io.IOException;
@@ -140,6 +141,7 @@ public final class ChaosLauncher {
             size,
             settings.workload().workload(),
             schedule.seed().orElse(seed),
+            Latency.of(settings.workload().optionsByName()),
             DiskFaults.needSupervisor(schedule))) {
       return run(system, schedule);
     }

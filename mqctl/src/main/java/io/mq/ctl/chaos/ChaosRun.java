@@ -81,7 +81,21 @@ public final class ChaosRun {
   }
 
   /** The folder and verdict of a run. */
-  public record Result(RunFolder folder, RunVerdict verdict) {
+  public record Result(RunFolder folder, RunVerdict verdict, Optional<MaelstromFigures> figures) {
+
+    /** Returns everything for programs. The names are stable. */
+    public Map<String, Object> asMap() {
+      Map<String, Object> map = new LinkedHashMap<>(verdict.asMap());
+      figures.map(MaelstromFigures::asMap).ifPresent(map::putAll);
+      return map;
+    }
+
+    /** Returns what was counted, in lines for people. */
+    public List<String> counts() {
+      List<String> lines = new ArrayList<>(verdict.counts());
+      figures.map(MaelstromFigures::lines).ifPresent(lines::addAll);
+      return lines;
+    }
 
     /** Returns true if an interrupt ended the run early; the interrupt has been cleared. */
     public boolean wasInterrupted() {
@@ -140,15 +154,17 @@ public final class ChaosRun {
       Files.writeString(folder.syncs(), Json.write(facts.disks().syncs()) + "\n");
     }
     RunVerdict verdict = RunVerdict.judge(folder, facts, settings.minimumAcknowledged());
-    Map<String, Object> json = new LinkedHashMap<>(verdict.asMap());
+    Result result =
+        new Result(folder, verdict, MaelstromFigures.read(folder, verdict.history().history()));
+    Map<String, Object> json = result.asMap();
     json.put("run", spec.asMap(folder.schedule().toString()));
     Files.writeString(folder.verdict(), Json.writePretty(json) + "\n");
-    return new Result(folder, verdict);
+    return result;
   }
 
   private History.Header header(long seed, RunSpec spec) {
-    Map<String, String> options = new LinkedHashMap<>();
-    settings.workload().options().forEach(option -> options.put(option.name(), option.value()));
+    Map<String, String> options = settings.workload().optionsByName();
+    options.putAll(settings.workload().workload().impliedOptions());
     spec.maelstrom().ifPresent(program -> options.put(Availability.MAELSTROM, program));
     return History.Header.of(settings.workload().workload().nameInHistory(), seed).with(options);
   }

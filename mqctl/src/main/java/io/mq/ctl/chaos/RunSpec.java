@@ -71,7 +71,7 @@ public record RunSpec(
   }
 
   /** Returns a text as one word of a POSIX shell. */
-  private static String quoted(String text) {
+  public static String quoted(String text) {
     return text.matches("[A-Za-z0-9_./,:@%+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 

@@ -7,6 +7,7 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.Root;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.chaos.ChaosCommand;
+import io.mq.ctl.cli.chaos.MaelstromCommand;
 import io.mq.ctl.cli.cluster.ClusterCommand;
 import io.mq.ctl.cli.cluster.ProxiesCommand;
 import io.mq.ctl.cli.fault.FaultCommand;
@@ -79,8 +80,8 @@ public final class CommandTree implements Commands {
           ("cluster start stop restart node topic put get consume peek status watch ui logs events"
                + " explain doctor kill pause resume power-loss crash-loop wipe elect"
                + " transfer-leader kill-leader pause-leader isolate-leader isolate partition fault"
-               + " heal chaos bench playground run repl wait when select help man completion"
-               + " complete values proxies version")
+               + " heal chaos maelstrom bench playground run repl wait when select help man"
+               + " completion complete values proxies version")
               .split(" "));
 
   private final Context context;
@@ -135,6 +136,7 @@ public final class CommandTree implements Commands {
       case "run" -> new RunCommand();
       case "repl" -> new ReplCommand();
       case "chaos" -> ChaosCommand.create();
+      case "maelstrom" -> MaelstromCommand.create();
       case "bench" -> BenchCommand.create();
       case "completion" -> new CompletionCommand();
       case "man" -> new ManCommand();

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
  * @param atNanos when it was certain
  * @param operations the evidence; empty if it concerns the nodes
  * @param sentences for each of the operations, by its {@code op}
+ * @param cycle the edges among the operations, as in the file; empty for other findings
  */
 record Finding(
     String kind,
@@ -28,7 +29,8 @@ record Finding(
     String explanation,
     long atNanos,
     List<Operation> operations,
-    Map<Long, String> sentences) {
+    Map<Long, String> sentences,
+    List<Map<String, Object>> cycle) {
 
   /** A larger close-up shows nothing. */
   private static final int MAX_OPERATIONS = 40;
@@ -59,17 +61,25 @@ record Finding(
 
   private static Finding of(JsonObject json, long nanos, List<Operation> evidence, History history)
       throws IOException {
-    String kind = json.text("kind").toLowerCase(Locale.ROOT).replace('_', ' ');
+    String name = json.text("kind");
+    // Names such as G2-item stay as the literature spells them.
+    String kind = name.matches("[A-Z_]+") ? name.toLowerCase(Locale.ROOT).replace('_', ' ') : name;
     Map<Long, String> sentences = new HashMap<>();
     evidence.forEach(each -> sentences.put(each.op(), ReportData.sentence(history, each)));
     return new Finding(
-        kind, json.text("topic", ""), json.text("explanation", ""), nanos, evidence, sentences);
+        kind,
+        json.text("topic", ""),
+        json.text("explanation", ""),
+        nanos,
+        evidence,
+        sentences,
+        json.objects("cycle").stream().map(JsonObject::fields).toList());
   }
 
   private Finding with(List<String> hints) {
     StringBuilder all = new StringBuilder(explanation);
     hints.forEach(hint -> all.append(' ').append(hint).append('.'));
-    return new Finding(kind, topic, all.toString(), atNanos, operations, sentences);
+    return new Finding(kind, topic, all.toString(), atNanos, operations, sentences, cycle);
   }
 
   private static List<Operation> select(

@@ -101,6 +101,7 @@ record ReportData(String journal, String run) {
     map.put("kind", finding.kind());
     map.put("topic", finding.topic());
     map.put("says", finding.explanation());
+    map.put("cycle", finding.cycle());
     map.put("operations", finding.operations().stream().map(Operation::op).toList());
     return map;
   }

@@ -41,6 +41,7 @@ class OutputFormatsIT {
       List.of(
           "bench",
           "chaos",
+          "maelstrom",
           "cluster add",
           "cluster adopt",
           "cluster backup",

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tries the judge on programs whose verdict is known: correct ones in several styles must be
  * acquitted, and guilty ones convicted for the right reason. {@code -Dcalibration.seeds=5} sets the
- * number of seeds of the whole suite.
+ * number of seeds of the whole suite, and {@code -Dcalibration.cases=kafka} selects from it.
  */
 class CalibrationIT {
 
@@ -80,6 +80,11 @@ class CalibrationIT {
           new Case("pn-counter", PARTITIONED, OK, "all sums right; effective faults: 1 partition"),
           new Case("lin-kv", PARTITIONED, OK, "all linearizable; effective faults: 1 partition"),
           new Case("lock", PARTITIONED, OK, "no lock held twice; effective faults: 1 partition"),
+          new Case(
+              "txn-list-append", PARTITIONED, OK, "no anomaly that strict-serializable forbids;"),
+          new Case(
+              "txn-rw-register", PARTITIONED, OK, "no anomaly that strict-serializable forbids;"),
+          new Case("kafka", PARTITIONED, OK, "no message lost, all offsets consistent"),
           new Case("queue", "", OK, "all linearizable; effective faults: 1 partition"));
 
   /** One of each kind of mistake that the judge has made. These run in every build. */
@@ -133,6 +138,25 @@ class CalibrationIT {
           new Case("lin-kv no-cas", CALM, UNDECIDED, "no cas succeeded"),
           new Case("lock selfish lazy", CALM + " --topics 1", VIOLATION, "HELD_TWICE"),
           new Case("lock generous lazy", CALM + " --topics 1", VIOLATION, "HELD_TWICE"),
+          new Case("txn-list-append selfish", CALM, VIOLATION, "INCOMPATIBLE_ORDER"),
+          new Case("txn-list-append false-aborts", CALM, VIOLATION, "G1a.* which failed"),
+          new Case(
+              "txn-list-append interleaves",
+              CALM + " --topics 1 --consistency read-uncommitted",
+              VIOLATION,
+              "G0.*dirty write"),
+          new Case(
+              "txn-rw-register selfish",
+              CALM + " --consistency read-committed",
+              OK,
+              "no anomaly that read-committed forbids \\(.* rules out"),
+          new Case("txn-rw-register selfish", CALM, VIOLATION, "rules out .*strict-serializable"),
+          new Case("kafka selfish", CALM, VIOLATION, "OFFSET_CONFLICT"),
+          new Case("kafka drops", CALM, VIOLATION, "LOST in log"),
+          new Case("kafka rewinds", CALM, VIOLATION, "POLL_BACKWARD"),
+          new Case("kafka forgets-commits", "-n 1 --duration 15s", VIOLATION, "COMMIT_LOST"),
+          new Case("queue doubles", "--workload at-least-once-queue", OK, "no message lost"),
+          new Case("queue drops", "--workload at-least-once-queue", VIOLATION, "LOST in topic"),
           new Case("queue doubles", "", VIOLATION, "DUPLICATE"),
           new Case("queue takes-over forking renaming", "", VIOLATION, "FALSE_EMPTY|LOST"));
 
@@ -160,8 +184,11 @@ class CalibrationIT {
                                     each.options(),
                                     OK,
                                     each.reason())));
+    Pattern chosen = Pattern.compile(System.getProperty("calibration.cases", ""));
     assertRightVerdicts(
-        Stream.concat(honest, Stream.concat(QUICK.stream(), OTHERS.stream())).toList(),
+        Stream.concat(honest, Stream.concat(QUICK.stream(), OTHERS.stream()))
+            .filter(each -> chosen.matcher(each.program() + " " + each.options()).find())
+            .toList(),
         Integer.getInteger("calibration.seeds", 1));
   }
 

@@ -29,7 +29,9 @@ class ExampleIsolationIT {
     List<String> names = new ArrayList<>();
     try (Stream<Path> examples = Files.list(EXAMPLES)) {
       for (Path example : examples.sorted().toList()) {
-        if (!Files.readString(example.resolve("cluster.yaml")).contains("no_network_faults:")) {
+        // Kafka's isolated leader shows itself in the track record, by losing messages.
+        if (!example.endsWith("kafka")
+            && !Files.readString(example.resolve("cluster.yaml")).contains("no_network_faults:")) {
           names.add(example.getFileName().toString());
         }
       }

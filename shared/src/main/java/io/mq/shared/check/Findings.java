@@ -4,7 +4,10 @@ import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Collects what is wrong or undecided in a history. For one thread. */
 public final class Findings {
@@ -13,6 +16,9 @@ public final class Findings {
   private final List<String> undecided = new ArrayList<>();
   private final CheckSettings settings;
   private Accounting accounting = Accounting.ofLost(0);
+  private final Map<String, Object> details = new LinkedHashMap<>();
+  private Optional<String> proven = Optional.empty();
+  private boolean keepsOrder;
 
   /** Begins a check with these limits. */
   public Findings(CheckSettings settings) {
@@ -38,6 +44,21 @@ public final class Findings {
     accounting = messages;
   }
 
+  /** Reports the violations in the order in which they are added, not the smallest first. */
+  public void keepOrder() {
+    keepsOrder = true;
+  }
+
+  /** Adds a JSON value to the result. */
+  public void detail(String name, Object value) {
+    details.put(name, value);
+  }
+
+  /** Replaces the promise of the workload with one that is particular to this history. */
+  public void proven(String promise) {
+    proven = Optional.of(promise);
+  }
+
   /** Adds a reason why the verdict cannot be OK. */
   public void undecided(String reason) {
     undecided.add(reason);
@@ -49,10 +70,16 @@ public final class Findings {
    * @param promise what is proven if nothing was found, such as {@code all linearizable}
    */
   public CheckReport report(List<Operation> operations, String promise) {
-    violations.sort(
-        Comparator.<Violation>comparingInt(violation -> violation.subHistory().size())
-            .thenComparingLong(violation -> violation.subHistory().getLast().callIndex()));
-    return new CheckReport(verdict(operations, promise), List.copyOf(violations), accounting);
+    if (!keepsOrder) {
+      violations.sort(
+          Comparator.<Violation>comparingInt(violation -> violation.subHistory().size())
+              .thenComparingLong(violation -> violation.subHistory().getLast().callIndex()));
+    }
+    return new CheckReport(
+        verdict(operations, proven.orElse(promise)),
+        List.copyOf(violations),
+        accounting,
+        new LinkedHashMap<>(details));
   }
 
   /** Formats a time for an explanation, as {@code at 12.30 ms}. */

@@ -12,13 +12,23 @@ import java.util.List;
  * @param operations those that the explanation mentions
  * @param subHistory a small part of the history that is a violation by itself; contains {@code
  *     operations}
+ * @param cycle why each of the operations must come before the next; empty for other violations
  */
 public record Violation(
     Kind kind,
     String topic,
     String explanation,
     List<Operation> operations,
-    List<Operation> subHistory) {
+    List<Operation> subHistory,
+    List<Edge> cycle) {
+
+  /**
+   * An edge of a cycle.
+   *
+   * @param from the name of an operation
+   * @param kind such as {@code rw}
+   */
+  public record Edge(String from, String to, String kind, String sentence) {}
 
   /** What the system did wrong. A workload may define more, each as one constant. */
   public static final class Kind {
@@ -93,9 +103,24 @@ public record Violation(
     subHistory = sorted(subHistory);
   }
 
+  /** Creates a violation without a cycle. */
+  public Violation(
+      Kind kind,
+      String topic,
+      String explanation,
+      List<Operation> operations,
+      List<Operation> subHistory) {
+    this(kind, topic, explanation, operations, subHistory, List.of());
+  }
+
   /** Creates a violation that is proven by the operations that its explanation mentions. */
   public Violation(Kind kind, String topic, String explanation, List<Operation> operations) {
     this(kind, topic, explanation, operations, operations);
+  }
+
+  /** Returns the same violation with another explanation. */
+  public Violation explained(String text) {
+    return new Violation(kind, topic, text, operations, subHistory, cycle);
   }
 
   /** Returns {@code topic orders}, or the name of another object. */

@@ -4,7 +4,6 @@ import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.HistoryEvent.OperationEvent;
 import io.mq.shared.history.Operation.Outcome;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +15,23 @@ public final class HistoryBuilder implements Consumer<HistoryEvent> {
   private record Pending(int slot, OperationEvent invoke) {}
 
   private final History.Header header;
-  private final List<Operation> operations = new ArrayList<>();
+  private final List<Operation> operations;
   private final List<FaultEvent> faults = new ArrayList<>();
   private final Map<Long, Pending> pending = new HashMap<>();
   private long lastIndex = -1;
 
   /** Creates a builder. */
   public HistoryBuilder(History.Header header) {
+    this(header, new ArrayList<>());
+  }
+
+  /**
+   * Creates a builder that keeps the operations in an empty list of the caller. It adds null for
+   * each call, and sets that place once.
+   */
+  public HistoryBuilder(History.Header header, List<Operation> store) {
     this.header = header;
+    this.operations = store;
   }
 
   /**
@@ -117,17 +125,21 @@ public final class HistoryBuilder implements Consumer<HistoryEvent> {
 
   /** Returns the history. Operations without an end have an unknown outcome. */
   public History build() {
-    return build(false);
+    return build(new ArrayList<>(operations), false);
   }
 
-  History build(boolean truncated) {
-    List<Operation> all = new ArrayList<>(operations);
+  /** Returns the history without copying it. No event may follow. */
+  public History finish(boolean truncated) {
+    return build(operations, truncated);
+  }
+
+  private History build(List<Operation> all, boolean truncated) {
     for (Pending open : pending.values()) {
       OperationEvent invoke = open.invoke();
       all.set(
           open.slot(),
           operation(invoke, invoke, Outcome.UNKNOWN, Operation.NEVER, Operation.NEVER));
     }
-    return new History(header, Collections.unmodifiableList(all), List.copyOf(faults), truncated);
+    return new History(header, all, List.copyOf(faults), truncated);
   }
 }

@@ -27,13 +27,16 @@ public sealed interface HistoryEvent {
      *
      * @throws IllegalArgumentException if it is unknown
      */
-    static Type of(String name) {
-      for (Type type : values()) {
-        if (type.toString().equals(name)) {
-          return type;
-        }
-      }
-      throw new IllegalArgumentException("type is invoke, ok, fail or info; got \"" + name + "\"");
+    public static Type of(String name) {
+      return switch (name) {
+        case "invoke" -> INVOKE;
+        case "ok" -> OK;
+        case "fail" -> FAIL;
+        case "info" -> INFO;
+        default ->
+            throw new IllegalArgumentException(
+                "type is invoke, ok, fail or info; got \"" + name + "\"");
+      };
     }
   }
 

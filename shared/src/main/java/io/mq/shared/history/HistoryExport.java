@@ -2,8 +2,6 @@ package io.mq.shared.history;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.mq.shared.history.HistoryEvent.FaultEvent;
-import io.mq.shared.history.HistoryEvent.OperationEvent;
 import io.mq.shared.history.Operation.Outcome;
 import java.io.IOException;
 import java.io.Writer;
@@ -12,8 +10,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.StringJoiner;
 
 /** Writes histories in the formats of other checkers. */
 public final class HistoryExport {
@@ -22,62 +18,7 @@ public final class HistoryExport {
 
   /** Writes the remaining events for Jepsen: an EDN map per line, with numbers as processes. */
   public static void jepsen(HistoryReader events, Appendable out) throws IOException {
-    Map<String, Integer> processes = new HashMap<>();
-    for (Optional<HistoryEvent> next = events.next(); next.isPresent(); next = events.next()) {
-      HistoryEvent event = next.get();
-      out.append("{:index %d, :time %d".formatted(event.index(), event.timeNanos()));
-      switch (event) {
-        case OperationEvent operation -> {
-          int process = processes.computeIfAbsent(operation.process(), _ -> processes.size());
-          out.append(
-              ", :process %d, :type :%s, :f :%s"
-                  .formatted(process, operation.type(), operation.f()));
-          edn(out, ":value", operation.value());
-          edn(out, ":topic", operation.topic());
-          ednUnlessNull(out, ":node", operation.node());
-          ednUnlessNull(out, ":error", operation.error());
-        }
-        case FaultEvent fault -> {
-          out.append(", :process :nemesis, :type :info");
-          edn(out, ":f", fault.action()); // Not a keyword, because it may contain any character.
-          edn(out, ":value", fault.detail());
-          ednUnlessNull(out, ":node", fault.node());
-        }
-      }
-      out.append("}\n");
-    }
-  }
-
-  private static void ednUnlessNull(Appendable out, String key, String value) throws IOException {
-    if (value != null) {
-      edn(out, key, value);
-    }
-  }
-
-  private static void edn(Appendable out, String key, Object value) throws IOException {
-    out.append(", ").append(key).append(' ').append(edn(value));
-  }
-
-  /** EDN writes strings, numbers and booleans as JSON does. */
-  private static String edn(Object value) {
-    return switch (value) {
-      case null -> "nil";
-      case List<?> list -> {
-        StringJoiner vector = new StringJoiner(" ", "[", "]");
-        for (Object element : list) {
-          vector.add(edn(element));
-        }
-        yield vector.toString();
-      }
-      case Map<?, ?> map -> {
-        StringJoiner fields = new StringJoiner(", ", "{", "}");
-        for (Map.Entry<?, ?> field : map.entrySet()) {
-          fields.add(edn(field.getKey()) + " " + edn(field.getValue()));
-        }
-        yield fields.toString();
-      }
-      default -> Values.json(value);
-    };
+    new EdnWriter(events.header(), out).write(events);
   }
 
   private record PorcupineEvent(long index, Operation operation, boolean isReturn) {}

@@ -16,8 +16,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,7 +38,7 @@ public final class HistoryReader implements Closeable {
   /** The memory of an operation without its values. */
   private static final int OPERATION_BYTES = 96;
 
-  private static final JsonFactory FACTORY =
+  static final JsonFactory FACTORY =
       JsonFactory.builder()
           .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
           .streamReadConstraints(
@@ -113,15 +115,27 @@ public final class HistoryReader implements Closeable {
 
   /** Reads all remaining events. */
   public History readAll() throws IOException {
-    HistoryBuilder builder = new HistoryBuilder(header);
-    for (Optional<HistoryEvent> event = readEvent(); event.isPresent(); event = readEvent()) {
-      try {
+    return readAll(Optional.empty());
+  }
+
+  /**
+   * Reads all remaining events.
+   *
+   * @param store keeps the operations for a {@link HistoryBuilder}, and limits its own memory
+   */
+  public History readAll(Optional<List<Operation>> store) throws IOException {
+    HistoryBuilder builder = new HistoryBuilder(header, store.orElseGet(ArrayList::new));
+    try {
+      for (Optional<HistoryEvent> event = readEvent(); event.isPresent(); event = readEvent()) {
         builder.accept(event.get());
-      } catch (IllegalArgumentException e) {
-        throw error(e.getMessage());
+        if (store.isPresent() && event.get() instanceof OperationEvent) {
+          values.release();
+        }
       }
+      return builder.finish(truncated);
+    } catch (IllegalArgumentException e) {
+      throw error(e.getMessage());
     }
-    return builder.build(truncated);
   }
 
   /** Returns true if the last line was incomplete. Valid after {@link #next} returned empty. */
@@ -297,10 +311,12 @@ public final class HistoryReader implements Closeable {
     if (token == JsonToken.VALUE_NULL) {
       return -1;
     }
-    require(token == JsonToken.VALUE_NUMBER_INT, field + " must be a whole number");
-    require(
-        parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER,
-        field + " must fit in 64 bits");
+    if (token != JsonToken.VALUE_NUMBER_INT) {
+      throw error(field + " must be a whole number");
+    }
+    if (parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
+      throw error(field + " must fit in 64 bits");
+    }
     return parser.getLongValue();
   }
 
@@ -319,7 +335,9 @@ public final class HistoryReader implements Closeable {
     if (token == JsonToken.VALUE_NULL) {
       return null;
     }
-    require(token.isScalarValue(), field + " must be a string");
+    if (!token.isScalarValue()) {
+      throw error(field + " must be a string");
+    }
     return parser.getText();
   }
 

@@ -4,6 +4,7 @@ import {Recording, search} from './recording.js';
 import {Ring} from './ring.js';
 import {RunClock, RunTimeline} from './runTimeline.js';
 import {byId, listenToTheme, showMoment, showPlaying, showTip} from './controls.js';
+import {drawCycle} from './cycle.js';
 import {escape} from './shapes.js';
 
 /** Playing passes through the period in view in this time. */
@@ -21,7 +22,7 @@ const middle = ({t0, t1, lost}) => lost ? t1 + 1e-6 : (t0 + t1) / 2;
 /** Returns the client that sends or gets a message, if one does. Services have a dash in their names. */
 const clientOf = ({w, to}) => [w, to].find((name) => !/^n\d+$|-/.test(name));
 
-const WHOLE = {kind: 'the whole run', operations: [], says: ''};
+const WHOLE = {kind: 'the whole run', operations: [], says: '', cycle: []};
 
 /** Long times are easier to read in seconds. */
 const inSeconds = (text) => text.replace(/\b(\d{4,}(?:\.\d+)?) ms/g, (all, millis) => `${(millis / 1000).toFixed(3)} s`);
@@ -122,7 +123,7 @@ class Report {
         `<li><button data-step="${event.id}"${event.who === '!!' ? ' class="fault"' : ''}><i>${(event.t / 1000).toFixed(3)}</i><span>${escape(told(event))}</span></button></li>`);
       return `<button data-finding="${i}" aria-expanded="${isOpen}"${finding === WHOLE ? ' class="calm"' : ''}>${escape(finding.kind)}${
         finding.topic ? ` <i>in ${escape(finding.topic)}</i>` : ''}</button>${
-        isOpen ? `<div class="closeup">${finding.says ? `<p>${escape(sentence(finding.says))}</p>` : ''}<ol>${steps.join('')}</ol></div>` : ''}`;
+        isOpen ? `<div class="closeup">${finding.says ? `<p>${escape(sentence(finding.says))}</p>` : ''}${drawCycle(finding.cycle)}<ol>${steps.join('')}</ol></div>` : ''}`;
     }).join('');
   }
 

@@ -32,7 +32,7 @@ class HistoryExportTest {
         {:index 0, :time 30, :process :nemesis, :type :info, :f "isolate", :value "for 2s", :node "n1"}
         {:index 1, :time 40, :process 0, :type :invoke, :f :enqueue, :value "say \\"m\\\\1\\"\\n\\u0001", :topic "a"}
         {:index 2, :time 45, :process 1, :type :invoke, :f :dequeue, :value nil, :topic "a"}
-        {:index 3, :time 50, :process 0, :type :info, :f :enqueue, :value "say", :topic "a", :error "timeout"}
+        {:index 3, :time 50, :process 0, :type :info, :f :enqueue, :value "say \\"m\\\\1\\"\\n\\u0001", :topic "a", :error "timeout"}
         {:index 4, :time 70, :process 1, :type :ok, :f :dequeue, :value nil, :topic "a", :node "n2"}
         {:index 5, :time 80, :process 1, :type :invoke, :f :enqueue, :value "m2", :topic "a"}
         {:index 6, :time 90, :process 1, :type :fail, :f :enqueue, :value "m2", :topic "a"}

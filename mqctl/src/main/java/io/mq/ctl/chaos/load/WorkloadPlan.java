@@ -3,7 +3,9 @@ package io.mq.ctl.chaos.load;
 import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.chaos.workload.Workloads;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The load that clients generate.
@@ -12,7 +14,7 @@ import java.util.List;
  * @param ratePerSecond operations of all clients together; 0 for no limit
  * @param topics number of topics or keys; the last topic is kept nearly empty
  * @param timeoutMillis of one operation
- * @param options of the check, which the header of the history records
+ * @param options of the workload and its check, which the header of the history records
  */
 public record WorkloadPlan(
     String kind,
@@ -47,7 +49,14 @@ public record WorkloadPlan(
 
   /** Returns what the clients do. */
   public Workload workload() {
-    return Workloads.named(kind);
+    return Workloads.named(kind).with(optionsByName());
+  }
+
+  /** Returns the values of the options. */
+  public Map<String, String> optionsByName() {
+    Map<String, String> values = new LinkedHashMap<>();
+    options.forEach(option -> values.put(option.name(), option.value()));
+    return values;
   }
 
   /** Which clients use sessions. */

@@ -13,6 +13,8 @@ import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.json.Json;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,7 +39,14 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
    * @throws IOException if it cannot be read
    */
   public static HistoryVerdict check(Path file, CheckSettings settings) throws IOException {
-    History history = HistoryReader.read(file);
+    try (InputStream in = Files.newInputStream(file);
+        HistoryReader reader = new HistoryReader(in, file.toString())) {
+      return check(file, reader.readAll(Workloads.compactStore(reader.header())), settings);
+    }
+  }
+
+  /** Checks a history that was read from a file. */
+  public static HistoryVerdict check(Path file, History history, CheckSettings settings) {
     return new HistoryVerdict(file, history, Workloads.check(history, settings));
   }
 
@@ -72,6 +81,13 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
     }
     Violation violation = worst().get();
     List<String> lines = new ArrayList<>();
+    violation.cycle().stream()
+        .limit(MAX_EVIDENCE)
+        .map(Violation.Edge::sentence)
+        .forEach(lines::add);
+    if (violation.cycle().size() > MAX_EVIDENCE) {
+      lines.add("and more edges, which -o json lists");
+    }
     List<Operation> operations = violation.subHistory();
     operations.stream()
         .limit(MAX_EVIDENCE)
@@ -145,6 +161,7 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
     List<Violation> violations = new ArrayList<>(report.violations());
     worst().ifPresent(worst -> Collections.swap(violations, 0, violations.indexOf(worst)));
     map.put("violations", violations.stream().map(HistoryVerdict::asMap).toList());
+    map.putAll(report.details());
     if (isOfQueue()) {
       map.put("accounting", asMap(report.accounting()));
     }
@@ -158,6 +175,9 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
     map.put("explanation", violation.explanation());
     map.put("ops", violation.operations().stream().map(Operation::op).toList());
     map.put("sub_history", violation.subHistory().stream().map(Operation::op).toList());
+    if (!violation.cycle().isEmpty()) {
+      map.put("cycle", violation.cycle().stream().map(Json::fields).toList());
+    }
     return map;
   }
 

@@ -427,6 +427,7 @@ public record RunVerdict(
     Map<String, Object> checked = history.asMap();
     map.put("violations", checked.get("violations"));
     map.put("accounting", checked.get("accounting"));
+    map.putAll(history.report().details());
     return map;
   }
 

@@ -38,7 +38,11 @@ public record Call(
     STORED,
     WHOLE_NUMBER,
     /** A list of stored values. Null is an empty list, which Go encodes that way. */
-    LIST
+    LIST,
+    /** An object with a whole number for each key. Null is an empty one. */
+    OFFSETS,
+    /** An object with a list of {@code [offset, message]} for each key. Null is an empty one. */
+    MESSAGES
   }
 
   /** What sets an operation apart. */

@@ -30,6 +30,7 @@ final class ElementChecker {
   private final String name;
   private final Findings findings;
   private final boolean isQueue;
+  private final boolean getsAcknowledge;
 
   /** By element, the first attempt to add it that was not refused, or else a refused one. */
   private final Map<Object, Operation> added = new HashMap<>();
@@ -39,7 +40,11 @@ final class ElementChecker {
 
   private final List<Operation> reads = new ArrayList<>();
 
-  private ElementChecker(String name, Findings findings, boolean isQueue) {
+  /** Each may have taken and acknowledged a message, which then does not come again. */
+  private final List<Operation> unknownGets = new ArrayList<>();
+
+  private ElementChecker(String name, Findings findings, boolean isQueue, boolean getsAcknowledge) {
+    this.getsAcknowledge = getsAcknowledge;
     this.name = name;
     this.findings = findings;
     this.isQueue = isQueue;
@@ -47,11 +52,12 @@ final class ElementChecker {
 
   static void checkSet(
       String name, List<Operation> operations, boolean mayRepeat, Findings findings) {
-    new ElementChecker(name, findings, false).check(operations, mayRepeat);
+    new ElementChecker(name, findings, false, false).check(operations, mayRepeat);
   }
 
-  static void checkQueue(String name, List<Operation> operations, Findings findings) {
-    new ElementChecker(name, findings, true).check(operations, false);
+  static void checkQueue(
+      String name, List<Operation> operations, boolean getsAcknowledge, Findings findings) {
+    new ElementChecker(name, findings, true, getsAcknowledge).check(operations, false);
   }
 
   private void check(List<Operation> operations, boolean mayRepeat) {
@@ -70,6 +76,8 @@ final class ElementChecker {
           if (operation.outcome() == Outcome.OK) {
             elements(operation).forEach(element -> prove(element, operation));
             reads.add(operation);
+          } else if (getsAcknowledge && operation.outcome() == Outcome.UNKNOWN) {
+            unknownGets.add(operation);
           }
         }
         default -> {}
@@ -79,8 +87,7 @@ final class ElementChecker {
     if (!mayRepeat) {
       reads.stream().flatMap(this::duplicate).findFirst().ifPresent(findings::violation);
     }
-    List<Operation> finalReads =
-        reads.stream().filter(read -> read.f().equals("final-read")).toList();
+    List<Operation> finalReads = finalReads();
     finalReads.stream()
         .flatMap(read -> lost(read).stream())
         .findFirst()
@@ -88,6 +95,20 @@ final class ElementChecker {
     if (finalReads.isEmpty()) {
       findings.undecided(name + " was not read after the run, so losses remain unseen");
     }
+  }
+
+  private List<Operation> finalReads() {
+    Stream<Operation> all = reads.stream().filter(read -> read.f().equals("final-read"));
+    if (!getsAcknowledge) {
+      return all.toList();
+    }
+    // One that returned a single message has not found the queue empty. If several clients drain a
+    // queue, only the last can know that it is.
+    return all
+        .filter(read -> read.result() == null || read.result() instanceof List)
+        .max(Comparator.comparingLong(Operation::returnIndex))
+        .stream()
+        .toList();
   }
 
   private static List<?> elements(Operation read) {
@@ -155,10 +176,12 @@ final class ElementChecker {
             .sorted(Comparator.comparingLong(entry -> entry.getValue().callIndex()))
             .map(Map.Entry::getKey)
             .toList();
-    if (missing.isEmpty()) {
+    int excused =
+        (int) unknownGets.stream().filter(get -> get.callIndex() < finalRead.returnIndex()).count();
+    if (missing.size() <= excused) {
       return Optional.empty();
     }
-    findings.lost(missing.size());
+    findings.lost(missing.size() - excused);
     Operation proof = proven.get(missing.getFirst());
     boolean isAdd = !proof.f().endsWith("read");
     String explanation =
@@ -173,6 +196,9 @@ final class ElementChecker {
                     : "is missing in the final read by %s %s"
                         .formatted(finalRead.process(), at(finalRead.returnNanos())),
                 missing.size() == 1 ? "" : ", like %d others".formatted(missing.size() - 1));
+    if (excused > 0) {
+      explanation += " Gets of unknown outcome can have taken only %d of them.".formatted(excused);
+    }
     return Optional.of(new Violation(Kind.LOST, name, explanation, List.of(proof, finalRead)));
   }
 }

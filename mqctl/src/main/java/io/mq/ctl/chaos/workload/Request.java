@@ -12,6 +12,6 @@ public record Request(Call call, String key, Object argument) {
 
   /** Returns what the operation does to a queue or register. */
   public Operation.Kind kind() {
-    return Operation.Kind.of(call.f());
+    return Operation.Kind.of(call.type());
   }
 }

@@ -6,13 +6,12 @@ import io.mq.ctl.chaos.workload.Call.Shape;
 import io.mq.shared.check.Findings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Values;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * Clients add unique numbers to a set and read it. In the end, every node must have them all. A
@@ -20,9 +19,9 @@ import java.util.stream.Stream;
  */
 final class SetWorkload implements Workload {
 
-  static final Workload G_SET = new SetWorkload("g-set", "add", "element", "value");
-  static final Workload BROADCAST =
-      new SetWorkload("broadcast", "broadcast", "message", "messages");
+  static final Workload G_SET =
+      new SetWorkload("g-set", "add", "element", "value", Optional.empty());
+  static final Workload BROADCAST = broadcast(Topology.GRID);
 
   private static final Call TOPOLOGY = Call.named("topology").taking("topology");
 
@@ -36,8 +35,15 @@ final class SetWorkload implements Workload {
   private final Call add;
   private final Call read;
   private final Call finalRead;
+  private final Optional<Topology> topology;
 
-  private SetWorkload(String name, String addType, String elementField, String resultField) {
+  private SetWorkload(
+      String name,
+      String addType,
+      String elementField,
+      String resultField,
+      Optional<Topology> topology) {
+    this.topology = topology;
     this.name = name;
     this.add =
         Call.named("add")
@@ -46,6 +52,16 @@ final class SetWorkload implements Workload {
             .saying(o -> "add " + show(o.argument()) + " to " + o.topic());
     this.read = Call.named("read").returning(resultField, Shape.LIST);
     this.finalRead = FinalReads.of(read);
+  }
+
+  private static Workload broadcast(Topology topology) {
+    return new SetWorkload("broadcast", "broadcast", "message", "messages", Optional.of(topology));
+  }
+
+  @Override
+  public Workload with(Map<String, String> options) {
+    String chosen = options.get(Options.TOPOLOGY);
+    return topology.isEmpty() || chosen == null ? this : broadcast(Topology.named(chosen));
   }
 
   @Override
@@ -65,24 +81,9 @@ final class SetWorkload implements Workload {
 
   @Override
   public List<Request> introduction(List<String> nodes) {
-    return equals(BROADCAST) ? List.of(new Request(TOPOLOGY, name, grid(nodes))) : List.of();
-  }
-
-  /** Returns the neighbors of each node in a square grid, which is Maelstrom's default. */
-  private static Map<String, List<String>> grid(List<String> nodes) {
-    int width = (int) Math.ceil(Math.sqrt(nodes.size()));
-    Map<String, List<String>> neighbors = new LinkedHashMap<>();
-    for (int i = 0; i < nodes.size(); i++) {
-      int left = i % width == 0 ? -1 : i - 1;
-      int right = i % width == width - 1 ? -1 : i + 1;
-      neighbors.put(
-          nodes.get(i),
-          Stream.of(i + width, i - width, right, left)
-              .filter(other -> other >= 0 && other < nodes.size())
-              .map(nodes::get)
-              .toList());
-    }
-    return neighbors;
+    return topology.stream()
+        .map(each -> new Request(TOPOLOGY, name, each.neighbors(nodes)))
+        .toList();
   }
 
   @Override

@@ -38,9 +38,19 @@ public interface Workload {
   /** Returns all operations. */
   List<Call> calls();
 
-  /** Returns false if histories can be checked but not recorded. */
-  default boolean isRunnable() {
-    return true;
+  /** Returns this workload for a run with these options of {@code chaos run}. */
+  default Workload with(Map<String, String> options) {
+    return this;
+  }
+
+  /** Returns the options that tell the checker how clients behave, ours as well as Jepsen's. */
+  default Map<String, String> impliedOptions() {
+    return Map.of();
+  }
+
+  /** Returns an empty list that keeps operations in less memory than their objects take. */
+  default Optional<List<Operation>> compactStore() {
+    return Optional.empty();
   }
 
   /** Returns true if clients put and get messages, which mqnode and RRMQ programs support. */

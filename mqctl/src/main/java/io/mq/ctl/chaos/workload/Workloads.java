@@ -7,6 +7,7 @@ import io.mq.shared.check.Findings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -26,7 +27,10 @@ public final class Workloads {
               CounterWorkload.PN_COUNTER,
               new UniqueIdWorkload(),
               new EchoWorkload(),
-              new LockWorkload()));
+              new LockWorkload(),
+              TransactionWorkload.LIST_APPEND,
+              TransactionWorkload.RW_REGISTER,
+              new LogWorkload(Map.of())));
 
   private Workloads() {}
 
@@ -36,19 +40,19 @@ public final class Workloads {
     return () -> ALL.remove(workload);
   }
 
-  /** Returns the names of the workloads that can be run. */
+  /** Returns the names of the workloads. */
   public static List<String> names() {
-    return ALL.stream().filter(Workload::isRunnable).map(Workload::name).toList();
+    return ALL.stream().map(Workload::name).toList();
   }
 
   /**
-   * Returns a workload that can be run. Ignores case, and takes an underscore for a dash.
+   * Returns a workload. Ignores case, and takes an underscore for a dash.
    *
    * @throws ClusterException if there is none of that name
    */
   public static Workload named(String name) {
     return ALL.stream()
-        .filter(each -> each.isRunnable() && each.name().equalsIgnoreCase(name.replace('_', '-')))
+        .filter(each -> each.name().equalsIgnoreCase(name.replace('_', '-')))
         .findFirst()
         .orElseThrow(
             () ->
@@ -58,7 +62,16 @@ public final class Workloads {
   }
 
   private static Optional<Workload> of(History history) {
-    return ALL.stream().filter(each -> each.name().equals(history.header().workload())).findFirst();
+    return of(history.header());
+  }
+
+  private static Optional<Workload> of(History.Header header) {
+    return ALL.stream().filter(each -> each.name().equals(header.workload())).findFirst();
+  }
+
+  /** Returns the {@link Workload#compactStore} for a history. */
+  public static Optional<List<Operation>> compactStore(History.Header header) {
+    return of(header).flatMap(Workload::compactStore);
   }
 
   /** Returns a line about one operation of a history, in the words of its workload. */

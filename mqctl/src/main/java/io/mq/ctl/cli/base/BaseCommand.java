@@ -209,7 +209,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   }
 
   /** Rejects a value outside of a range. */
-  protected static void requireRange(String option, long value, long min, long max) {
+  public static void requireRange(String option, long value, long min, long max) {
     if (value < min || value > max) {
       String range = max == Integer.MAX_VALUE ? min + " or more" : min + " to " + max;
       throw ClusterException.usage(option + " must be " + range + "; got " + value + ".");

@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Convert a history for another checker",
       "",
-      "edn is for Jepsen, with one map per line. porcupine is a JSON array of events",
-      "for Porcupine, without failed operations."
+      "edn is for Jepsen's checkers Knossos and Elle, with one map per line. porcupine",
+      "is a JSON array of events for Porcupine, without failed operations."
     },
     footer = "  mqctl chaos export --format edn history.jsonl > history.edn")
 final class ChaosExportCommand extends BaseCommand {

@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code mqctl chaos run}. */
@@ -160,6 +161,8 @@ final class ChaosRunCommand extends BaseCommand {
       description = "Requests that must succeed: total, or a number from 0 to 1")
   String availability;
 
+  @Mixin WorkloadOptions workloadOptions;
+
   @Option(
       names = "--runs",
       paramLabel = "DIR",
@@ -195,10 +198,10 @@ final class ChaosRunCommand extends BaseCommand {
     }
     checkOptions();
     long[] seeds = seeds("--seed", seed);
-    List<WorkloadPlan.Option> options =
-        availability == null
-            ? List.of()
-            : List.of(new WorkloadPlan.Option(Availability.OPTION, availability));
+    List<WorkloadPlan.Option> options = workloadOptions.of(workload, maelstrom != null);
+    if (availability != null) {
+      options.add(new WorkloadPlan.Option(Availability.OPTION, availability));
+    }
     if (!isGiven("--clients")) {
       clients = Math.max(clients, size()); // Each client stays with one node.
     }
@@ -369,7 +372,7 @@ final class ChaosRunCommand extends BaseCommand {
     if (!isTable()) {
       Map<String, Object> record = new LinkedHashMap<>();
       record.put("folder", folder);
-      record.putAll(verdict.asMap());
+      record.putAll(result.asMap());
       printer().record(record);
       return;
     }
@@ -377,7 +380,7 @@ final class ChaosRunCommand extends BaseCommand {
     if (!isQuiet()) {
       verdict.evidence().forEach(line -> out().println("  " + style().text(line)));
       verdict.hints().forEach(line -> out().println("  " + style().text(line)));
-      verdict.counts().forEach(line -> out().println("  " + line));
+      result.counts().forEach(line -> out().println("  " + line));
       out().println("  report: " + result.folder().report());
     }
     out().flush();

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Translates operations to messages of Maelstrom's protocol, and answers back. Maelstrom nodes are
@@ -81,7 +82,7 @@ public final class Messages {
     // Many systems store only text, so their clients return "7" for the number 7.
     Object value =
         switch (call.result().orElseThrow().shape()) {
-          case ANY -> reply.value();
+          case ANY, OFFSETS, MESSAGES -> reply.value();
           case STORED, WHOLE_NUMBER -> stored(reply.value());
           case LIST ->
               reply.value() instanceof String words
@@ -139,7 +140,29 @@ public final class Messages {
           value == null || value instanceof List
               ? Optional.empty()
               : Optional.of(result.field() + " must be a list");
+      case OFFSETS ->
+          isObjectOf(value, Messages::isWholeNumber)
+              ? Optional.empty()
+              : Optional.of(result.field() + " must be an object with an offset for each key");
+      case MESSAGES ->
+          isObjectOf(value, Messages::isListOfMessages)
+              ? Optional.empty()
+              : Optional.of(
+                  result.field()
+                      + " must be an object with a list of [offset, message] for each key");
     };
+  }
+
+  private static boolean isObjectOf(Object value, Predicate<Object> isField) {
+    return value == null
+        || (value instanceof Map<?, ?> map && map.values().stream().allMatch(isField));
+  }
+
+  private static boolean isListOfMessages(Object value) {
+    return Values.elements(value).stream()
+        .allMatch(
+            each ->
+                each instanceof List<?> pair && pair.size() == 2 && isWholeNumber(pair.getFirst()));
   }
 
   private static boolean isWholeNumber(Object value) {

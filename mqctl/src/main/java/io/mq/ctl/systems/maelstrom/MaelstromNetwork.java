@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,22 +61,28 @@ final class MaelstromNetwork implements AutoCloseable {
   private final LinkFaults faults;
   private final ScheduledExecutorService delays = Executors.newSingleThreadScheduledExecutor();
   private final AtomicLong lastId = new AtomicLong();
+  private final Latency latency;
+  private final Random random;
+  private final AtomicLong serverMessages = new AtomicLong();
 
   /**
    * Creates a network.
    *
-   * @param seed of the random choices of the services
+   * @param seed of the random choices of the services and of the latencies
    * @param record the file for all messages
    * @param onRole called when the role of a node changes
    */
   MaelstromNetwork(
       Collection<NodeId> nodes,
       long seed,
+      Latency latency,
       Path record,
       Receiver receiver,
       BiConsumer<NodeId, Role> onRole)
       throws IOException {
     this.nodes = nodes;
+    this.latency = latency;
+    this.random = new Random(seed);
     this.services = new MaelstromServices(seed);
     this.receiver = receiver;
     this.onRole = onRole;
@@ -92,7 +99,7 @@ final class MaelstromNetwork implements AutoCloseable {
     CompletableFuture<JsonObject> answer = new CompletableFuture<>();
     requests.put(key, new Request(node, answer));
     var _ = answer.whenComplete((_, _) -> requests.remove(key));
-    deliver(client, node, numbered);
+    deliver(client, node, numbered, 0);
     return answer;
   }
 
@@ -110,14 +117,33 @@ final class MaelstromNetwork implements AutoCloseable {
     }
   }
 
-  private void deliver(String from, NodeId to, Map<String, Object> body) {
+  private void deliver(String from, NodeId to, Map<String, Object> body, long delayMillis) {
     Map<String, Object> message = new LinkedHashMap<>();
     message.put("src", from);
     message.put("dest", to.toString());
     message.put("body", body);
     String line = Json.write(message);
-    recorder.record(line, false, 0);
-    receiver.deliver(from, to, line);
+    recorder.record(line, false, delayMillis);
+    after(delayMillis, () -> receiver.deliver(from, to, line));
+  }
+
+  private void after(long delayMillis, Runnable arrival) {
+    if (delayMillis > 0) {
+      var _ = delays.schedule(arrival, delayMillis, TimeUnit.MILLISECONDS);
+    } else {
+      arrival.run();
+    }
+  }
+
+  /** Counts a message in which no client takes part, and returns its latency. */
+  private long betweenServers() {
+    serverMessages.incrementAndGet();
+    return latency.nextMillis(random);
+  }
+
+  /** Returns the number of messages among nodes and services so far. */
+  long serverMessages() {
+    return serverMessages.get();
   }
 
   /**
@@ -135,13 +161,13 @@ final class MaelstromNetwork implements AutoCloseable {
       pass(from, node.get(), body, line);
       return;
     }
-    recorder.record(line, false, 0);
     if (MaelstromServices.NAMES.contains(to)) {
-      Map<String, Object> answer = new LinkedHashMap<>(services.handle(to, from.toString(), body));
-      answer.put("in_reply_to", body.fields().get("msg_id"));
-      deliver(to, from, answer);
+      long delayMillis = betweenServers();
+      recorder.record(line, false, delayMillis);
+      after(delayMillis, () -> serve(to, from, body));
       return;
     }
+    recorder.record(line, false, 0);
     if (!CLIENT.matcher(to).matches()) {
       throw message.wrong(
           "dest", "a node, a client or one of " + String.join(", ", MaelstromServices.NAMES));
@@ -152,22 +178,23 @@ final class MaelstromNetwork implements AutoCloseable {
     }
   }
 
+  private void serve(String service, NodeId node, JsonObject request) {
+    Map<String, Object> answer =
+        new LinkedHashMap<>(services.handle(service, node.toString(), request));
+    answer.put("in_reply_to", request.fields().get("msg_id"));
+    deliver(service, node, answer, betweenServers());
+  }
+
   private void pass(NodeId from, NodeId to, JsonObject body, String line) {
     MessageType type = new MessageType(body.text("type", ""));
     sentTypes.add(type);
     Passage passage = faults.next(from, to, Optional.of(type));
     boolean isLost = passage.blocked() || passage.fate() != Passage.Fate.PASSES;
-    recorder.record(line, isLost, passage.delayMillis());
+    long delayMillis = passage.delayMillis() + betweenServers();
+    recorder.record(line, isLost, delayMillis);
     observe(from, body, true);
-    if (isLost) {
-      return;
-    }
-    if (passage.delayMillis() > 0) {
-      var _ =
-          delays.schedule(
-              () -> arrive(from, to, body, line), passage.delayMillis(), TimeUnit.MILLISECONDS);
-    } else {
-      arrive(from, to, body, line);
+    if (!isLost) {
+      after(delayMillis, () -> arrive(from, to, body, line));
     }
   }
 

@@ -30,6 +30,7 @@ import io.mq.ctl.systems.maelstrom.RaftRoles.Role;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.history.Values;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.Checkpoint;
 import io.mq.shared.wire.NodeEvent;
@@ -92,7 +93,12 @@ public final class MaelstromSystem implements SystemUnderTest {
   private volatile Consumer<NodeEvent> events = _ -> {};
 
   private MaelstromSystem(
-      List<String> command, int size, Workload workload, long seed, boolean isSupervised)
+      List<String> command,
+      int size,
+      Workload workload,
+      long seed,
+      Latency latency,
+      boolean isSupervised)
       throws IOException {
     this.workload = workload;
 
@@ -114,6 +120,7 @@ public final class MaelstromSystem implements SystemUnderTest {
         new MaelstromNetwork(
             nodes.keySet(),
             seed,
+            latency,
             folder.resolve("messages.jsonl"),
             this::deliver,
             this::changeRole);
@@ -140,12 +147,18 @@ public final class MaelstromSystem implements SystemUnderTest {
    * @throws ClusterException if a node does not answer
    */
   public static MaelstromSystem start(
-      List<String> command, int size, Workload workload, long seed, boolean isSupervised)
+      List<String> command,
+      int size,
+      Workload workload,
+      long seed,
+      Latency latency,
+      boolean isSupervised)
       throws IOException {
     if (isSupervised) {
       Needs.requireSupervisor();
     }
-    MaelstromSystem system = new MaelstromSystem(command, size, workload, seed, isSupervised);
+    MaelstromSystem system =
+        new MaelstromSystem(command, size, workload, seed, latency, isSupervised);
     try {
       system.start(system.nodes());
       return system;
@@ -444,6 +457,9 @@ public final class MaelstromSystem implements SystemUnderTest {
   public void keepLogs(Path target) throws IOException {
     Files.createDirectories(target);
     network.copyRecord(target.resolve("messages.jsonl"));
+    Files.writeString(
+        target.resolve("network.json"),
+        Json.write(Map.of("server_messages", network.serverMessages())) + "\n");
     for (NodeId node : nodes()) {
       Files.copy(folder.resolve(node + ".log"), target.resolve(node + ".log"));
     }

@@ -1,0 +1,72 @@
+package io.mq.ctl.chaos.txn;
+
+import static io.mq.ctl.chaos.txn.Level.READ_COMMITTED;
+import static io.mq.ctl.chaos.txn.Level.READ_UNCOMMITTED;
+import static io.mq.ctl.chaos.txn.Level.REPEATABLE_READ;
+import static io.mq.ctl.chaos.txn.Level.SNAPSHOT_ISOLATION;
+import static io.mq.ctl.chaos.txn.Level.STRICT_SERIALIZABLE;
+
+import io.mq.shared.check.Violation;
+
+/** What can be wrong with a history, the worst first. */
+enum Anomaly {
+  GARBAGE_READ("GARBAGE_READ", "a read returned a value that nobody wrote", READ_UNCOMMITTED),
+  DUPLICATE_APPEND("DUPLICATE_APPEND", "an append took effect twice", READ_UNCOMMITTED),
+  G0("G0", "transactions overwrote each other (dirty write)", READ_UNCOMMITTED),
+  G1A("G1a", "a read returned a write that was rolled back (aborted read)", READ_COMMITTED),
+  G1B("G1b", "a read returned a half-done transaction (intermediate read)", READ_COMMITTED),
+  // Read uncommitted allows this: one of the reads may have seen an append that was rolled back.
+  INCOMPATIBLE_ORDER(
+      "INCOMPATIBLE_ORDER", "two reads disagree on the order of a list", READ_COMMITTED),
+  FUTURE_READ("FUTURE_READ", "a transaction read what it wrote only later", READ_COMMITTED),
+  G1C("G1c", "transactions saw each other's writes (circular information flow)", READ_COMMITTED),
+  LOST_UPDATE(
+      "LOST_UPDATE", "two transactions changed the same value (lost update)", SNAPSHOT_ISOLATION),
+  INTERNAL(
+      "INTERNAL",
+      "a transaction contradicts its own reads or writes (internal inconsistency)",
+      SNAPSHOT_ISOLATION),
+  G_SINGLE(
+      "G-single",
+      "a transaction missed a write that came before it (read skew)",
+      SNAPSHOT_ISOLATION),
+  G_NONADJACENT(
+      "G-nonadjacent",
+      "transactions saw writes in different orders (long fork)",
+      SNAPSHOT_ISOLATION),
+  G2_ITEM("G2-item", "transactions missed each other's writes (write skew)", REPEATABLE_READ),
+  G0_REALTIME(
+      "G0-realtime", "a write was put before one that had already ended", STRICT_SERIALIZABLE),
+  G1C_REALTIME(
+      "G1c-realtime", "a transaction depends on one that had not yet begun", STRICT_SERIALIZABLE),
+  G_SINGLE_REALTIME(
+      "G-single-realtime",
+      "a transaction missed a write that had already taken effect (stale read)",
+      STRICT_SERIALIZABLE),
+  G_NONADJACENT_REALTIME(
+      "G-nonadjacent-realtime",
+      "transactions missed writes in a way that no order in real time explains",
+      STRICT_SERIALIZABLE),
+  G2_ITEM_REALTIME(
+      "G2-item-realtime",
+      "transactions missed each other's writes, against their order in real time",
+      STRICT_SERIALIZABLE);
+
+  @SuppressWarnings("ImmutableEnumChecker") // A kind has only final strings.
+  private final Violation.Kind kind;
+
+  private final Level weakest;
+
+  Anomaly(String name, String words, Level weakest) {
+    this.kind = new Violation.Kind(name, words);
+    this.weakest = weakest;
+  }
+
+  Violation.Kind kind() {
+    return kind;
+  }
+
+  boolean rulesOut(Level level) {
+    return level.compareTo(weakest) >= 0;
+  }
+}

@@ -1,0 +1,207 @@
+package io.mq.ctl.chaos.workload;
+
+import io.mq.ctl.chaos.txn.Level;
+import io.mq.ctl.chaos.txn.TransactionChecker;
+import io.mq.ctl.chaos.txn.Transactions;
+import io.mq.ctl.chaos.txn.Transactions.Model;
+import io.mq.ctl.chaos.workload.Call.Shape;
+import io.mq.ctl.chaos.workload.Call.Trait;
+import io.mq.shared.check.Findings;
+import io.mq.shared.history.History;
+import io.mq.shared.history.Operation;
+import io.mq.shared.history.Values;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/**
+ * Clients run transactions that read keys, and append to them or overwrite them. The history must
+ * have no anomaly that the chosen isolation level forbids.
+ */
+final class TransactionWorkload implements Workload {
+
+  static final Workload LIST_APPEND = new TransactionWorkload(Model.LIST, Map.of());
+  static final Workload RW_REGISTER = new TransactionWorkload(Model.REGISTER, Map.of());
+
+  private static final Call TXN =
+      Call.named("txn").taking("txn").returning("txn", Shape.LIST).with(Trait.MAY_BE_REFUSED);
+
+  // The defaults of Maelstrom.
+  private static final int MAX_LENGTH = 4;
+  private static final int MAX_WRITES_PER_KEY = 16;
+
+  private static final int MAX_STEPS_SHOWN = 12;
+  private static final long PAUSE_MILLIS = 50;
+
+  private final Model model;
+  private final Map<String, String> options;
+
+  private TransactionWorkload(Model model, Map<String, String> options) {
+    this.model = model;
+    this.options = options;
+  }
+
+  @Override
+  public Workload with(Map<String, String> chosen) {
+    return new TransactionWorkload(model, chosen);
+  }
+
+  @Override
+  public String name() {
+    return model == Model.LIST ? "txn-list-append" : "txn-rw-register";
+  }
+
+  @Override
+  public List<Call> calls() {
+    return List.of(TXN);
+  }
+
+  @Override
+  public String promise() {
+    return "no anomaly";
+  }
+
+  @Override
+  public Optional<List<Operation>> compactStore() {
+    return Optional.of(newStore());
+  }
+
+  private Transactions newStore() {
+    // The estimate includes the check; the collector needs the rest.
+    return new Transactions(model, Runtime.getRuntime().maxMemory() / 3 * 2);
+  }
+
+  @Override
+  public void check(History history, Findings findings) {
+    Map<String, String> recorded = history.header().options();
+    String name = recorded.getOrDefault(Options.CONSISTENCY, Level.STRICT_SERIALIZABLE.toString());
+    Optional<Level> level = Level.named(name);
+    if (level.isEmpty()) {
+      findings.undecided(
+          "consistency is one of %s; got \"%s\"".formatted(String.join(", ", Level.names()), name));
+      return;
+    }
+    TransactionChecker.check(
+        transactions(history),
+        level.get(),
+        !recorded.containsKey(Options.COMPLETIONS_ONLY),
+        findings);
+  }
+
+  private Transactions transactions(History history) {
+    if (history.operations() instanceof Transactions stored) {
+      return stored;
+    }
+    Transactions copy = newStore();
+    copy.addAll(history.operations());
+    return copy;
+  }
+
+  /**
+   * Returns a line such as {@code c3 T12 (r 1 [4,5], append 2 6) on n1: 1.00 ms to 2.00 ms, ok}.
+   */
+  @Override
+  public String describe(Operation transaction) {
+    boolean isOk = transaction.result() != null;
+    List<?> steps = Values.elements(isOk ? transaction.result() : transaction.argument());
+    String shown =
+        steps.stream()
+            .limit(MAX_STEPS_SHOWN)
+            .map(Values::elements)
+            .map(
+                parts ->
+                    isOk || !parts.contains(Transactions.READ)
+                        ? parts
+                        : parts.subList(0, Math.min(2, parts.size())))
+            .map(parts -> parts.stream().map(Values::show).collect(Collectors.joining(" ")))
+            .collect(
+                Collectors.joining(", ", " (", steps.size() > MAX_STEPS_SHOWN ? ", ...)" : ")"));
+    return transaction.describe(Transactions.name(transaction) + shown, "ok");
+  }
+
+  @Override
+  public Generator generator(Setup setup) {
+    return new Clients(setup);
+  }
+
+  /** Writes each value only once, so that a read shows which write it saw. */
+  private final class Clients implements Generator {
+
+    private final String table;
+    private final int nodes;
+    private final KeyPool keys;
+    private final int maxLength = Options.number(options, Options.MAX_TXN_LENGTH, MAX_LENGTH);
+    private final AtomicLong values = new AtomicLong();
+
+    Clients(Setup setup) {
+      this.table = setup.prefix() + name();
+      this.nodes = setup.nodes();
+      this.keys =
+          new KeyPool(
+              setup.keys(),
+              Options.number(options, Options.MAX_WRITES_PER_KEY, MAX_WRITES_PER_KEY));
+    }
+
+    @Override
+    public List<String> keys() {
+      return List.of(table);
+    }
+
+    @Override
+    public void operate(Session client, RandomGenerator random) {
+      List<Object> steps = new ArrayList<>();
+      for (int left = random.nextInt(maxLength) + 1; left > 0; left--) {
+        int place = random.nextInt(keys.size());
+        steps.add(random.nextBoolean() ? read(keys.toRead(place)) : write(keys.toWrite(place)));
+      }
+      client.perform(TXN, table, steps);
+    }
+
+    private Object read(long key) {
+      return Arrays.asList(Transactions.READ, key, null);
+    }
+
+    private Object write(long key) {
+      return List.of(model.write(), key, values.incrementAndGet());
+    }
+
+    @Override
+    public boolean isServed(Session client) {
+      long key = keys.toWrite(0);
+      return client.perform(TXN, table, List.of(read(key), write(key))).isOk();
+    }
+
+    /** Reads every key, which orders its last writes and shows those that are lost. */
+    @Override
+    public Drained drain(IntFunction<Session> clients, long idleMillis)
+        throws InterruptedException {
+      List<Session> readers = IntStream.range(0, nodes).mapToObj(clients).toList();
+      int turn = 0;
+      for (long first = 0; first < keys.count(); first += maxLength) {
+        List<Object> reads =
+            LongStream.range(first, Math.min(first + maxLength, keys.count()))
+                .mapToObj(this::read)
+                .toList();
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(idleMillis);
+        Reply reply = readers.get(turn % nodes).perform(TXN, table, reads);
+        while (!reply.isOk()) {
+          if (System.nanoTime() - endNanos > 0) {
+            return new Drained(0, "no node returns key " + first + ": " + reply.error());
+          }
+          TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+          reply = readers.get(++turn % nodes).perform(TXN, table, reads);
+        }
+      }
+      return Drained.COMPLETE;
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.mq.ctl.jepsen;
+
+import io.mq.shared.history.HistoryEvent;
+import io.mq.shared.history.Values;
+import java.util.List;
+import java.util.Map;
+
+/** An entry of a Jepsen history, with the line on which it ends. */
+record Entry(Map<?, ?> fields, long line) {
+
+  /** Returns a field as text, or null. */
+  String text(String name) {
+    Object value = fields.get(name);
+    return value == null || value instanceof String ? (String) value : Values.json(value);
+  }
+
+  long number(String name, long otherwise) {
+    return fields.get(name) instanceof Long number ? number : otherwise;
+  }
+
+  boolean isTrue(String name) {
+    return Boolean.TRUE.equals(fields.get(name));
+  }
+
+  Object process() {
+    if (fields.get("process") == null) {
+      throw new IllegalArgumentException("an entry needs a process");
+    }
+    return fields.get("process");
+  }
+
+  boolean isFault() {
+    return HistoryEvent.NEMESIS.equals(process());
+  }
+
+  HistoryEvent.Type type() {
+    return HistoryEvent.Type.of(String.valueOf(fields.get("type")));
+  }
+
+  /** Elle's own examples leave the name out. */
+  String f() {
+    return fields.get("f") == null ? "txn" : text("f");
+  }
+
+  Object value() {
+    return fields.get("value");
+  }
+
+  /** Returns true if {@code chaos export} wrote it. */
+  boolean isOurs() {
+    return fields.get("topic") instanceof String;
+  }
+
+  /** Returns true if the value is a list of steps of which one has this name. */
+  boolean hasStep(String name) {
+    for (Object step : Values.elements(value())) {
+      if (step instanceof List<?> parts && parts.size() == 3 && name.equals(parts.getFirst())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  static boolean isPair(Object value) {
+    return value instanceof List<?> list && list.size() == 2;
+  }
+}

@@ -1,0 +1,74 @@
+package io.mq.ctl.jepsen;
+
+import io.mq.shared.history.Entries;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads the operations in Jepsen's log or in its {@code history.txt}, such as {@code INFO
+ * jepsen.util - 2 :ok :cas [3 0]}, and skips all other lines.
+ */
+final class LogEntries implements Entries {
+
+  static final Pattern OPERATION =
+      Pattern.compile(
+          "^(?:.{0,200}jepsen\\.(?:util|print):? +(?:-"
+              + " +)?)?:?(\\d+|nemesis)\\s+:(invoke|ok|fail|info)\\s+:?(\\S+)\\s*",
+          Pattern.MULTILINE);
+
+  private static final int BUFFER_CHARS = 64;
+
+  private final Text text;
+  private final EdnParser parser = new EdnParser();
+  private boolean truncated;
+
+  LogEntries(Text text) {
+    this.text = text;
+  }
+
+  @Override
+  public Optional<Map<?, ?>> next() throws IOException {
+    for (Optional<String> line = text.readLine(); line.isPresent(); line = text.readLine()) {
+      Matcher parts = OPERATION.matcher(line.get());
+      if (parts.lookingAt()) {
+        try {
+          return Optional.of(entry(parts, line.get().substring(parts.end()).strip()));
+        } catch (IllegalArgumentException e) {
+          if (!text.hasEnded()) {
+            throw e;
+          }
+          truncated = true;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Map<?, ?> entry(Matcher parts, String rest) throws IOException {
+    Map<String, Object> entry = new HashMap<>();
+    entry.put("process", parts.group(1));
+    entry.put("type", parts.group(2));
+    entry.put("f", parts.group(3));
+    if (parts.group(1).equals("nemesis")) {
+      entry.put("value", rest);
+    } else if (parts.group(2).equals("invoke") || parts.group(2).equals("ok")) {
+      entry.put("value", parser.parse(new Text(new StringReader(rest), BUFFER_CHARS)));
+    }
+    return entry;
+  }
+
+  @Override
+  public long line() {
+    return text.line();
+  }
+
+  @Override
+  public boolean truncated() {
+    return truncated;
+  }
+}

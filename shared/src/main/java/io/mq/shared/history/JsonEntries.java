@@ -1,0 +1,57 @@
+package io.mq.shared.history;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reads the JSON objects of another tool's history one by one: those of one array, or of one line
+ * each. For one thread.
+ */
+public final class JsonEntries implements Entries {
+
+  private final JsonParser parser;
+  private final ValueParser values;
+  private boolean hasBegun;
+  private boolean truncated;
+
+  /** Reads from a stream, which the caller closes. */
+  public JsonEntries(InputStream in) throws IOException {
+    this.parser = HistoryReader.FACTORY.createParser(in);
+    this.values = new ValueParser(parser, Runtime.getRuntime().maxMemory() / 4);
+  }
+
+  @Override
+  public Optional<Map<?, ?>> next() throws IOException {
+    try {
+      JsonToken token = parser.nextToken();
+      if (token == JsonToken.END_ARRAY || (token == JsonToken.START_ARRAY && !hasBegun)) {
+        token = parser.nextToken();
+        token = token == JsonToken.END_ARRAY ? parser.nextToken() : token;
+      }
+      hasBegun = true;
+      values.release();
+      return token == null ? Optional.empty() : Optional.of(Entries.asMap(values.parse()));
+    } catch (JsonEOFException e) {
+      truncated = true;
+      return Optional.empty();
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("cannot read the JSON: " + e.getOriginalMessage(), e);
+    }
+  }
+
+  @Override
+  public long line() {
+    return parser.currentLocation().getLineNr();
+  }
+
+  @Override
+  public boolean truncated() {
+    return truncated;
+  }
+}
