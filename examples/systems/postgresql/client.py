@@ -1,6 +1,7 @@
 """Turns mqctl's requests (docs/systems.md) into statements for PostgreSQL, through psycopg2.
 
-With STALE_READS=1 in the environment, standbys answer reads.
+With STALE_READS=1 in the environment, standbys answer reads. ISOLATION is the level of transactions, such as
+repeatable-read; the default is serializable.
 """
 
 import json
@@ -13,6 +14,12 @@ import psycopg2
 STALE_READS = "STALE_READS" in os.environ
 WRITE = "INSERT INTO registers VALUES (%s, %s) ON CONFLICT (key) DO UPDATE SET value = excluded.value"
 COMPARE_AND_SET = "UPDATE registers SET value = %s WHERE key = %s AND value = %s RETURNING key"
+ISOLATION = os.environ.get("ISOLATION", "serializable").replace("-", " ")
+STEPS = {
+    "append": "INSERT INTO registers AS old VALUES (%s, jsonb_build_array(%s::jsonb))"
+    " ON CONFLICT (key) DO UPDATE SET value = old.value || excluded.value",
+    "w": WRITE,
+}
 addresses: dict[str, str] = {}
 connections: dict[str, Any] = {}
 
@@ -22,7 +29,7 @@ class Refused(Exception):
 
 
 def execute(node: str, statement: str, *values: str) -> list[Any]:
-    """Runs a statement as a transaction of its own, and returns the first column of its result."""
+    """Runs a statement on the connection to a node, and returns the first column of its result."""
     if node not in connections or connections[node].closed:
         host, port = addresses[node].split(":")
         try:
@@ -50,6 +57,25 @@ def read(node: str, key: str) -> Any:
     return found[0]
 
 
+def transact(node: str, table: str, steps: list[list[Any]]) -> list[list[Any]]:
+    execute(node, f"BEGIN ISOLATION LEVEL {ISOLATION}")
+    try:
+        for step in steps:
+            key = f"{table} {step[1]}"
+            if step[0] == "r":
+                step[2] = next(iter(execute(node, "SELECT value FROM registers WHERE key = %s", key)), None)
+            else:
+                execute(node, STEPS[step[0]], key, json.dumps(step[2]))
+        execute(node, "COMMIT")
+    except psycopg2.extensions.TransactionRollbackError as e:
+        execute(node, "ROLLBACK")
+        raise Refused(30, str(e).splitlines()[0]) from e
+    except psycopg2.Error:
+        connections[node].close()  # The next request must not continue this transaction.
+        raise
+    return steps
+
+
 def answer(node: str, body: dict[str, Any]) -> dict[str, Any]:
     kind, key = body["type"], body.get("key", "")
     if kind == "init":
@@ -63,6 +89,8 @@ def answer(node: str, body: dict[str, Any]) -> dict[str, Any]:
     elif kind == "cas":
         if not execute(node, COMPARE_AND_SET, json.dumps(body["to"]), key, json.dumps(body["from"])):
             raise Refused(22, "another value")
+    elif kind == "txn":
+        return {"txn": transact(node, key, body["txn"])}
     elif kind == "add" and "element" in body:
         execute(node, "INSERT INTO elements VALUES (%s, %s)", key, json.dumps(body["element"]))
     else:
