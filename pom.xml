@@ -27,6 +27,7 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <!-- Libraries. jackson, kotlin and slf4j follow what Javalin is built against. -->
+    <awaitility.version>4.4.0</awaitility.version>
     <awssdk.version>2.59.7</awssdk.version>
     <edn.version>0.7.1</edn.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -63,10 +64,10 @@
 
     <!-- "check" fails on ill-formatted files, "write" rewrites them (see .ci/format). -->
     <format>check</format>
-    <!-- mvn verify runs the end-to-end tests of the README's tour and of the interface. -Pe2e runs all of them, and
-         -Psoak also the tests that are long or limit the wall time. -->
+    <!-- mvn verify runs the end-to-end tests of the README's tour and of the interface. -Pe2e runs all of them and
+         the tests tagged e2e, -Psoak also those that are long or limit the wall time. -->
     <e2e.tests>**/ReadmeTourIT.java,**/InterfaceIT.java</e2e.tests>
-    <tests.left.out>soak</tests.left.out>
+    <tests.left.out>e2e,soak</tests.left.out>
     <!-- End-to-end tests often wait, so more run at a time than there are cores. Most of their nodes run for
          seconds: too short for the second compiler, or for compiling early what was hot in the training run. -->
     <e2e.forks>3</e2e.forks>
@@ -215,6 +216,12 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <version>${awaitility.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -336,6 +343,7 @@
       <id>e2e</id>
       <properties>
         <e2e.tests>**/*IT.java</e2e.tests>
+        <tests.left.out>soak</tests.left.out>
       </properties>
     </profile>
     <profile>

@@ -26,7 +26,7 @@ class ReadmeTourIT {
 
   private static final String PROMPT = "mqctl default (n3, t2)> ";
 
-  private static final int LONGEST_SECONDS = 90;
+  private static final int LONGEST_SECONDS = 300;
 
   @TempDir private Path state;
 

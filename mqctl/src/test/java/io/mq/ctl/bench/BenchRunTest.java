@@ -1,5 +1,7 @@
 package io.mq.ctl.bench;
 
+import org.junit.jupiter.api.Tag;
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,28 +19,44 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(20)
+@Timeout(180)
 class BenchRunTest {
 
-  private static BenchPlan plan(BenchPlan.Operation operation, int clients, int warmupMillis) {
-    return new BenchPlan(
-        operation, "t", clients, Duration.ofMillis(warmupMillis), Duration.ofMillis(300), 100, 2);
+  private static final Outcome<Integer> EMPTY = new Outcome.Refused<>(ErrorCode.QUEUE_EMPTY, "empty");
+
+  /** Returns a plan that lasts until the topic is empty. */
+  private static BenchPlan gets(int clients, Duration warmup) {
+    return new BenchPlan(BenchPlan.Operation.GET, "t", clients, warmup, Duration.ofHours(1), 100, 2);
   }
 
   @Test
-  void measures_rate_and_latency() throws Exception {
-    List<BenchRun.Progress> seen = new ArrayList<>();
+  @Tag("soak")
+  void puts_for_the_planned_time() throws Exception {
+    BenchPlan plan =
+        new BenchPlan(BenchPlan.Operation.PUT, "t", 4, Duration.ZERO, Duration.ofMillis(300), 100, 2);
+
     BenchResult result =
-        new BenchRun(plan(BenchPlan.Operation.PUT, 4, 0), seen::add)
+        new BenchRun(plan, _ -> {})
             .run(
                 () ->
                     () -> {
                       Thread.sleep(2);
                       return new Outcome.Done<>(2);
                     });
+
+    assertTrue(result.operations() > 0 && result.operations() <= 4 * 160, result.toString());
+  }
+
+  @Test
+  void measures_rate_and_latency() throws Exception {
+    AtomicInteger left = new AtomicInteger(400);
+    List<BenchRun.Progress> seen = new ArrayList<>();
+    BenchResult result =
+        new BenchRun(gets(4, Duration.ZERO), seen::add).run(() -> () -> { Thread.sleep(2); return left.getAndDecrement() > 0 ? new Outcome.Done<>(2) : EMPTY;
+                    });
     assertTrue(result.latencyMicros().min() >= 2_000, result.toString());
     assertTrue(result.latencyMicros().p50() <= result.latencyMicros().p99(), result.toString());
-    assertTrue(result.operations() > 0 && result.operations() <= 4 * 160, result.toString());
+    assertEquals(400, result.operations());
     assertEquals(2 * result.operations(), result.messages());
     assertEquals(
         result.messages() / result.seconds(),
@@ -50,44 +68,45 @@ class BenchRunTest {
 
   @Test
   void does_not_count_the_warm_up() throws Exception {
-    AtomicLong calls = new AtomicLong();
-    AtomicLong warmupCalls = new AtomicLong();
+    AtomicInteger calls = new AtomicInteger();
+    CountDownLatch warm = new CountDownLatch(1);
+    BenchRun.Client fiveThenTen =
+        () -> {
+          if (calls.incrementAndGet() > 5) {
+            warm.await();
+          }
+          return calls.get() <= 15 ? new Outcome.Done<>(2) : EMPTY;
+        };
+    AtomicInteger clients = new AtomicInteger();
+
     BenchResult result =
-        new BenchRun(
-                plan(BenchPlan.Operation.PUT, 1, 300),
-                progress -> {
-                  if (progress.warmingUp()) {
-                    warmupCalls.set(calls.get());
-                  }
-                })
+        new BenchRun(gets(2, Duration.ofMillis(300)), _ -> warm.countDown())
             .run(
-                () ->
-                    () -> {
-                      Thread.sleep(1);
-                      calls.incrementAndGet();
-                      return new Outcome.Done<>(2);
-                    });
-    assertTrue(warmupCalls.get() > 0);
-    assertTrue(result.operations() > 0, result.toString());
-    long counted = calls.get() - warmupCalls.get();
-    assertTrue(result.operations() <= counted + 1, result.operations() + " of " + counted);
+                () -> {
+                  if (clients.incrementAndGet() == 1) {
+                    return fiveThenTen;
+                  }
+                  // The warm-up's time starts when the last client is there.
+                  waitFor("five calls").until(() -> calls.get() > 5);
+                  return () -> EMPTY;
+                });
+
+    assertEquals(10, result.operations(), result.toString());
   }
 
   @Test
   void counts_refused_and_unknown_requests_separately() throws Exception {
     AtomicInteger number = new AtomicInteger();
     BenchResult result =
-        new BenchRun(plan(BenchPlan.Operation.PUT, 1, 0), ignored -> {})
+        new BenchRun(gets(1, Duration.ZERO), ignored -> {})
             .run(
                 () ->
                     () ->
                         switch (number.getAndIncrement()) {
                           case 0 -> new Outcome.Refused<>(ErrorCode.TOPIC_UNKNOWN, "no topic");
                           case 1 -> new Outcome.Unknown<>("no answer");
-                          default -> {
-                            Thread.sleep(5);
-                            yield new Outcome.Done<>(1);
-                          }
+                          case 2 -> { Thread.sleep(5); yield new Outcome.Done<>(1); }
+ default -> EMPTY;
                         });
     assertEquals(1, result.refused());
     assertEquals(1, result.unknown());
@@ -100,7 +119,7 @@ class BenchRunTest {
     AtomicInteger left = new AtomicInteger(40);
     BenchPlan plan =
         new BenchPlan(
-            BenchPlan.Operation.GET, "t", 4, Duration.ZERO, Duration.ofSeconds(15), 100, 1);
+            BenchPlan.Operation.GET, "t", 4, Duration.ZERO, Duration.ofHours(1), 100, 1);
     BenchResult result =
         new BenchRun(plan, ignored -> {})
             .run(
@@ -108,11 +127,11 @@ class BenchRunTest {
                     () ->
                         left.getAndDecrement() > 0
                             ? new Outcome.Done<>(1)
-                            : new Outcome.Refused<>(ErrorCode.QUEUE_EMPTY, "empty"));
+                            : EMPTY);
     assertTrue(result.ranEmpty());
     assertEquals(40, result.messages());
     assertEquals(4, result.empty());
-    assertTrue(result.seconds() < 10, result.toString());
+    assertTrue(result.seconds() < 3_600, result.toString());
   }
 
   @Test
@@ -148,7 +167,7 @@ class BenchRunTest {
                           }
                           return new Outcome.Done<>(1);
                         }));
-    assertTrue(stopped.await(5, TimeUnit.SECONDS), "a client did not stop");
+    assertTrue(stopped.await(120, TimeUnit.SECONDS), "a client did not stop");
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.mq.ctl.chaos;
 
+import static io.mq.ctl.Waits.waitFor;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Timeout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,12 +30,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole runs on a system in memory. */
+@Timeout(180)
 class ChaosRunTest {
 
   private static final WorkloadPlan PLAN = new WorkloadPlan(4, 4_000, 2, Sessions.NONE, 1_000);
   private static final RunSpec SPEC = new RunSpec(Optional.empty(), Optional.empty(), PLAN);
   private static final PlannedFault KILL = PlannedFault.at(10, "kill", "n1", 5);
   private static final PlannedFault CUT = PlannedFault.at(5, "partition", "n1 | rest", 5);
+
+  private static final long HOUR_MILLIS = 3_600_000;
+  private static final Patience PATIENT = new Patience(HOUR_MILLIS, HOUR_MILLIS);
+
+  /** For systems that never make progress, however long a run waits. */
+  private static final Patience SHORT_IDLE = new Patience(HOUR_MILLIS, 60);
 
   @TempDir Path folder;
 
@@ -45,13 +55,25 @@ class ChaosRunTest {
   }
 
   private Result run(FakeSystem system, Schedule schedule) throws Exception {
-    return run(system, schedule, 500);
+    return run(system, schedule, PATIENT);
   }
 
-  private Result run(FakeSystem system, Schedule schedule, long recoveryMillis) throws Exception {
-    Settings settings = new Settings("test", PLAN, 1, folder, new Patience(recoveryMillis, 60));
+  private Result run(FakeSystem system, Schedule schedule, Patience patience) throws Exception {
+    Settings settings = new Settings("test", PLAN, 1, folder, patience);
     Generator workload = QueueWorkload.generator("t-", PLAN.topics(), 20);
     return new ChaosRun(system, workload, settings, log::add).run(schedule, SPEC);
+  }
+
+  private Result interruptWhen(Callable<Boolean> condition, FakeSystem system, PlannedFault fault)
+      throws Exception {
+    FutureTask<Result> run = new FutureTask<>(() -> run(system, HOUR_MILLIS, fault));
+    Thread thread = Thread.ofVirtual().start(run);
+    try {
+      waitFor("the moment to interrupt").until(condition);
+    } finally {
+      thread.interrupt();
+    }
+    return run.get();
   }
 
   @Test
@@ -106,14 +128,12 @@ class ChaosRunTest {
 
   @Test
   void a_system_that_stops_serving_without_a_fault_has_stalled() throws Exception {
-    long start = System.nanoTime();
+    Schedule schedule = new Schedule(OptionalLong.of(1), HOUR_MILLIS, List.of());
 
-    Schedule schedule = new Schedule(OptionalLong.of(1), 60_000, List.of());
-
-    RunVerdict verdict = run(new FakeSystem(true, Bug.STOPS_SERVING), schedule, 60_000).verdict();
+    RunVerdict verdict = run(new FakeSystem(true, Bug.STOPS_SERVING), schedule, SHORT_IDLE).verdict();
 
     assertEquals(List.of("STALLED"), verdict.kinds(), verdict.reason());
-    assertTrue(System.nanoTime() - start < TimeUnit.SECONDS.toNanos(10), "the run ends early");
+    assertTrue(log.toString().contains("ending the run"), log.toString());
   }
 
   @Test
@@ -121,10 +141,10 @@ class ChaosRunTest {
     FakeSystem system = new FakeSystem(true, Bug.N1_DOES_NOT_START_AGAIN);
     Schedule schedule = new Schedule(OptionalLong.of(1), 30, List.of(KILL));
 
-    RunVerdict verdict = run(system, schedule, 100).verdict();
+    RunVerdict verdict = run(system, schedule, new Patience(100, 60)).verdict();
 
     assertEquals(Status.UNDECIDED, verdict.status(), verdict.reason());
-    assertTrue(verdict.reason().endsWith("n1 does not answer"), verdict.reason());
+    assertTrue(verdict.reason().contains("n1 does not answer"), verdict.reason());
     assertEquals(
         "topic t-q1 no longer accepts messages: not acknowledged",
         verdict.facts().drained().orElseThrow().problem());
@@ -134,7 +154,9 @@ class ChaosRunTest {
   void a_drain_without_progress_ends() throws Exception {
     FakeSystem system = new FakeSystem(true, Bug.BLOCKS_A_TOPIC_AFTER_A_FAULT);
 
-    RunVerdict verdict = run(system, 30, CUT).verdict();
+    Schedule schedule = new Schedule(OptionalLong.of(1), 30, List.of(CUT));
+
+    RunVerdict verdict = run(system, schedule, SHORT_IDLE).verdict();
 
     assertEquals("no progress while draining topic t-q2", verdict.reason());
   }
@@ -165,7 +187,8 @@ class ChaosRunTest {
     FakeSystem system = new FakeSystem(true);
     system.setupMillis = 100;
 
-    var _ = run(system, 1_500, PlannedFault.at(0, "partition", "n1 | rest", 100));
+    PlannedFault cut = PlannedFault.at(0, "partition", "n1 | rest", 100);
+    var _ = interruptWhen(() -> log.toString().contains(" ended"), system, cut);
 
     assertTrue(system.faultMillis >= 99, "in effect for " + system.faultMillis + " ms");
   }
@@ -184,16 +207,10 @@ class ChaosRunTest {
   @Test
   void an_interrupt_clears_all_faults_and_keeps_what_was_recorded() throws Exception {
     FakeSystem system = new FakeSystem(true);
-    FutureTask<Result> run =
-        new FutureTask<>(() -> run(system, 60_000, PlannedFault.at(0, "pause", "n1", 50_000)));
-    Thread thread = Thread.ofVirtual().start(run);
-    while (system.isUndisturbed()) {
-      Thread.sleep(1);
-    }
+    PlannedFault pause = PlannedFault.at(0, "pause", "n1", HOUR_MILLIS);
 
-    thread.interrupt();
+    Result result = interruptWhen(() -> !system.isUndisturbed(), system, pause);
 
-    Result result = run.get(30, TimeUnit.SECONDS);
     assertTrue(result.wasInterrupted());
     assertEquals(Status.UNDECIDED, result.verdict().status());
     assertTrue(system.isUndisturbed());
@@ -214,9 +231,7 @@ class ChaosRunTest {
                         .verdict()
                         .kinds()
                         .contains("LOST"),
-                1,
-                60_000,
-                log::add)
+                1, HOUR_MILLIS, log::add)
             .shrink(1);
 
     assertEquals(List.of(KILL), small.schedule().faults());

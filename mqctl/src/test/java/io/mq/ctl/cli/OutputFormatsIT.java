@@ -27,7 +27,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Every command that prints data prints the same fields as JSON, YAML and TSV. */
-@Timeout(120)
+@Timeout(600)
 class OutputFormatsIT {
 
   /** Command lines that print data, with the fields that they print. */

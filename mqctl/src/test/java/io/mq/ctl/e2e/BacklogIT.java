@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -102,10 +103,7 @@ class BacklogIT {
   /** Waits until a cluster stops writing and deleting files, which would slow down the other. */
   private static void awaitIdle(Tool mqctl) throws InterruptedException {
     File folder = mqctl.folder("default").toFile();
-    Wait.until(
-        "the files of the cluster stop changing",
-        Duration.ofMinutes(2),
-        () -> {
+    waitFor("the files of the cluster stop changing").atMost(Duration.ofMinutes(2)).until(() -> {
           long before = sizeOf(folder);
           Threads.sleep(IDLE_MILLIS);
           return sizeOf(folder) == before;

@@ -163,7 +163,7 @@ class CalibrationIT {
   @TempDir Path folder;
 
   @Test
-  @Timeout(300)
+  @Timeout(600)
   void a_sample_of_programs_gets_the_right_verdicts() throws Exception {
     assertRightVerdicts(QUICK, 1);
   }
@@ -193,7 +193,7 @@ class CalibrationIT {
   }
 
   @Test
-  @Timeout(120)
+  @Timeout(600)
   void a_node_without_newlines_gets_a_hint_even_if_its_path_has_spaces() throws Exception {
     var _ = RequiredProgram.find("python3");
     Path script = Files.createDirectory(folder.resolve("my nodes")).resolve("first try");

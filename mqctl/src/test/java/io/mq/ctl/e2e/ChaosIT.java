@@ -1,5 +1,8 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.assertThroughout;
+import org.junit.jupiter.api.Tag;
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -218,12 +221,11 @@ class ChaosIT {
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -n 1").done();
       Process shrink = mqctl.begin("chaos shrink " + folder);
-      Wait.until(
-          "topics", Duration.ofSeconds(30), () -> mqctl.run("topic list").out().contains("q2"));
+      waitFor("topics").until(() -> mqctl.run("topic list").out().contains("q2"));
 
       new ProcessBuilder("sh", "-c", "kill -INT " + shrink.pid()).start().waitFor();
 
-      assertTrue(shrink.waitFor(30, TimeUnit.SECONDS), "the next run has started");
+      assertTrue(shrink.waitFor(120, TimeUnit.SECONDS), "the next run has started");
       assertEquals(130, shrink.exitValue());
       String left = mqctl.run("topic list").done();
       assertEquals(1, left.lines().count(), left);
@@ -278,29 +280,37 @@ class ChaosIT {
   @Test
   void a_long_fault_is_in_force_throughout_and_gone_soon_after_the_run_is_killed()
       throws Exception {
+    killARun(Duration.ofMinutes(2));
+  }
+
+  @Test
+  @Tag("soak")
+  void the_faults_of_a_killed_run_end_within_15_seconds() throws Exception {
+    killARun(Duration.ofSeconds(15));
+  }
+
+  private void killARun(Duration limit) throws Exception {
     Path schedule =
         schedule(
             """
-            duration: 60s
+            duration: 10m
             faults:
-              - {at: 500ms, kind: isolate, nodes: n2, for: 50s}
-              - {at: 600ms, kind: pause, nodes: n3, for: 50s}
+              - {at: 500ms, kind: isolate, nodes: n2, for: 9m}
+              - {at: 600ms, kind: pause, nodes: n3, for: 9m}
             """);
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -n 3").done();
       Process run =
           mqctl.begin("chaos run --rate 100 --schedule " + schedule + " --runs " + folder);
       try {
-        Wait.until("both faults", Duration.ofSeconds(30), () -> isCut(mqctl) && isPaused(mqctl));
-        Wait.throughout(
-            "both faults outlast a lease", Duration.ofSeconds(8), () -> !hasEnded(mqctl));
-        Wait.until(
-            "both faults still", Duration.ofSeconds(5), () -> isCut(mqctl) && isPaused(mqctl));
+        waitFor("both faults").until(() -> isCut(mqctl) && isPaused(mqctl));
+        assertThroughout("both faults outlast a lease", Duration.ofSeconds(8), () -> !hasEnded(mqctl));
+        waitFor("both faults still").until(() -> isCut(mqctl) && isPaused(mqctl));
       } finally {
         run.destroyForcibly().waitFor();
       }
 
-      Wait.until("no fault", Duration.ofSeconds(15), () -> !isCut(mqctl) && !isPaused(mqctl));
+      waitFor("no fault").atMost(limit).until( () -> !isCut(mqctl) && !isPaused(mqctl));
       mqctl.run("wait leader").done();
     }
   }

@@ -92,7 +92,7 @@ class ClusterFilesIT {
       try (MqClient client = new MqClient(mqctl.clientUrls("old"), ClientSettings.DEFAULT)) {
         client.session().createTopic("orders");
         Producers producers = Producers.start(client, "orders", 4);
-        producers.awaitMorePuts(300, Duration.ofSeconds(30));
+        producers.awaitMorePuts(300);
         List<String> taken = mqctl.run("get orders -n 100").done().lines().toList();
         before = new ArrayList<>(messages(producers));
         before.removeAll(taken);

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -114,7 +115,7 @@ class ConsumeIT {
     Path script = script("touch started", "until [ -e go ]; do sleep 0.1; done", "cat");
     Process consumer = mqctl.begin("consume t -n 1 --lease 2s --exec " + script);
     Path started = folder.resolve("started");
-    Wait.until("the command runs", Duration.ofSeconds(60), () -> Files.exists(started));
+    waitFor("the command runs").until(() -> Files.exists(started));
 
     assertEquals(1, mqctl.run("get t --wait 6s").status());
     Files.createFile(folder.resolve("go"));
@@ -129,7 +130,7 @@ class ConsumeIT {
     Path script = script("touch started", "until [ -e go ]; do sleep 0.1; done", "cat");
     Process consumer = mqctl.begin("consume t --exec " + script);
     Path started = folder.resolve("started");
-    Wait.until("the command runs", Duration.ofSeconds(60), () -> Files.exists(started));
+    waitFor("the command runs").until(() -> Files.exists(started));
 
     new ProcessBuilder("sh", "-c", "kill -INT " + consumer.pid()).start().waitFor();
     Files.createFile(folder.resolve("go"));

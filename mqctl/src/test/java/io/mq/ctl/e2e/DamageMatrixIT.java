@@ -1,5 +1,7 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
+import static io.mq.ctl.Waits.assertThroughout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -122,10 +124,7 @@ class DamageMatrixIT {
       }
       cluster.awaitConvergence();
       for (RealNode node : cluster.nodes()) {
-        Wait.until(
-            "a snapshot",
-            PATIENCE,
-            () -> cluster.state(node).filter(state -> state.firstIndex() > 1).isPresent());
+        waitFor("a snapshot").atMost(PATIENCE).until(() -> cluster.state(node).filter(state -> state.firstIndex() > 1).isPresent());
       }
       return cluster;
     } catch (Exception | AssertionError e) {
@@ -144,13 +143,9 @@ class DamageMatrixIT {
     cluster.startAll();
     if (victims.size() > 1 && VOTING_FILES.contains(file)) {
       for (RealNode victim : victims) {
-        Wait.until(
-            what + " is reported",
-            PATIENCE,
-            () -> cluster.state(victim).map(AdminState::damage).isPresent());
+        waitFor(what + " is reported").atMost(PATIENCE).until(() -> cluster.state(victim).map(AdminState::damage).isPresent());
       }
-      Wait.throughout(
-          "no leader with " + what, Duration.ofSeconds(3), () -> cluster.leader().isEmpty());
+      assertThroughout("no leader with " + what, Duration.ofSeconds(3), () -> cluster.leader().isEmpty());
       assertEquals(0, cluster.nodes().getLast().inspect(), what);
       return "reported, no leader";
     }
@@ -185,10 +180,7 @@ class DamageMatrixIT {
     do {
       assertTrue(
           System.nanoTime() < deadline, () -> node.id() + " stays damaged\n" + cluster.logs());
-      Wait.until(
-          node.id() + " reports a repair",
-          PATIENCE,
-          () -> cluster.state(node).filter(DamageMatrixIT::isRepaired).isPresent());
+      waitFor(node.id() + " reports a repair").atMost(PATIENCE).until(() -> cluster.state(node).filter(DamageMatrixIT::isRepaired).isPresent());
     } while (node.inspect() != 0);
   }
 

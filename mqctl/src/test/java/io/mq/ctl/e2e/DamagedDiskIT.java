@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three nodes, one of whose files is damaged while it is down, as by {@code dd}. */
-@Timeout(120)
+@Timeout(600)
 class DamagedDiskIT {
 
   private static final String TOPIC = "orders";
@@ -61,7 +62,7 @@ class DamagedDiskIT {
       assertEquals(new Outcome.Done<>(true), session.createTopic(TOPIC));
       put(session, 130);
       RealNode victim = follower(cluster);
-      Wait.until("a snapshot", Duration.ofSeconds(20), () -> snapshot(victim).isPresent());
+      waitFor("a snapshot").until(() -> snapshot(victim).isPresent());
       victim.kill();
       put(session, 10);
       flip(snapshot(victim).orElseThrow(), TOPIC);
@@ -105,17 +106,11 @@ class DamagedDiskIT {
   /** It says what is wrong, and is back in the quorum with everything. */
   private static void awaitRepair(RealCluster cluster, RealNode victim, String damage)
       throws InterruptedException, IOException {
-    Wait.until(
-        "the node is repaired",
-        Duration.ofSeconds(30),
-        () -> cluster.state(victim).map(AdminState::damage).isEmpty() && isTold(victim));
+    waitFor("the node is repaired").until(() -> cluster.state(victim).map(AdminState::damage).isEmpty() && isTold(victim));
     cluster.awaitConvergence();
     String log = Files.readString(victim.file("../log"));
     assertTrue(log.contains("DAMAGED: " + damage), log);
-    Wait.until(
-        "the note of the repair is gone",
-        Duration.ofSeconds(10),
-        () -> !Files.exists(victim.file("repair")));
+    waitFor("the note of the repair is gone").until(() -> !Files.exists(victim.file("repair")));
   }
 
   private static boolean isTold(RealNode victim) {

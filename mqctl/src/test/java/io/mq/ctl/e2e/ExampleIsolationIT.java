@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.RequiredProgram;
@@ -47,17 +48,17 @@ class ExampleIsolationIT {
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -f " + EXAMPLES.resolve(system + "/cluster.yaml")).done();
       Path state = mqctl.state().resolve("mqctl/clusters/" + system + "/cluster.json");
-      Wait.until("n3 hears n1", PATIENCE, () -> probe(system, state).equals(everything));
+      waitFor("n3 hears n1").atMost(PATIENCE).until(() -> probe(system, state).equals(everything));
 
       mqctl.run("isolate n3").done();
 
       // n1 cannot write until it has a leader again, if that was n3.
-      Wait.until("n1 writes", PATIENCE, () -> probe(system, state).startsWith("heard:"));
+      waitFor("n1 writes").atMost(PATIENCE).until(() -> probe(system, state).startsWith("heard:"));
       assertEquals("heard:", probe(system, state));
 
       mqctl.run("heal").done();
 
-      Wait.until("n3 hears n1 again", PATIENCE, () -> probe(system, state).equals(everything));
+      waitFor("n3 hears n1 again").atMost(PATIENCE).until(() -> probe(system, state).equals(everything));
       // The data of PostgreSQL may be outside the state folder.
       mqctl.run("--no-input cluster down --purge").done();
     }

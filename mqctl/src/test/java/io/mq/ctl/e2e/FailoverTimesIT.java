@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -93,10 +94,7 @@ class FailoverTimesIT {
         // The old leader can still acknowledge a put while the signal is on its way.
         long inEffect = System.nanoTime();
         Producers.Acknowledged first =
-            Wait.value(
-                "an acknowledged put after the fault",
-                ROUND_DEADLINE,
-                () -> producers.firstSentAfter(inEffect));
+            waitFor("an acknowledged put after the fault").atMost(ROUND_DEADLINE).until(() -> producers.firstSentAfter(inEffect), Optional::isPresent).orElseThrow();
         gaps.add((first.answeredNanos() - struck) / 1_000_000);
         fault.lift(leader);
       }
@@ -114,10 +112,7 @@ class FailoverTimesIT {
    */
   private static RealNode awaitOneLeaderAndAllCaughtUp(RealCluster cluster)
       throws InterruptedException {
-    Wait.until(
-        "all five with one leader and near its commit index",
-        ROUND_DEADLINE,
-        () -> {
+    waitFor("all five with one leader and near its commit index").atMost(ROUND_DEADLINE).until(() -> {
           List<AdminState> states =
               cluster.nodes().stream().map(cluster::state).flatMap(Optional::stream).toList();
           long commit = states.stream().mapToLong(AdminState::commitIndex).max().orElse(0);

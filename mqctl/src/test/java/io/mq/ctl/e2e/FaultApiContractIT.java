@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -48,10 +49,7 @@ class FaultApiContractIT {
         FaultSpec block = FaultSpec.network(new Block(), LEASE_MILLIS);
 
         assertEquals(List.of("f1"), ids(admin.addFaults(node, List.of(delay))));
-        Wait.until(
-            "the delay has met traffic",
-            Duration.ofSeconds(60),
-            () ->
+        waitFor("the delay has met traffic").until(() ->
                 faults.list().succeeded().getOrDefault(node.id(), List.of()).stream()
                     .anyMatch(fault -> fault.evidence().orElseThrow().bytes() > 0));
         assertEquals(List.of("f2", "f3"), ids(admin.addFaults(node, List.of(block, block))));

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -33,18 +34,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Faults on real processes: each is seen in what it does, and gone when its lease ends. */
-@Timeout(180)
+@Timeout(600)
 class FaultsIT {
 
   private static final String TOPIC = "t";
-  private static final Duration SOON = Duration.ofSeconds(30);
-  private static final ClientSettings PATIENT = ClientSettings.DEFAULT.withDeadlineMillis(30_000);
+  private static final ClientSettings PATIENT = ClientSettings.DEFAULT.withDeadlineMillis(120_000);
 
   @Test
   void network_faults_are_seen_by_clients_end_with_their_lease_and_lose_or_double_nothing()
       throws Exception {
-    try (RealCluster cluster = RealCluster.start(3);
-        MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
+    try (RealCluster cluster = RealCluster.start(3, RealCluster.STABLE_LEADER);
+ MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
       MqSession session = client.session();
       session.createTopic(TOPIC);
 
@@ -99,8 +99,7 @@ class FaultsIT {
       for (RealNode node : cluster.nodes()) {
         cluster.losePower(node);
       }
-      Wait.until(
-          "all nodes gone", SOON, () -> cluster.nodes().stream().noneMatch(RealNode::isAlive));
+      waitFor("all nodes gone").until(() -> cluster.nodes().stream().noneMatch(RealNode::isAlive));
       assertTrue(
           cluster.logs().matches("(?s).*power lost, with [1-9][0-9]* unsynced bytes.*"),
           cluster.logs());
@@ -111,7 +110,7 @@ class FaultsIT {
       cluster.fault(victim, disk(new TornTail()));
       try (MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
         putMillis(client.session(), 20);
-        Wait.until("the torn write ended " + victim.id(), SOON, () -> !victim.isAlive());
+        waitFor("the torn write ended " + victim.id()).until(() -> !victim.isAlive());
         victim.start();
         cluster.awaitConvergence();
         assertEquals(21, drain(client).size());
@@ -124,14 +123,14 @@ class FaultsIT {
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -n 3").done();
       Path script = mqctl.state().resolve("break.mq");
-      Files.writeString(script, "fault add drop --rate 1% --lease 6s\nsleep 60s\n");
+      Files.writeString(script, "fault add drop --rate 1% --lease 6s\nsleep 10m\n");
       Process run = mqctl.begin("run " + script);
       try {
-        Wait.until("the fault is listed", SOON, () -> faults(mqctl).contains("drop 1%"));
+        waitFor("the fault is listed").until(() -> faults(mqctl).contains("drop 1%"));
       } finally {
         run.destroyForcibly();
       }
-      Wait.until("the fault is gone", SOON, () -> faults(mqctl).equals("[]"));
+      waitFor("the fault is gone").until(() -> faults(mqctl).equals("[]"));
 
       mqctl.run("fault add block --shape halves").done();
       assertTrue(faults(mqctl).contains("block"));
@@ -139,8 +138,7 @@ class FaultsIT {
       assertEquals("[]", faults(mqctl));
       mqctl.run("elect followers").done();
       // Several candidates at once may take each other's place for a while.
-      Wait.until(
-          "a leader whose power is gone", SOON, () -> status(mqctl, "power-loss leader") == 0);
+      waitFor("a leader whose power is gone").until(() -> status(mqctl, "power-loss leader") == 0);
       String leader = mqctl.run("", "when", "leader and nodes = 2", "select", "leader").done();
       assertTrue(leader.matches("n[123]"), leader);
       mqctl.run("start all").done();
@@ -163,10 +161,7 @@ class FaultsIT {
   }
 
   private static void awaitNoFault(RealCluster cluster) throws InterruptedException {
-    Wait.until(
-        "no fault on any node",
-        SOON,
-        () ->
+    waitFor("no fault on any node").until(() ->
             cluster.nodes().stream()
                 .allMatch(node -> cluster.state(node).filter(s -> s.faults() == 0).isPresent()));
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the tool tells about a cluster in trouble, and about itself: on real nodes. */
-@Timeout(180)
+@Timeout(600)
 class InsightIT {
 
   @Test

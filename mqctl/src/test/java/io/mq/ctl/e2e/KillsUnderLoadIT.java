@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Five nodes, eight clients that put, and nodes that die of SIGKILL meanwhile. */
-@Timeout(180)
+@Timeout(600)
 class KillsUnderLoadIT {
 
   private static final String TOPIC = "orders";
@@ -26,10 +26,10 @@ class KillsUnderLoadIT {
       createTopic(client);
       Producers producers = Producers.start(client, TOPIC, 8);
       for (int round = 1; round <= 5; round++) {
-        producers.awaitMorePuts(500, Duration.ofSeconds(60));
+        producers.awaitMorePuts(500);
         RealNode leader = cluster.awaitLeader();
         leader.kill();
-        producers.awaitMorePuts(200, Duration.ofSeconds(60));
+        producers.awaitMorePuts(200);
         leader.start();
       }
       producers.stop();
@@ -51,11 +51,11 @@ class KillsUnderLoadIT {
         MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
       createTopic(client);
       Producers producers = Producers.start(client, TOPIC, 8);
-      producers.awaitMorePuts(2_000, Duration.ofSeconds(60));
+      producers.awaitMorePuts(2_000);
       cluster.killAll();
       cluster.startAll();
       cluster.awaitLeader();
-      producers.awaitMorePuts(10, Duration.ofSeconds(60));
+      producers.awaitMorePuts(10);
       producers.stop();
       assertEquals(List.of(), producers.refusals(), "a patient client is never refused here");
       producers.assertAllCameThrough(client, TOPIC);

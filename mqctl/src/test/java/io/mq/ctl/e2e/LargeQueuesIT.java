@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** More is put into three nodes with small heaps than these can hold. */
-@Timeout(180)
+@Timeout(600)
 class LargeQueuesIT {
 
   private static final String TOPIC = "orders";

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Orphaned processes and other problems that {@code mqctl doctor} finds. */
-@Timeout(90)
+@Timeout(600)
 class LeftoversIT {
 
   private Tool mqctl;

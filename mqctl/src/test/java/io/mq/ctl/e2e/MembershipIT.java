@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Clusters that grow and shrink while they are used, and a node that lost its disk. */
-@Timeout(180)
+@Timeout(600)
 class MembershipIT {
 
   private static final int CLIENTS = 4;
@@ -31,20 +31,20 @@ class MembershipIT {
       mqctl.run("topic create t").done();
       try (MqClient client = new MqClient(mqctl.clientUrls("default"), ClientSettings.DEFAULT)) {
         Producers producers = Producers.start(client, "t", CLIENTS);
-        producers.awaitMorePuts(200, Duration.ofSeconds(60));
+        producers.awaitMorePuts(200);
 
         long start = System.nanoTime();
         mqctl.run("cluster scale 7").done();
         long grown = System.nanoTime();
         assertEquals(List.of("n1", "n2", "n3", "n4", "n5", "n6", "n7"), mqctl.nodes("default"));
         assertEquals(7, mqctl.voters());
-        producers.awaitMorePuts(200, Duration.ofSeconds(60));
+        producers.awaitMorePuts(200);
         mqctl.run("transfer-leader n7").done();
 
         long shrinking = System.nanoTime();
         mqctl.run("cluster scale 3").done();
         long end = System.nanoTime();
-        producers.awaitMorePuts(200, Duration.ofSeconds(60));
+        producers.awaitMorePuts(200);
         producers.stop();
 
         List<Acknowledged> during =

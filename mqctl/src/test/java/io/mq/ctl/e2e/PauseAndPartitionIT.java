@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Leaders that hang or are cut off while clients put: nothing is lost, nothing is doubled. */
-@Timeout(180)
+@Timeout(600)
 class PauseAndPartitionIT {
 
   private static final String TOPIC = "orders";
@@ -30,12 +31,9 @@ class PauseAndPartitionIT {
         old.pause();
         RealNode successor = cluster.awaitLeader();
         assertNotEquals(old.id(), successor.id());
-        producers.awaitMorePuts(101, Duration.ofSeconds(30));
+        producers.awaitMorePuts(101);
         old.resume();
-        Wait.until(
-            "the old leader follows",
-            Duration.ofSeconds(20),
-            () -> cluster.state(old).filter(s -> s.role().equals("FOLLOWER")).isPresent());
+        waitFor("the old leader follows").until(() -> cluster.state(old).filter(s -> s.role().equals("FOLLOWER")).isPresent());
       }
       producers.stop();
       assertEquals(List.of(), producers.refusals());
@@ -62,7 +60,7 @@ class PauseAndPartitionIT {
           assertInstanceOf(Outcome.Refused.class, stubborn.session().put(TOPIC, "p99-1"));
         }
         assertNotEquals(old.id(), cluster.awaitLeader().id());
-        producers.awaitMorePuts(101, Duration.ofSeconds(30));
+        producers.awaitMorePuts(101);
         cluster.heal(old);
         cluster.awaitLeader();
       }

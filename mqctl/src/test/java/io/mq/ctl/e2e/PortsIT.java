@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What each port exposes, and how a node shuts down. */
-@Timeout(60)
+@Timeout(600)
 class PortsIT {
 
   private static RealCluster cluster;

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -150,8 +151,7 @@ class PowerLossIT {
 
     ProcessHandle n3 = ProcessHandle.of(mqctl.pids("set").getLast()).orElseThrow();
     ProcessHandle.of(mqctl.proxiesPid("set")).orElseThrow().destroyForcibly();
-    Wait.until(
-        "n3 ends with its supervisor", Duration.ofSeconds(60), () -> n3.info().command().isEmpty());
+    waitFor("n3 ends with its supervisor").until(() -> n3.info().command().isEmpty());
     mqctl.run("start n3").done();
   }
 

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.shared.client.MqClient;
@@ -60,9 +61,13 @@ final class Producers {
   }
 
   /** Waits until {@code count} more puts are acknowledged. */
-  void awaitMorePuts(int count, Duration deadline) throws InterruptedException {
+  void awaitMorePuts(int count) {
+    awaitMorePuts(count, Duration.ofMinutes(2));
+  }
+
+  void awaitMorePuts(int count, Duration deadline) {
     int total = acknowledged.size() + count;
-    Wait.until(count + " more puts", deadline, () -> acknowledged.size() >= total);
+    waitFor(count + " more puts").atMost(deadline).until(() -> acknowledged.size() >= total);
   }
 
   int acknowledgedCount() {

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -28,10 +29,9 @@ import org.junit.jupiter.api.parallel.Execution;
  * Three nodes of a Python program: the same commands as for mqnode start, partition, heal and stop
  * them, and expose their bugs.
  */
-@Timeout(90)
+@Timeout(600)
 class ProgramsIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final HistoryBuilder history = new HistoryBuilder(History.Header.ofSeed(1));
   private final HistoryRecorder recorder = new HistoryRecorder(history);
@@ -65,11 +65,11 @@ class ProgramsIT {
   }
 
   private void awaitRole(String node, String role) throws Exception {
-    Wait.until(node + " is a " + role, PATIENCE, () -> status(node).contains(" " + role + " "));
+    waitFor(node + " is a " + role).until(() -> status(node).contains(" " + role + " "));
   }
 
   private void awaitOnlyLeader(String node) throws Exception {
-    Wait.until(node + " is the only leader", PATIENCE, () -> leaders().equals(List.of(node)));
+    waitFor(node + " is the only leader").until(() -> leaders().equals(List.of(node)));
   }
 
   private List<String> leaders() {
@@ -115,7 +115,7 @@ class ProgramsIT {
     assertTrue(isAlive(proxies));
     mqctl.run("cluster down").done();
     // Whoever inherits the process may take a moment to bury it.
-    Wait.until("down has ended the proxies as well", PATIENCE, () -> !isAlive(proxies));
+    waitFor("down has ended the proxies as well").until(() -> !isAlive(proxies));
   }
 
   @Test
@@ -179,7 +179,7 @@ class ProgramsIT {
     awaitRole("n2", "follower");
 
     // Each node's fault has a lease of its own, and that of n3 began last.
-    Wait.until("all faults expire", Duration.ofSeconds(3), () -> faults().isEmpty());
+    waitFor("all faults expire").until(() -> faults().isEmpty());
   }
 
   @Test

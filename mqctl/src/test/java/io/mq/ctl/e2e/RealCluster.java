@@ -1,5 +1,7 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
+import org.awaitility.core.ConditionTimeoutException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.mq.ctl.cluster.host.FreePorts;
@@ -35,13 +37,12 @@ public final class RealCluster implements AutoCloseable {
   static final String SECRET = "a secret for the tests";
   static final String TOKEN = "a token for the tests";
 
-  /** For what a node is told to do: on a busy machine that takes its time. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  /** A field of the configuration, for tests that need the leader to stay until they disturb it. */
+  static final String STABLE_LEADER =
+      "\"timing\":{\"electionMinMillis\":3000,\"electionMaxMillis\":4000}";
 
-  /** For what a node is asked: one that is paused never answers. */
-  private static final Duration SHORTLY = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private static final Duration START_DEADLINE = Duration.ofSeconds(60);
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
@@ -50,7 +51,7 @@ public final class RealCluster implements AutoCloseable {
   private final HttpClient http =
       HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Duration.ofMillis(500))
+          .connectTimeout(TIMEOUT)
           .build();
 
   private RealCluster(Path folder) {
@@ -147,8 +148,8 @@ public final class RealCluster implements AutoCloseable {
   /** The leader that a majority agrees on and that has committed in its own term. */
   RealNode awaitLeader() throws InterruptedException {
     try {
-      return Wait.value("a leader that has committed", START_DEADLINE, this::leader);
-    } catch (AssertionError e) {
+      return waitFor("a leader that has committed").until(this::leader, Optional::isPresent).orElseThrow();
+    } catch (ConditionTimeoutException e) {
       throw new AssertionError(e.getMessage() + "\n" + logs(), e);
     }
   }
@@ -179,10 +180,7 @@ public final class RealCluster implements AutoCloseable {
 
   /** Waits until every node has applied what the leader has committed, to the same state. */
   void awaitConvergence() throws InterruptedException {
-    Wait.until(
-        "all nodes at the same index with the same state",
-        START_DEADLINE,
-        () -> {
+    waitFor("all nodes at the same index with the same state").until(() -> {
           List<AdminState> states =
               nodes.stream().map(this::state).flatMap(Optional::stream).toList();
           return states.size() == nodes.size()
@@ -253,18 +251,13 @@ public final class RealCluster implements AutoCloseable {
             .header("Authorization", "Bearer " + TOKEN)
             .header("Content-Type", "application/json")
             .method(
-                method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body)),
-        method.equals("GET") ? SHORTLY : PATIENCE);
+                method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body)));
   }
 
-  /** Sends a request as it is, with a short timeout. */
+  /** Sends a request as it is. */
   HttpResponse<String> send(HttpRequest.Builder request) {
-    return send(request, SHORTLY);
-  }
-
-  private HttpResponse<String> send(HttpRequest.Builder request, Duration timeout) {
     try {
-      return http.send(request.timeout(timeout).build(), BodyHandlers.ofString());
+      return http.send(request.timeout(TIMEOUT).build(), BodyHandlers.ofString());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

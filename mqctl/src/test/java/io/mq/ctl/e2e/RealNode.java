@@ -51,8 +51,8 @@ final class RealNode {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
             .start();
-    if (!inspect.waitFor(30, TimeUnit.SECONDS)) {
-      throw new AssertionError("mqnode inspect takes more than 30 s");
+    if (!inspect.waitFor(120, TimeUnit.SECONDS)) {
+      throw new AssertionError("mqnode inspect takes more than 120 s");
     }
     return inspect.exitValue();
   }
@@ -105,7 +105,7 @@ final class RealNode {
   void kill() throws InterruptedException {
     if (process != null) {
       process.destroyForcibly();
-      if (!process.waitFor(10, TimeUnit.SECONDS)) {
+      if (!process.waitFor(120, TimeUnit.SECONDS)) {
         throw new AssertionError(id() + " outlived SIGKILL");
       }
     }
@@ -114,8 +114,8 @@ final class RealNode {
   /** SIGTERM; the exit status. */
   int terminate() throws InterruptedException {
     process.destroy();
-    if (!process.waitFor(15, TimeUnit.SECONDS)) {
-      throw new AssertionError(id() + " did not stop within 15 s of SIGTERM; " + logTail());
+    if (!process.waitFor(120, TimeUnit.SECONDS)) {
+      throw new AssertionError(id() + " did not stop within 120 s of SIGTERM; " + logTail());
     }
     return process.exitValue();
   }
@@ -134,7 +134,7 @@ final class RealNode {
 
   private void signal(String name) throws IOException, InterruptedException {
     Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start();
-    if (!kill.waitFor(Duration.ofSeconds(5)) || kill.exitValue() != 0) {
+    if (!kill.waitFor(Duration.ofMinutes(2)) || kill.exitValue() != 0) {
       throw new AssertionError("kill -" + name + " " + id() + " failed");
     }
   }

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -59,8 +60,7 @@ class ReleaseUpgradeIT {
         }
         assertEquals(List.of(), producers.refusals());
         assertEquals(List.of(), producers.unknowns());
-        Wait.until(
-            "the same state on all nodes", DEADLINE, () -> states(mqctl, "stateHash").size() == 1);
+        waitFor("the same state on all nodes").atMost(DEADLINE).until(() -> states(mqctl, "stateHash").size() == 1);
         useWithOldTool(mqctl, old);
         producers.assertAllCameThrough(client, "t");
         System.out.println(
@@ -86,8 +86,7 @@ class ReleaseUpgradeIT {
     mqctl.run("cluster restart --rolling").done();
 
     String newest = new Formats(Formats.NEWEST, Formats.NEWEST).version();
-    Wait.until(
-        "the newest format", DEADLINE, () -> states(mqctl, "version").equals(Set.of(newest)));
+    waitFor("the newest format").atMost(DEADLINE).until(() -> states(mqctl, "version").equals(Set.of(newest)));
     producers.awaitMorePuts(PUTS_PER_STEP, DEADLINE);
   }
 

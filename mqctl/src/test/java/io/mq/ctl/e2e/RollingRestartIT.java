@@ -22,9 +22,9 @@ class RollingRestartIT {
       mqctl.run("cluster up -n 3").done();
       mqctl.run("topic create t").done();
       final List<Long> pids = mqctl.pids("default");
-      try (MqClient client = new MqClient(mqctl.clientUrls("default"), ClientSettings.DEFAULT)) {
+      try (MqClient client = new MqClient(mqctl.clientUrls("default"), ClientSettings.DEFAULT.withDeadlineMillis(120_000))) {
         Producers producers = Producers.start(client, "t", CLIENTS);
-        producers.awaitMorePuts(101, Duration.ofSeconds(30));
+        producers.awaitMorePuts(101);
 
         long before = System.nanoTime();
         mqctl.run("cluster restart --rolling").done();

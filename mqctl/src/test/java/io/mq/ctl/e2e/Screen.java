@@ -23,7 +23,7 @@ import org.jline.utils.ScreenTerminal;
  */
 final class Screen implements AutoCloseable {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int COLUMNS = 140;
   private static final int ROWS = 40;
 

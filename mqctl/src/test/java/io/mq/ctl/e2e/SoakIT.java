@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -166,10 +167,7 @@ class SoakIT {
             .mapToLong(state -> state.commitIndex())
             .max()
             .orElseThrow();
-    Wait.until(
-        "the node has applied everything",
-        Duration.ofSeconds(60),
-        () -> cluster.state(node).filter(state -> state.appliedIndex() >= target).isPresent());
+    waitFor("the node has applied everything").atMost(Duration.ofSeconds(60)).until(() -> cluster.state(node).filter(state -> state.appliedIndex() >= target).isPresent());
     return Duration.ofNanos(System.nanoTime() - began).toMillis();
   }
 }

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -273,8 +274,8 @@ final class SqsClients {
       sender.join();
     }
     try {
-      Wait.until("the senders", most, () -> stoppedPrograms.get() == programs.size());
-      Wait.until("empty queues", most, () -> isEmpty(queue) && (dead == null || isEmpty(dead)));
+      waitFor("the senders").atMost(most).until(() -> stoppedPrograms.get() == programs.size());
+      waitFor("empty queues").atMost(most).until(() -> isEmpty(queue) && (dead == null || isEmpty(dead)));
     } finally {
       stop();
     }

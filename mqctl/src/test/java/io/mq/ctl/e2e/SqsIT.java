@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -36,7 +37,7 @@ import software.amazon.awssdk.services.sqs.model.SendMessageBatchResponse;
 import software.amazon.awssdk.services.sqs.model.SendMessageResponse;
 
 /** Unmodified AWS SDKs at the one address that all nodes share. */
-@Timeout(300)
+@Timeout(600)
 class SqsIT {
 
   private static final Path SCRIPTS = Tool.root().resolve("mqctl/src/test/resources/io/mq/ctl/e2e");
@@ -264,14 +265,11 @@ class SqsIT {
   private static void killLeaders(Tool tool, SqsClients clients, int times, Duration minPause)
       throws Exception {
     try {
-      Wait.until("all SDKs send", Duration.ofSeconds(60), clients::haveAllSent);
+      waitFor("all SDKs send").until(clients::haveAllSent);
       for (int kill = 1; kill <= times; kill++) {
         long begun = System.nanoTime();
         int before = clients.sentCount();
-        Wait.until(
-            "100 messages before kill " + kill,
-            Duration.ofSeconds(60),
-            () ->
+        waitFor("100 messages before kill " + kill).until(() ->
                 clients.sentCount() > before + 100
                     && System.nanoTime() - begun > minPause.toNanos());
         tool.run("kill-leader").done();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a person at a terminal sees, key by key. */
-@Timeout(180)
+@Timeout(600)
 class TerminalIT {
 
   private static Screen open(Tool mqctl, String... arguments) throws Exception {

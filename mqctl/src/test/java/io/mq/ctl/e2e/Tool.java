@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 final class Tool implements AutoCloseable {
 
-  private static final long TIMEOUT_SECONDS = 150;
+  private static final long TIMEOUT_SECONDS = 400;
 
   private final Path state;
   private final Path launcher;

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -150,11 +151,11 @@ class ToolIT {
       mqctl.run(lines, "put", "t", "-").done();
       Process get = mqctl.begin("get t -n 100000");
       Path printed = mqctl.state().resolve("begun-stdout");
-      Wait.until("the first messages", Duration.ofSeconds(30), () -> printed.toFile().length() > 0);
+      waitFor("the first messages").until(() -> printed.toFile().length() > 0);
 
       new ProcessBuilder("sh", "-c", "kill -INT " + get.pid()).start().waitFor();
 
-      assertTrue(get.waitFor(30, TimeUnit.SECONDS), "get does not exit");
+      assertTrue(get.waitFor(120, TimeUnit.SECONDS), "get does not exit");
       assertEquals(lines, Files.readString(printed) + mqctl.run("get t -n 100000").out());
     }
   }
@@ -202,7 +203,7 @@ class ToolIT {
 
       mqctl.run("resume n1").done();
       mqctl.run("pause n2 n3").done();
-      Wait.until("n1 shares the port again", Duration.ofSeconds(30), () -> answers(shared));
+      waitFor("n1 shares the port again").until(() -> answers(shared));
     }
   }
 
@@ -211,7 +212,7 @@ class ToolIT {
     try (HttpClient client = HttpClient.newHttpClient()) {
       HttpRequest status =
           HttpRequest.newBuilder(URI.create(url + "/status"))
-              .timeout(Duration.ofSeconds(20))
+              .timeout(Duration.ofMinutes(2))
               .build();
       return client.send(status, BodyHandlers.discarding()).statusCode() == 200;
     } catch (IOException | InterruptedException e) {

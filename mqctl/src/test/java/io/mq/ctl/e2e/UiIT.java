@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,10 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The live view of real nodes: who gets in, and what the page can do. */
-@Timeout(180)
+@Timeout(600)
 class UiIT {
 
-  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Duration LONG = Duration.ofMinutes(2);
 
   private static final String SAYS = "document.getElementById('says').textContent";
   private static final String LEADS = "/ leads /.test(" + SAYS + ")";
@@ -60,7 +61,7 @@ class UiIT {
   @BeforeEach
   void open_the_live_view() throws Exception {
     ui = mqctl.begin("ui --no-open");
-    link = Wait.value("the link", LONG, this::printedLink);
+    link = waitFor("the link").until(this::printedLink, Optional::isPresent).orElseThrow();
   }
 
   private Optional<HttpUrl> printedLink() {

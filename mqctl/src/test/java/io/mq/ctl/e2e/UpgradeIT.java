@@ -1,5 +1,7 @@
 package io.mq.ctl.e2e;
 
+import java.nio.file.Files;
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class UpgradeIT {
 
-  private static final Duration DEADLINE = Duration.ofSeconds(30);
+  
 
   @TempDir private Path folder;
 
@@ -31,12 +33,14 @@ class UpgradeIT {
     Path installed = folder.resolve("mqnode");
     MutantProgram.install(installed, "'" + Tool.root().resolve("mqnode/bin/mqnode") + "'");
     try (Tool mqctl = new Tool(Map.of("MQNODE", installed.toString()))) {
-      mqctl.run("cluster up -n 3").done();
+      // A node that has just started is slow, and must win its election all the same.
+      String calm = "nodes: 3\ntiming: {electionMinMillis: 5000, electionMaxMillis: 6000}";
+      mqctl.run("cluster up -f " + Files.writeString(folder.resolve("default.yaml"), calm)).done();
       mqctl.run("topic create t").done();
       mqctl.run("topic create old").done();
-      try (MqClient client = new MqClient(mqctl.clientUrls("default"), ClientSettings.DEFAULT)) {
+      try (MqClient client = new MqClient(mqctl.clientUrls("default"), ClientSettings.DEFAULT.withDeadlineMillis(120_000))) {
         Producers producers = Producers.start(client, "t", 4);
-        producers.awaitMorePuts(101, DEADLINE);
+        producers.awaitMorePuts(101);
 
         MutantProgram.install(installed, MutantProgram.java("io.mq.node.main.NextVersionNode"));
         mqctl.run("transfer-leader n2").done();
@@ -49,10 +53,7 @@ class UpgradeIT {
         assertTrue(mqctl.run("status").err().contains("wait until it runs on n2 n3"));
 
         mqctl.run("cluster restart --rolling").done();
-        Wait.until(
-            "the new format",
-            DEADLINE,
-            () -> client.session().deleteTopic("old") instanceof Outcome.Done);
+        waitFor("the new format").until(() -> client.session().deleteTopic("old") instanceof Outcome.Done);
         producers.stop();
 
         assertEquals(List.of(), producers.refusals());

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Uses nodes that send one event each and keep the connection open. */
-@Timeout(30)
+@Timeout(180)
 class EventFeedTest {
 
   private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
@@ -96,11 +96,11 @@ class EventFeedTest {
     AtomicReference<ClusterState> now = new AtomicReference<>(cluster(first));
     try (EventFeed feed = new EventFeed(now::get)) {
       feed.follow((NodeEvent event) -> heard.add(event.node() + " " + event.type()));
-      assertEquals("n1 role", heard.poll(10, TimeUnit.SECONDS));
+      assertEquals("n1 role", heard.poll(120, TimeUnit.SECONDS));
 
       now.set(cluster(second));
 
-      assertEquals("n2 role", heard.poll(10, TimeUnit.SECONDS));
+      assertEquals("n2 role", heard.poll(120, TimeUnit.SECONDS));
       hungUp.await();
       assertEquals(List.of(), List.copyOf(heard), "n1 is not said to be gone");
     }

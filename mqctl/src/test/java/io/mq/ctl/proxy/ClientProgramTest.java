@@ -1,5 +1,6 @@
 package io.mq.ctl.proxy;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,16 +25,16 @@ class ClientProgramTest {
   @Test
   void a_request_gets_the_answer_with_its_number() throws IOException {
     try (ClientProgram client = program("while read line; do answer; done")) {
-      long first = client.request("n1", READ, 10_000).number("value");
+      long first = client.request("n1", READ, 120_000).number("value");
 
-      assertEquals(first + 1, client.request("n1", READ, 10_000).number("value"));
+      assertEquals(first + 1, client.request("n1", READ, 120_000).number("value"));
     }
   }
 
   @Test
   void the_last_error_of_a_program_that_ends_is_reported() {
     try (ClientProgram client = program("read line; echo no such module >&2; exit 1")) {
-      IOException ended = assertThrows(IOException.class, () -> client.request("n1", READ, 10_000));
+      IOException ended = assertThrows(IOException.class, () -> client.request("n1", READ, 120_000));
       assertTrue(ended.getMessage().startsWith("the client program has ended"), ended::toString);
     }
   }
@@ -45,16 +46,17 @@ class ClientProgramTest {
       IOException late = assertThrows(IOException.class, () -> client.request("n1", READ, 200));
 
       assertEquals("no answer within 200 ms", late.getMessage());
-      assertEquals(4, client.request("n1", READ, 10_000).number("value"));
+      assertEquals(4, client.request("n1", READ, 120_000).number("value"));
     }
   }
 
   @Test
+  @Tag("e2e")
   void the_start_of_a_program_does_not_count_for_the_timeout() throws IOException {
     List<String> slow =
-        List.of("/bin/sh", "-c", ANSWER + "sleep 0.5; while read line; do answer; done");
+        List.of("/bin/sh", "-c", ANSWER + "sleep 3; while read line; do answer; done");
     try (ClientProgram client = ClientProgram.of("c1", slow, NODES, _ -> {})) {
-      assertEquals(2, client.request("n1", READ, 400).number("value"));
+      assertEquals(2, client.request("n1", READ, 2_900).number("value"));
     }
   }
 

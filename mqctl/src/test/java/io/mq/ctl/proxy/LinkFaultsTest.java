@@ -114,7 +114,7 @@ class LinkFaultsTest {
     assertFalse(passed.await(50, TimeUnit.MILLISECONDS));
     faults.of(N1).clearAll();
 
-    assertTrue(passed.await(5, TimeUnit.SECONDS));
+    assertTrue(passed.await(120, TimeUnit.SECONDS));
     waiting.join();
   }
 

@@ -1,5 +1,6 @@
 package io.mq.ctl.proxy;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Sends lines from n1 through a proxy to n2, which returns them with a prefix. */
-@Timeout(30)
+@Timeout(180)
 class LinkProxyTest {
 
   private static final NodeId N1 = new NodeId(1);
@@ -112,7 +113,7 @@ class LinkProxyTest {
   }
 
   private String heard() throws InterruptedException {
-    return received.poll(10, TimeUnit.SECONDS);
+    return received.poll(120, TimeUnit.SECONDS);
   }
 
   private String heardSoon() throws InterruptedException {
@@ -126,7 +127,7 @@ class LinkProxyTest {
   private static void assertSilent(Socket socket, BufferedReader in) throws IOException {
     socket.setSoTimeout(SHORT_MILLIS);
     assertThrows(SocketTimeoutException.class, in::readLine);
-    socket.setSoTimeout(10_000);
+    socket.setSoTimeout(120_000);
   }
 
   @Test
@@ -229,9 +230,7 @@ class LinkProxyTest {
     ByteArrayInputStream in = new ByteArrayInputStream(new byte[1 << 20]);
     Relay relay = new Relay(() -> N1, () -> N2, faults);
     Thread reader = Thread.ofVirtual().start(() -> readAll(relay, in));
-    while (reader.getState() != Thread.State.WAITING) {
-      Thread.sleep(1);
-    }
+    waitFor("a full buffer").until(() -> reader.getState() == Thread.State.WAITING);
     assertTrue(in.available() >= (1 << 20) - Relay.MAX_WAITING_BYTES - 1, "" + in.available());
 
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -305,7 +304,7 @@ class LinkProxyTest {
   }
 
   private static void assertEnds(Socket socket) throws IOException {
-    socket.setSoTimeout(10_000);
+    socket.setSoTimeout(120_000);
     try {
       byte[] rest = socket.getInputStream().readAllBytes();
       assertTrue(rest.length < 100);

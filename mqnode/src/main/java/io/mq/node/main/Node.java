@@ -286,9 +286,14 @@ final class Node {
    * closes everything.
    */
   void stop() throws IOException, InterruptedException {
+    stop(config.timing().electionMaxMillis());
+  }
+
+  /** Stops, with another time limit for the transfer of leadership. */
+  void stop(long handOverMillis) throws IOException, InterruptedException {
     log.accept("stopping");
     // First, so that there is a new leader before this node rejects requests (Raft thesis §3.10).
-    if (!loop.handOver(config.timing().electionMaxMillis())) {
+    if (!loop.handOver(handOverMillis)) {
       log.accept("stops as the leader, because no other node has taken over");
     }
     if (!clientApi.drain(DRAIN_MILLIS)) {

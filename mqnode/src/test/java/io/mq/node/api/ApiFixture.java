@@ -21,7 +21,11 @@ final class ApiFixture implements AutoCloseable {
   final HttpCaller http;
 
   ApiFixture() throws IOException {
-    this(new NodeLimits(MAX_BODY_BYTES, 4, 300));
+    this(120_000);
+  }
+
+  ApiFixture(int timeoutMillis) throws IOException {
+    this(new NodeLimits(MAX_BODY_BYTES, 4, timeoutMillis));
   }
 
   ApiFixture(NodeLimits limits) throws IOException {

@@ -1,5 +1,6 @@
 package io.mq.node.api;
 
+import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -266,7 +267,7 @@ final class RrmqApiTest {
 
   @Test
   void a_timeout_is_unknown_for_a_put_and_no_leader_for_a_read() throws Exception {
-    node.replica.fallSilent();
+    silenceFor(300);
 
     HttpResponse<String> put = call("PUT", "/message", "{\"topic\":\"a\",\"message\":\"b\"}");
     HttpResponse<String> read = call("GET", "/topic", null);
@@ -279,7 +280,7 @@ final class RrmqApiTest {
 
   @Test
   void requests_above_the_limit_are_busy() throws Exception {
-    node.replica.fallSilent();
+    silenceFor(3_000);
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<HttpResponse<String>>> calls =
           java.util.stream.IntStream.range(0, 12)
@@ -299,12 +300,10 @@ final class RrmqApiTest {
 
   @Test
   void a_stopping_node_finishes_requests_in_flight_and_rejects_new_ones() throws Exception {
-    node.replica.fallSilent();
+    silenceFor(3_000);
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<HttpResponse<String>> inside = threads.submit(() -> call("GET", "/message/a", null));
-      while (node.replica.commands.isEmpty()) {
-        Thread.onSpinWait();
-      }
+      waitFor("the request").until(() -> !node.replica.commands.isEmpty());
       assertFalse(node.api.drain(1));
 
       HttpResponse<String> late = call("GET", "/message/a", null);
@@ -312,7 +311,7 @@ final class RrmqApiTest {
       assertEquals(503, late.statusCode());
       assertEquals("STOPPING", errorOf(late));
       assertEquals("OUTCOME_UNKNOWN", errorOf(inside.get()));
-      assertTrue(node.api.drain(5_000));
+      assertTrue(node.api.drain(120_000));
     }
   }
 
@@ -420,5 +419,12 @@ final class RrmqApiTest {
   private String put(String topic, String message) throws Exception {
     return node.http.answer(
         "PUT", "/message", "{\"topic\":\"" + topic + "\",\"message\":\"" + message + "\"}");
+  }
+
+  /** Replaces the node by one whose requests all time out after that time. */
+  private void silenceFor(int timeoutMillis) throws Exception {
+    node.close();
+    node = new ApiFixture(timeoutMillis);
+    node.replica.fallSilent();
   }
 }

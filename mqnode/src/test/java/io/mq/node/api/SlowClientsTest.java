@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Slow clients next to a fast one. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class SlowClientsTest {
 
   private static final int MIB = 1 << 20;
-  private static final NodeLimits FOUR_REQUESTS = new NodeLimits(2 * MIB, 4, 5_000);
+  private static final NodeLimits FOUR_REQUESTS = new NodeLimits(2 * MIB, 4, 120_000);
 
   private final List<Socket> slow = new ArrayList<>();
   private ApiFixture node;

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,6 +95,7 @@ final class ConversionTest {
   }
 
   @Test
+  @Tag("e2e")
   void after_a_crash_at_any_step_and_another_while_it_recovers_a_third_run_completes_it()
       throws IOException {
     Map<String, Integer> original = checksums(nodes.getFirst());

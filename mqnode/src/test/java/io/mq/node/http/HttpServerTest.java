@@ -1,5 +1,6 @@
 package io.mq.node.http;
 
+import static io.mq.node.Waits.waitFor;
 import static io.mq.node.http.Route.Serving.HOT;
 import static io.mq.node.http.Route.Serving.JAVALIN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hot routes and those of Javalin follow the same rules, and take turns on one connection. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class HttpServerTest {
 
   private static final int MAX_BODY_BYTES = 30_000;
@@ -164,9 +165,7 @@ final class HttpServerTest {
     String request = request(path, body);
 
     send(request.substring(0, request.length() - body.length()));
-    while (limits.transfers().usedBytes() == 0) {
-      Thread.sleep(1); // Until the server waits for the body.
-    }
+    waitFor("the server waits for the body").until(() -> limits.transfers().usedBytes() > 0);
     send(body);
 
     assertEquals(body, receive().getContent());

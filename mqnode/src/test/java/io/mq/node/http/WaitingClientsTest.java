@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Clients of a hot route wait for their responses, in plain text and under TLS. */
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class WaitingClientsTest {
 
   private static final String REQUEST = "POST / HTTP/1.1\r\nHost: localhost\r\n\r\n";

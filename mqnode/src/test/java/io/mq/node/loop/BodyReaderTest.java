@@ -1,5 +1,6 @@
 package io.mq.node.loop;
 
+import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.node.queue.QueueState;
@@ -28,12 +29,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BodyReaderTest {
 
   private static final NodeId SELF = new NodeId(1);
@@ -80,9 +80,7 @@ class BodyReaderTest {
                 return null;
               });
       Thread closer = Thread.ofPlatform().start(closing);
-      while (closer.getState() != Thread.State.TIMED_WAITING) {
-        TimeUnit.MILLISECONDS.sleep(1);
-      }
+      waitFor("close waits").until(() -> closer.getState() == Thread.State.TIMED_WAITING);
       goOn.complete(null);
       closing.get();
 

@@ -10,14 +10,12 @@ import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Refusal;
 import io.mq.node.replica.Answer;
-import io.mq.node.replica.ReplicaSettings;
 import io.mq.shared.wire.ErrorCode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas with 512 KiB of memory for queues. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FullQueuesTest {
 
   private static final int MAX_QUEUE_BYTES = 512 << 10;
@@ -37,8 +35,7 @@ class FullQueuesTest {
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
-    cluster =
-        new LocalCluster(directory, 3, ReplicaSettings.DEFAULT.withQueuesUpTo(MAX_QUEUE_BYTES));
+    cluster = new LocalCluster(directory, 3, LocalCluster.SETTINGS.withQueuesUpTo(MAX_QUEUE_BYTES));
     cluster.startAll();
     assertInstanceOf(Answer.Done.class, execute(new Command.CreateTopic("t")));
   }
@@ -139,7 +136,7 @@ class FullQueuesTest {
     throw new AssertionError("a million messages fit into 512 KiB");
   }
 
-  private void awaitEvent(String text) throws InterruptedException {
+  private void awaitEvent(String text) {
     cluster.await(() -> cluster.events().stream().anyMatch(event -> event.contains(text)), text);
   }
 
@@ -154,6 +151,6 @@ class FullQueuesTest {
   }
 
   private Answer execute(Command command) throws Exception {
-    return cluster.awaitLeader().execute(command).get(10, TimeUnit.SECONDS);
+    return cluster.awaitLeader().execute(command).get();
   }
 }

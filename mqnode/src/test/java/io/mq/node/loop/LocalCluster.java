@@ -1,5 +1,6 @@
 package io.mq.node.loop;
 
+import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.mq.node.codec.SnapshotCodec;
@@ -8,9 +9,12 @@ import io.mq.node.link.SnapshotLinks;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
+import io.mq.node.raft.RaftSettings;
+import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.Rules;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.snapshot.DiskRecovery;
 import io.mq.node.storage.Identity;
@@ -25,16 +29,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** A cluster of event loops in one process, connected in memory. */
+/**
+ * A cluster of event loops in one process, connected in memory. No load can trigger its election
+ * timeouts, so it asks for an election when a test waits and there is no leader.
+ */
 final class LocalCluster {
+
+  /** Election timeouts of 5 to 10 minutes. */
+  static final ReplicaSettings SETTINGS = settings(10, 300_000);
+
+  /** How long an election or a transfer may take before the cluster asks for another. */
+  private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final Path directory;
   private final ReplicaSettings settings;
@@ -44,9 +63,10 @@ final class LocalCluster {
   private final Map<NodeId, FileDisk> disks = new ConcurrentSkipListMap<>();
   private volatile List<NodeId> fullDisks = List.of();
   private volatile boolean losesSnapshots;
+  private OptionalLong nextElectionNanos = OptionalLong.empty();
 
   LocalCluster(Path directory, int nodes) {
-    this(directory, nodes, ReplicaSettings.DEFAULT);
+    this(directory, nodes, SETTINGS);
   }
 
   LocalCluster(Path directory, int nodes, ReplicaSettings settings) {
@@ -55,6 +75,21 @@ final class LocalCluster {
     for (int i = 1; i <= nodes; i++) {
       ids.add(new NodeId(i));
     }
+  }
+
+  /** Returns settings with heartbeats every 50 ms and that shortest election timeout. */
+  static ReplicaSettings settings(int tickMillis, int electionMillis) {
+    int ticks = electionMillis / tickMillis;
+    return ReplicaSettings.of(
+        new RaftSettings(
+            tickMillis,
+            50 / tickMillis,
+            ticks,
+            2 * ticks,
+            256 << 10,
+            4L << 20,
+            64L << 20,
+            4 << 20));
   }
 
   /** Returns all events so far, prefixed with the node. */
@@ -186,6 +221,7 @@ final class LocalCluster {
             failure -> fail("the disk of " + id + " failed", failure),
             Rules.SOUND);
     running.put(id, loop);
+    nextElectionNanos = OptionalLong.of(System.nanoTime());
     Links links = (to, message) -> deliver(id, to, message);
     loop.start(links, SnapshotLinks.over(links));
     for (NodeId other : running.keySet()) {
@@ -213,38 +249,74 @@ final class LocalCluster {
     }
   }
 
-  NodeLoop awaitLeader() throws InterruptedException {
-    NodeLoop[] found = {null};
-    await(() -> (found[0] = leader()) != null, "a leader that has committed in its term");
-    return found[0];
+  /** Waits for a leader that has committed in its term. */
+  NodeLoop awaitLeader() {
+    return await("a leader", this::leader);
   }
 
-  NodeLoop anyFollower() throws InterruptedException {
+  /** Waits until all nodes know the leader, and returns another node. */
+  NodeLoop anyFollower() {
+    return await(
+        "a follower",
+        () ->
+            running.values().stream()
+                .filter(node -> node.status().raft().role() == RoleName.FOLLOWER)
+                .findFirst()
+                .filter(_ -> statuses().allMatch(status -> status.leader().isPresent())));
+  }
+
+  /** Waits until each running node has that many messages. */
+  void awaitMessages(long count) {
     await(
-        () -> running.values().stream().allMatch(n -> n.status().raft().leader().isPresent()),
-        "all nodes know the leader");
-    return running.values().stream()
-        .filter(n -> n.status().raft().role() == RoleName.FOLLOWER)
-        .findFirst()
-        .orElseThrow();
+        () -> running.values().stream().allMatch(node -> node.status().messages() == count),
+        count + " messages on all nodes");
   }
 
-  void await(BooleanSupplier condition, String what) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(15);
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > deadline) {
-        fail("timed out after 15 s waiting for: " + what);
-      }
-      TimeUnit.MILLISECONDS.sleep(2);
+  void await(BooleanSupplier condition, String what) {
+    await(what, () -> Optional.of(condition.getAsBoolean()).filter(holds -> holds));
+  }
+
+  private <T> T await(String what, Supplier<Optional<T>> source) {
+    Callable<Optional<T>> poll =
+        () -> {
+          electIfNeeded();
+          return source.get();
+        };
+    return waitFor(what).until(poll, Optional::isPresent).orElseThrow();
+  }
+
+  private void electIfNeeded() {
+    long now = System.nanoTime();
+    if (statuses().anyMatch(status -> status.role() == RoleName.LEADER)) {
+      nextElectionNanos = OptionalLong.empty();
+    } else if (nextElectionNanos.isEmpty()) {
+      nextElectionNanos = OptionalLong.of(now + ELECTION_NANOS);
+    } else if (now - nextElectionNanos.getAsLong() >= 0) {
+      statuses()
+          .filter(status -> status.membership().equals("voter") && !status.repairing())
+          .max(Comparator.comparing(RaftStatus::lastTerm).thenComparing(RaftStatus::lastIndex))
+          .ifPresent(this::elect);
+      nextElectionNanos = OptionalLong.of(System.nanoTime() + ELECTION_NANOS);
     }
   }
 
-  private NodeLoop leader() {
-    return running.values().stream()
-        .filter(n -> n.status().raft().role() == RoleName.LEADER)
-        .filter(n -> n.status().appliedIndex().equals(n.status().raft().lastIndex()))
+  private void elect(RaftStatus before) {
+    NodeLoop node = running.get(before.self());
+    if (node.startElection().join() instanceof AdminOutcome.Done<NodeId>) {
+      waitFor("the new term").until(() -> node.status().raft().term().isAfter(before.term()));
+    }
+  }
+
+  private Stream<RaftStatus> statuses() {
+    return running.values().stream().map(node -> node.status().raft());
+  }
+
+  private Optional<NodeLoop> leader() {
+    return statuses()
+        .filter(it -> it.role() == RoleName.LEADER && it.appliedIndex().equals(it.lastIndex()))
+        .filter(it -> statuses().noneMatch(other -> other.term().isAfter(it.term())))
         .findFirst()
-        .orElse(null);
+        .map(it -> running.get(it.self()));
   }
 
   private void deliver(NodeId from, NodeId to, ByteBuffer message) {

@@ -1,5 +1,6 @@
 package io.mq.node.loop;
 
+import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,12 +24,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LogWriterTest {
 
   private static final Term TERM = new Term(1);
@@ -45,7 +45,7 @@ class LogWriterTest {
     log.holdForce = new CountDownLatch(1);
     writer.start();
     writer.submit(write(1));
-    assertTrue(log.forcing.await(10, TimeUnit.SECONDS));
+    assertTrue(log.forcing.await(120, TimeUnit.SECONDS));
     writer.submit(write(2));
     writer.submit(write(3));
     writer.submit(write(4));
@@ -107,18 +107,12 @@ class LogWriterTest {
   void a_full_disk_is_reported_until_it_has_space_again() throws Exception {
     log.hasRoom = false;
     writer.start();
-    await(() -> !writer.hasRoom());
+    waitFor("the writer").until(() -> !writer.hasRoom());
 
     log.hasRoom = true;
 
-    await(writer::hasRoom);
+    waitFor("the writer").until(writer::hasRoom);
     writer.close();
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      TimeUnit.MILLISECONDS.sleep(5); // bounded by the test's timeout
-    }
   }
 
   @Test
@@ -126,7 +120,7 @@ class LogWriterTest {
     writer.start();
     writer.submit(write(1));
 
-    assertTrue(log.idle.await(10, TimeUnit.SECONDS));
+    assertTrue(log.idle.await(120, TimeUnit.SECONDS));
     writer.close();
   }
 
@@ -159,7 +153,7 @@ class LogWriterTest {
     writer.start();
     writer.submit(write(1, 1, 2));
     writer.submit(write(2, 3));
-    await(() -> !writer.hasRoom());
+    waitFor("the writer").until(() -> !writer.hasRoom());
 
     writer.startAfter(new SnapshotPoint(new LogIndex(2), TERM, 0, MEMBERS), true);
 

@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Adds and removes replicas. Logs are compacted after a hundred entries. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MembershipTest {
 
   private static final NodeId N4 = new NodeId(4);
@@ -40,7 +39,7 @@ class MembershipTest {
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
     ReplicaSettings settings =
-        ReplicaSettings.DEFAULT.with(new SnapshotSettings(Long.MAX_VALUE, 100));
+        LocalCluster.SETTINGS.with(new SnapshotSettings(Long.MAX_VALUE, 100));
     cluster = new LocalCluster(directory, 3, settings);
     cluster.startAll();
     done(new Command.CreateTopic("t"));
@@ -114,7 +113,7 @@ class MembershipTest {
   }
 
   private AdminOutcome<Configuration> change(MemberChange change) throws Exception {
-    return leader().changeMembers(change).get(10, TimeUnit.SECONDS);
+    return leader().changeMembers(change).get();
   }
 
   private void done(MemberChange change) throws Exception {
@@ -130,11 +129,7 @@ class MembershipTest {
   }
 
   private NodeLoop leader() {
-    try {
-      return cluster.awaitLeader();
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
+    return cluster.awaitLeader();
   }
 
   private void put(int from, int to) throws Exception {
@@ -144,7 +139,7 @@ class MembershipTest {
   }
 
   private void done(Command command) throws Exception {
-    Answer answer = cluster.awaitLeader().execute(command).get(10, TimeUnit.SECONDS);
+    Answer answer = cluster.awaitLeader().execute(command).get();
     switch (answer) {
       case Answer.Done(Result ignored) -> {}
       case Answer.Failed failed -> fail("expected an answer to " + command + "; got " + failed);

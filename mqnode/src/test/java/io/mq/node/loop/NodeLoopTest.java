@@ -22,21 +22,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas with real threads and log files, connected in memory. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NodeLoopTest {
 
+  @TempDir private Path directory;
   private LocalCluster cluster;
 
   @BeforeEach
-  void start(@TempDir Path directory) throws Exception {
+  void start() throws Exception {
     cluster = new LocalCluster(directory, 3);
     cluster.startAll();
   }
@@ -87,8 +88,14 @@ class NodeLoopTest {
         "the event is reported");
   }
 
+  private void restartWithElectionTimeout(int millis) throws Exception {
+    cluster.stopAll();
+    cluster = new LocalCluster(directory, 3, LocalCluster.settings(10, millis));
+    cluster.startAll();
+  }
+
   private static Answer quietly(NodeLoop node, Command command) {
-    return node.execute(command).orTimeout(10, TimeUnit.SECONDS).join();
+    return node.execute(command).join();
   }
 
   @Test
@@ -113,9 +120,9 @@ class NodeLoopTest {
 
     assertEquals(
         new Answer.Failed(ErrorCode.BUSY, Optional.empty()),
-        leader.query(peek, new CountedMemory(4)).get(10, TimeUnit.SECONDS));
+        leader.query(peek, new CountedMemory(4)).get());
     CountedMemory enough = new CountedMemory(5);
-    assertInstanceOf(Answer.Done.class, leader.query(peek, enough).get(10, TimeUnit.SECONDS));
+    assertInstanceOf(Answer.Done.class, leader.query(peek, enough).get());
     assertEquals(5, enough.reservedBytes());
   }
 
@@ -124,18 +131,14 @@ class NodeLoopTest {
     NodeLoop leader = cluster.awaitLeader();
     done(leader, new Command.CreateTopic("t"));
 
-    AdminOutcome<LogIndex> outcome = leader.takeSnapshot().get(10, TimeUnit.SECONDS);
+    AdminOutcome<LogIndex> outcome = leader.takeSnapshot().get();
 
     LogIndex taken = (LogIndex) assertInstanceOf(AdminOutcome.Done.class, outcome).result();
     assertTrue(taken.value() >= 2, outcome.toString());
-    assertEquals(
-        outcome,
-        leader.takeSnapshot().get(10, TimeUnit.SECONDS),
-        "no new entries, no new snapshot");
+    assertEquals(outcome, leader.takeSnapshot().get(), "no new entries, no new snapshot");
     done(leader, Command.Put.of("t", List.of(Body.of("m"))));
     assertTrue(
-        leader.takeSnapshot().get(10, TimeUnit.SECONDS)
-                instanceof AdminOutcome.Done<LogIndex>(LogIndex later)
+        leader.takeSnapshot().get() instanceof AdminOutcome.Done<LogIndex>(LogIndex later)
             && later.isAfter(taken));
   }
 
@@ -181,6 +184,7 @@ class NodeLoopTest {
 
   @Test
   void given_no_majority_then_a_held_request_fails() throws Exception {
+    restartWithElectionTimeout(300);
     NodeLoop leader = cluster.awaitLeader();
     NodeLoop survivor = cluster.anyFollower();
     for (var id : cluster.ids()) {
@@ -215,16 +219,16 @@ class NodeLoopTest {
     done(leader, new Command.CreateTopic("t"));
     List<CompletableFuture<Answer>> before = putAll(leader, 100);
 
-    AdminOutcome<NodeId> outcome = leader.transfer(Optional.of(target)).get(10, TimeUnit.SECONDS);
+    AdminOutcome<NodeId> outcome = leader.transfer(Optional.of(target)).get();
     List<CompletableFuture<Answer>> after = putAll(leader, 100);
 
     assertEquals(new AdminOutcome.Done<>(target), outcome);
     for (CompletableFuture<Answer> put : before) {
-      assertInstanceOf(Answer.Done.class, put.get(10, TimeUnit.SECONDS));
+      assertInstanceOf(Answer.Done.class, put.get());
     }
     int done = before.size();
     for (CompletableFuture<Answer> put : after) {
-      switch (put.get(10, TimeUnit.SECONDS)) {
+      switch (put.get()) {
         case Answer.Done ignored -> done++;
         case Answer.Failed failed ->
             assertEquals(new Answer.Failed(ErrorCode.NOT_LEADER, Optional.of(target)), failed);
@@ -236,15 +240,15 @@ class NodeLoopTest {
   }
 
   @Test
+  @Tag("e2e")
   void given_a_transfer_to_a_dead_node_then_the_leader_resumes_and_answers_held_requests()
       throws Exception {
+    restartWithElectionTimeout(3_000); // The transfer lasts for the longest election timeout.
     NodeLoop leader = cluster.awaitLeader();
     NodeId dead = cluster.anyFollower().status().raft().self();
     cluster.stop(dead);
 
-    assertEquals(
-        new AdminOutcome.Done<>(dead),
-        leader.transfer(Optional.of(dead)).get(10, TimeUnit.SECONDS));
+    assertEquals(new AdminOutcome.Done<>(dead), leader.transfer(Optional.of(dead)).get());
 
     assertEquals(new Result.TopicChanged(), done(leader, new Command.CreateTopic("t")));
     assertEquals(leader, cluster.awaitLeader());
@@ -254,8 +258,7 @@ class NodeLoopTest {
   void given_a_follower_then_a_transfer_names_the_leader() throws Exception {
     NodeId leader = cluster.awaitLeader().status().raft().self();
 
-    AdminOutcome<NodeId> outcome =
-        cluster.anyFollower().transfer(Optional.empty()).get(10, TimeUnit.SECONDS);
+    AdminOutcome<NodeId> outcome = cluster.anyFollower().transfer(Optional.empty()).get();
 
     assertEquals(AdminOutcome.notLeader(Optional.of(leader)), outcome);
   }
@@ -264,7 +267,7 @@ class NodeLoopTest {
   void given_a_leader_that_hands_over_then_it_follows_another_in_time() throws Exception {
     NodeLoop leader = cluster.awaitLeader();
 
-    assertTrue(leader.handOver(10_000));
+    assertTrue(leader.handOver(120_000));
 
     assertTrue(cluster.awaitLeader() != leader);
     assertTrue(cluster.anyFollower().handOver(0), "a follower has nothing to hand over");
@@ -286,10 +289,10 @@ class NodeLoopTest {
   }
 
   private static Answer answer(NodeLoop node, Command command) throws Exception {
-    return node.execute(command).get(10, TimeUnit.SECONDS);
+    return node.execute(command).get();
   }
 
   private static Result query(NodeLoop node, Query query) throws Exception {
-    return ((Answer.Done) node.query(query).get(10, TimeUnit.SECONDS)).result();
+    return ((Answer.Done) node.query(query).get()).result();
   }
 }

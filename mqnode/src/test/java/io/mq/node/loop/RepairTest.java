@@ -12,7 +12,6 @@ import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Result;
 import io.mq.node.raft.Configuration;
 import io.mq.node.replica.Answer;
-import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
 import io.mq.node.snapshot.DiskRecovery;
 import io.mq.node.storage.Identity;
@@ -22,6 +21,7 @@ import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.node.storage.inspect.LogInspector;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.id.Term;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas whose files are damaged. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RepairTest {
 
   private static final String SEGMENT = "segment-0000000001.log";
@@ -124,7 +124,11 @@ class RepairTest {
     cluster.start(victim);
     cluster.start(new NodeId(2));
 
-    TimeUnit.MILLISECONDS.sleep(1_500); // longer than two election timeouts
+    Term before = cluster.node(new NodeId(2)).status().raft().term();
+    cluster.await(
+        () -> cluster.node(victim).status().raft().term().isAfter(before),
+        "n2 has asked for its vote");
+    TimeUnit.MILLISECONDS.sleep(300); // A vote would have arrived by now.
 
     assertTrue(cluster.node(new NodeId(2)).status().raft().leader().isEmpty());
     assertTrue(cluster.node(victim).status().raft().repairing());
@@ -254,10 +258,12 @@ class RepairTest {
   }
 
   private void takeAllFrom(NodeId node) throws Exception {
-    while (cluster.awaitLeader() != cluster.node(node)) {
-      cluster.node(node).startElection().get();
-      TimeUnit.MILLISECONDS.sleep(200);
-    }
+    cluster.await(
+        () -> {
+          cluster.awaitLeader().transfer(Optional.of(node)).join();
+          return cluster.awaitLeader() == cluster.node(node);
+        },
+        node + " leads");
     for (int i = 0; i < 150; i++) {
       assertEquals("m-" + i + "-", get());
     }
@@ -334,7 +340,7 @@ class RepairTest {
   }
 
   private void start(SnapshotSettings snapshots) throws IOException {
-    cluster = new LocalCluster(directory, 3, ReplicaSettings.DEFAULT.with(snapshots));
+    cluster = new LocalCluster(directory, 3, LocalCluster.SETTINGS.with(snapshots));
     cluster.startAll();
   }
 
@@ -388,6 +394,7 @@ class RepairTest {
     for (int i = from; i < to; i++) {
       done(Command.Put.of("t", List.of(Body.of("m-" + i + "-"))));
     }
+    cluster.awaitMessages(to);
   }
 
   private String get() throws Exception {
@@ -396,7 +403,7 @@ class RepairTest {
   }
 
   private Result done(Command command) throws Exception {
-    Answer answer = cluster.awaitLeader().execute(command).get(10, TimeUnit.SECONDS);
+    Answer answer = cluster.awaitLeader().execute(command).get();
     return switch (answer) {
       case Answer.Done(Result result) -> result;
       case Answer.Failed failed -> fail("expected an answer to " + command + "; got " + failed);

@@ -10,7 +10,6 @@ import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
-import io.mq.node.raft.RaftSettings;
 import io.mq.node.replica.Answer;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
@@ -24,7 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,18 +32,16 @@ import org.junit.jupiter.api.parallel.Execution;
 
 /** Replicas that compact their logs after a hundred entries. */
 @Execution(CONCURRENT)
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SnapshotsTest {
 
   private LocalCluster cluster;
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
-    // Election timeouts of 1 to 2 s, so that a busy machine does not change the leader. Short
-    // ticks, because a leader keeps its log for a stopped follower for 1,000 of them.
-    RaftSettings raft = new RaftSettings(5, 10, 200, 400, 256 << 10, 4L << 20, 64L << 20, 4 << 20);
+    // Short ticks, because a leader keeps its log for a stopped follower for 1,000 of them.
     ReplicaSettings settings =
-        ReplicaSettings.of(raft).with(new SnapshotSettings(Long.MAX_VALUE, 100));
+        LocalCluster.settings(5, 300_000).with(new SnapshotSettings(Long.MAX_VALUE, 100));
     cluster = new LocalCluster(directory, 3, settings);
     cluster.startAll();
   }
@@ -79,7 +75,7 @@ class SnapshotsTest {
     done(new Command.CreateTopic("t"));
     NodeId behind = cluster.anyFollower().status().raft().self();
     cluster.stop(behind);
-    cluster.await(() -> !isActive(behind), "the leader no longer keeps the log for it");
+    cluster.await(() -> isGivenUp(behind), "the leader no longer keeps the log for it");
     put(0, 450);
     cluster.await(
         () -> leader().status().raft().firstIndex().value() > 300, "its entries are compacted");
@@ -106,7 +102,7 @@ class SnapshotsTest {
     done(new Command.CreateTopic("t"));
     NodeId behind = cluster.anyFollower().status().raft().self();
     cluster.stop(behind);
-    cluster.await(() -> !isActive(behind), "the leader no longer keeps the log for it");
+    cluster.await(() -> isGivenUp(behind), "the leader no longer keeps the log for it");
     putTogether(350);
     cluster.await(
         () -> leader().status().raft().firstIndex().value() > 200, "its entries are compacted");
@@ -147,7 +143,7 @@ class SnapshotsTest {
     }
   }
 
-  private void awaitEvent(String text) throws InterruptedException {
+  private void awaitEvent(String text) {
     cluster.await(() -> cluster.events().stream().anyMatch(e -> e.contains(text)), text);
   }
 
@@ -156,13 +152,15 @@ class SnapshotsTest {
     done(new Command.CreateTopic("t"));
     NodeId behind = cluster.anyFollower().status().raft().self();
     put(0, 30);
+    cluster.awaitMessages(30);
     cluster.stop(behind);
-    cluster.await(() -> !isActive(behind), "the leader no longer keeps the log for it");
+    cluster.await(() -> isGivenUp(behind), "the leader no longer keeps the log for it");
     put(30, 450);
     cluster.await(
         () -> leader().status().raft().firstIndex().value() > 200, "its entries are compacted");
     cluster.start(behind);
     put(450, 470);
+    cluster.awaitMessages(470);
     cluster.stopAll();
     cluster.startAll();
     put(470, 530);
@@ -203,12 +201,12 @@ class SnapshotsTest {
       answers.add(leader.execute(Command.Put.of("t", List.of(Body.of("m")))));
     }
     for (CompletableFuture<Answer> answer : answers) {
-      assertInstanceOf(Answer.Done.class, answer.get(10, TimeUnit.SECONDS));
+      assertInstanceOf(Answer.Done.class, answer.get());
     }
   }
 
   private Result.TopicInfo topic() throws Exception {
-    Answer answer = cluster.awaitLeader().query(new Query.ShowTopic("t")).get(10, TimeUnit.SECONDS);
+    Answer answer = cluster.awaitLeader().query(new Query.ShowTopic("t")).get();
     return (Result.TopicInfo) ((Answer.Done) answer).result();
   }
 
@@ -216,9 +214,9 @@ class SnapshotsTest {
     return cluster.node(id).status().raft().firstIndex().value();
   }
 
-  private boolean isActive(NodeId id) {
+  private boolean isGivenUp(NodeId id) {
     return leader().status().raft().followers().stream()
-        .anyMatch(follower -> follower.node().equals(id) && follower.active());
+        .anyMatch(follower -> follower.node().equals(id) && follower.silentTicks() > 1_000);
   }
 
   private LogIndex applied(NodeId id) {
@@ -226,11 +224,7 @@ class SnapshotsTest {
   }
 
   private NodeLoop leader() {
-    try {
-      return cluster.awaitLeader();
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
+    return cluster.awaitLeader();
   }
 
   private NodeId leaderId() {
@@ -238,7 +232,7 @@ class SnapshotsTest {
   }
 
   private Result done(Command command) throws Exception {
-    Answer answer = cluster.awaitLeader().execute(command).get(10, TimeUnit.SECONDS);
+    Answer answer = cluster.awaitLeader().execute(command).get();
     return switch (answer) {
       case Answer.Done(Result result) -> result;
       case Answer.Failed failed -> fail("expected an answer to " + command + "; got " + failed);

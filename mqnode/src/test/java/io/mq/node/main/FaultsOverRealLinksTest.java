@@ -1,18 +1,21 @@
 package io.mq.node.main;
 
+import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.HttpCaller;
+import io.mq.shared.wire.AdminState;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Injects faults into running nodes. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class FaultsOverRealLinksTest {
 
   private static final String[] TOKEN = {"Authorization", "Bearer token"};
@@ -38,6 +41,23 @@ final class FaultsOverRealLinksTest {
         assertTrue(millis >= DELAY_MILLIS, "took only " + millis + " ms");
 
         admin.call("DELETE", "/admin/faults", null, TOKEN);
+        assertEquals(201, client.call("PUT", "/topic", "{\"topic\":\"u\"}").statusCode());
+      }
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void puts_are_fast_again_when_a_delay_is_cleared() throws Exception {
+    try (TestCluster cluster = started()) {
+      int leader = cluster.awaitLeader();
+      add(cluster, leader, "{'effect':'delay','delayMillis':" + DELAY_MILLIS + "}");
+      try (HttpCaller client = cluster.client(leader);
+          HttpCaller admin = cluster.admin(leader)) {
+        assertEquals(201, client.call("PUT", "/topic", "{\"topic\":\"t\"}").statusCode());
+
+        admin.call("DELETE", "/admin/faults", null, TOKEN);
+
         assertTrue(fastestPutMillis(client) < DELAY_MILLIS);
       }
     }
@@ -45,15 +65,13 @@ final class FaultsOverRealLinksTest {
 
   @Test
   void a_leader_whose_appends_are_dropped_is_replaced() throws Exception {
-    try (TestCluster cluster = started()) {
+    try (TestCluster cluster = TestCluster.withTimeouts(folder, 3)) {
+      cluster.startAll();
       int leader = cluster.awaitLeader();
 
       add(cluster, leader, "{'effect':'drop','direction':'out','messages':['append']}");
 
-      int next = leader;
-      while (next == leader) {
-        next = cluster.awaitLeader();
-      }
+      cluster.awaitSuccessorOf(leader);
     }
   }
 
@@ -62,21 +80,22 @@ final class FaultsOverRealLinksTest {
     try (TestCluster cluster = started()) {
       int leader = cluster.awaitLeader();
 
-      add(cluster, leader, "{'effect':'reset','rate':0.5,'leaseMillis':700}");
-
-      while (cluster.log.stream()
-          .noneMatch(line -> line.matches("n. link to n" + leader + " down"))) {
-        Thread.sleep(5);
-      }
+      String down = "n. link to n" + leader + " down";
       try (HttpCaller admin = cluster.admin(leader)) {
-        while (!admin.answer("GET", "/admin/faults", null, TOKEN).equals("200 {\"faults\":[]}")) {
-          Thread.sleep(5);
-        }
-        String links = "\"outgoing\":true,\"incoming\":true},{\"peer\":\"n";
-        while (!admin.call("GET", "/admin/state", null, TOKEN).body().contains(links)) {
-          Thread.sleep(5);
-        }
+        // On a busy machine, a lease may expire before any message is sent.
+        do {
+          add(cluster, leader, "{'effect':'reset','rate':0.5,'leaseMillis':700}");
+          waitFor("the lease expires")
+              .until(
+                  () -> admin.answer("GET", "/admin/faults", null, TOKEN),
+                  "200 {\"faults\":[]}"::equals);
+        } while (cluster.log.stream().noneMatch(line -> line.matches(down)));
       }
+
+      waitFor("all links are up")
+          .until(
+              () -> cluster.state(leader).links(),
+              links -> links.stream().filter(it -> it.outgoing() && it.incoming()).count() == 2);
       assertTrue(
           cluster.log.stream().anyMatch(line -> line.endsWith("fault f1 off: lease expired")));
       cluster.awaitLeader();
@@ -84,6 +103,7 @@ final class FaultsOverRealLinksTest {
   }
 
   @Test
+  @Timeout(value = 59, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // Less than the delay.
   void a_slow_fsync_delays_puts_but_not_the_shutdown() throws Exception {
     try (TestCluster cluster = new TestCluster(folder, 1)) {
       cluster.start(1);
@@ -101,18 +121,14 @@ final class FaultsOverRealLinksTest {
 
   @Test
   void a_clock_jump_makes_the_leader_step_down() throws Exception {
-    try (TestCluster cluster = started()) {
-      int leader = cluster.awaitLeader();
-      try (HttpCaller admin = cluster.admin(leader)) {
-        String term = admin.call("GET", "/admin/state", null, TOKEN).body().split("\"term\":")[1];
-        String before = "\"term\":" + term.substring(0, term.indexOf(',') + 1);
+    try (TestCluster cluster = TestCluster.withTimeouts(folder, 3)) {
+      cluster.startAll();
+      AdminState before = cluster.awaitLeader(_ -> true);
+      int leader = TestCluster.number(before);
 
-        add(cluster, leader, "{'effect':'clock-jump','jumpMillis':5000}");
+      add(cluster, leader, "{'effect':'clock-jump','jumpMillis':5000}");
 
-        while (admin.call("GET", "/admin/state", null, TOKEN).body().contains(before)) {
-          Thread.sleep(5);
-        }
-      }
+      waitFor("another term").until(() -> cluster.state(leader).term() > before.term());
       cluster.awaitLeader();
     }
   }

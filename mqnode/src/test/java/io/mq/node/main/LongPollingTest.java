@@ -17,16 +17,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.HttpTester;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that wait for messages, over HTTP. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class LongPollingTest {
 
   private static final String MESSAGES = "/v1/topics/t/messages";
@@ -41,7 +41,7 @@ final class LongPollingTest {
 
   @BeforeEach
   void start() throws Exception {
-    start(folder, 3);
+    start(folder, 1);
   }
 
   private void start(Path data, int size) throws Exception {
@@ -95,7 +95,7 @@ final class LongPollingTest {
 
     put("hello");
 
-    HttpResponse<String> response = waiting.get(20, TimeUnit.SECONDS);
+    HttpResponse<String> response = waiting.get();
     assertEquals("{\"messages\":[{\"id\":1,\"message\":\"hello\"}]}", response.body());
     assertEquals(200, response.statusCode());
   }
@@ -144,6 +144,8 @@ final class LongPollingTest {
 
   @Test
   void given_the_leader_stops_then_waiting_clients_know_where_to_go_on() throws Exception {
+    stop();
+    start(Files.createDirectory(folder.resolve("three")), 3);
     List<Socket> waiting = waitingClients(10);
 
     cluster.stop(leader);
@@ -158,15 +160,23 @@ final class LongPollingTest {
 
   @Test
   void given_the_only_node_stops_then_every_waiting_client_gets_a_response() throws Exception {
-    client.close();
-    cluster.close();
-    start(Files.createDirectory(folder.resolve("alone")), 1);
-    List<Socket> waiting = waitingClients(2_000);
+    stopWithWaitingClients(50);
+  }
+
+  @Test
+  @Tag("soak")
+  void given_thousands_of_waiting_clients_then_a_node_tells_all_in_the_time_it_has_to_stop()
+      throws Exception {
+    stopWithWaitingClients(2_000);
+  }
+
+  private void stopWithWaitingClients(int count) throws Exception {
+    List<Socket> waiting = waitingClients(count);
 
     cluster.stop(leader);
 
     long told = waiting.stream().filter(each -> response(each).contains("STOPPING")).count();
-    assertEquals(2_000, told);
+    assertEquals(count, told);
   }
 
   private List<Socket> waitingClients(int count) throws Exception {

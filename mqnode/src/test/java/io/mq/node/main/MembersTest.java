@@ -1,9 +1,9 @@
 package io.mq.node.main;
 
+import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.mq.node.api.HttpCaller;
 import io.mq.shared.config.NodeAddress;
@@ -12,14 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Membership changes through the admin API. */
-@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class MembersTest {
 
   private static final String[] TOKEN = {"Authorization", "Bearer token"};
@@ -33,7 +32,7 @@ final class MembersTest {
       put(cluster, cluster.awaitLeader(), "before");
 
       cluster.startJoining(4);
-      assertEquals("joining", membership(cluster, 4));
+      assertEquals("joining", cluster.state(4).membership());
       change(cluster, add(cluster, 4));
       awaitMembership(cluster, 4, "learner");
       change(cluster, "{\"promote\":[\"n4\"]}");
@@ -70,8 +69,8 @@ final class MembersTest {
       put(cluster, next, "after");
       cluster.stop(leader);
       cluster.start(leader);
-      assertEquals("removed", membership(cluster, leader));
-      awaitLog(cluster, "n" + leader + " n" + leader + " was removed from the cluster and can be");
+      assertEquals("removed", cluster.state(leader).membership());
+      cluster.awaitLog("n" + leader + " n" + leader + " was removed from the cluster and can be");
       String again = tryChange(cluster, add(cluster, leader));
       assertTrue(again.contains("has been a member before"), again);
     }
@@ -88,7 +87,7 @@ final class MembersTest {
       change(cluster, "{\"remove\":[\"n" + gone + "\"]}");
       cluster.start(gone);
 
-      awaitLog(cluster, " rejected this node: n" + gone + " was removed from the cluster");
+      cluster.awaitLog(" rejected this node: n" + gone + " was removed from the cluster");
       assertEquals(leader, cluster.awaitLeader());
     }
   }
@@ -103,7 +102,7 @@ final class MembersTest {
 
       cluster.start(wiped);
 
-      String why = cluster.node(wiped).failure().get(20, TimeUnit.SECONDS);
+      String why = cluster.node(wiped).failure().get();
       assertTrue(why.contains("has a different data directory than before"), why);
       assertTrue(why.endsWith("mqctl node rejoin n" + wiped), why);
       cluster.awaitLeader();
@@ -130,9 +129,7 @@ final class MembersTest {
 
   private static void restartEverybody(TestCluster cluster) throws Exception {
     List<Integer> running = cluster.running();
-    for (int number : running) {
-      cluster.stop(number);
-    }
+    cluster.stopAll();
     for (int number : running) {
       cluster.start(number);
     }
@@ -160,13 +157,9 @@ final class MembersTest {
   }
 
   /** Retries while the leader responds CHANGE_TOO_EARLY. */
-  private static void change(TestCluster cluster, String body) throws Exception {
-    String answer = tryChange(cluster, body);
-    long deadline = System.nanoTime() + 20_000_000_000L;
-    while (!answer.startsWith("200 ") && System.nanoTime() < deadline) {
-      assertTrue(answer.contains("CHANGE_TOO_EARLY"), answer);
-      answer = tryChange(cluster, body);
-    }
+  private static void change(TestCluster cluster, String body) {
+    String answer =
+        waitFor(body).until(() -> tryChange(cluster, body), it -> !it.contains("CHANGE_TOO_EARLY"));
     assertTrue(answer.startsWith("200 "), answer);
   }
 
@@ -177,15 +170,12 @@ final class MembersTest {
   }
 
   private static void leads(TestCluster cluster, int number) throws Exception {
-    long deadline = System.nanoTime() + 20_000_000_000L;
-    while (cluster.awaitLeader() != number) {
-      if (System.nanoTime() > deadline) {
-        fail("n" + number + " does not lead; " + cluster.log);
-      }
-      try (HttpCaller admin = cluster.admin(cluster.awaitLeader())) {
-        admin.call("POST", "/admin/transfer", "{\"target\":\"n" + number + "\"}", TOKEN);
-      }
+    try (HttpCaller admin = cluster.admin(cluster.awaitLeader())) {
+      String body = "{\"target\":\"n" + number + "\"}";
+      assertEquals("202 " + body, admin.answer("POST", "/admin/transfer", body, TOKEN));
     }
+    cluster.awaitLeader(leader -> TestCluster.number(leader) == number);
+    waitFor("n1 follows it").until(() -> ("n" + number).equals(cluster.state(1).leader()));
   }
 
   private static String state(TestCluster cluster, int number) throws Exception {
@@ -194,30 +184,8 @@ final class MembersTest {
     }
   }
 
-  private static String membership(TestCluster cluster, int number) throws Exception {
-    String state = state(cluster, number);
-    return state.replaceFirst(".*\"membership\":\"([a-z]+)\".*", "$1");
-  }
-
-  private static void awaitMembership(TestCluster cluster, int number, String expected)
-      throws Exception {
-    long deadline = System.nanoTime() + 20_000_000_000L;
-    while (!membership(cluster, number).equals(expected)) {
-      if (System.nanoTime() > deadline) {
-        fail("n" + number + " is " + membership(cluster, number) + "; " + cluster.log);
-      }
-      Thread.sleep(10);
-    }
-  }
-
-  private static void awaitLog(TestCluster cluster, String part) throws Exception {
-    long deadline = System.nanoTime() + 20_000_000_000L;
-    while (List.copyOf(cluster.log).stream().noneMatch(line -> line.contains(part))) {
-      if (System.nanoTime() > deadline) {
-        fail("no \"" + part + "\" in " + cluster.log);
-      }
-      Thread.sleep(10);
-    }
+  private static void awaitMembership(TestCluster cluster, int number, String expected) {
+    waitFor("n" + number).until(() -> cluster.state(number).membership(), expected::equals);
   }
 
   private static void delete(Path directory) throws Exception {

@@ -1,8 +1,8 @@
 package io.mq.node.main;
 
+import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.mq.node.api.HttpCaller;
 import io.mq.shared.config.NodeAddress;
@@ -13,13 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code mqnode} as a process. */
+@Tag("e2e")
 final class MqNodeProcessTest {
 
-  private static final long DEADLINE_SECONDS = 30;
+  private static final long DEADLINE_SECONDS = 120;
   private static final String[] TOKEN = {"Authorization", "Bearer token"};
 
   @TempDir private Path folder;
@@ -96,20 +98,12 @@ final class MqNodeProcessTest {
     return builder.redirectErrorStream(true).redirectOutput(err).start();
   }
 
-  private void awaitLeader(Process node, int port) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
+  private void awaitLeader(Process node, int port) {
     try (HttpCaller client = new HttpCaller(port)) {
-      while (System.nanoTime() < deadline && node.isAlive()) {
-        try {
-          if (client.call("GET", "/status", null).body().contains("\"Leader\"")) {
-            return;
-          }
-        } catch (IOException e) {
-          // Not listening yet.
-        }
-        Thread.sleep(20);
-      }
+      waitFor("a leader")
+          .failFast(() -> assertTrue(node.isAlive(), Files.readString(folder.resolve("err"))))
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .until(() -> client.call("GET", "/status", null).body().contains("\"Leader\""));
     }
-    fail("no leader: " + Files.readString(folder.resolve("err")));
   }
 }

@@ -1,11 +1,10 @@
 package io.mq.node.main;
 
+import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.shared.json.Json;
 import io.mq.shared.wire.Formats;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,20 +25,11 @@ final class NewClusterFormatTest {
       assertEquals(Formats.OF_ALL_RELEASES, format(cluster, leader));
 
       cluster.start(3);
-      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-      while (format(cluster, 3) < Formats.NEWEST && System.nanoTime() - end < 0) {
-        Thread.sleep(20);
-      }
-      assertEquals(Formats.NEWEST, format(cluster, 3));
+      waitFor("the newest format").until(() -> format(cluster, 3) == Formats.NEWEST);
     }
   }
 
   private static int format(TestCluster cluster, int node) throws Exception {
-    String state =
-        cluster
-            .admin(node)
-            .call("GET", "/admin/state", null, "Authorization", "Bearer token")
-            .body();
-    return Formats.parse(Json.parse(state).text("version")).orElseThrow().current();
+    return Formats.parse(cluster.state(node).version()).orElseThrow().current();
   }
 }

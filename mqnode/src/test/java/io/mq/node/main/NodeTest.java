@@ -16,12 +16,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class NodeTest {
 
   private static final String[] TOKEN = {"Authorization", "Bearer token"};
@@ -78,7 +77,7 @@ final class NodeTest {
 
   @Test
   void an_isolated_leader_is_replaced() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 3)) {
+    try (TestCluster cluster = TestCluster.withTimeouts(folder, 3)) {
       cluster.startAll();
       int leader = cluster.awaitLeader();
       try (HttpCaller admin = cluster.admin(leader)) {
@@ -87,10 +86,7 @@ final class NodeTest {
             admin
                 .call("PUT", "/admin/faults", "{\"faults\":[{\"effect\":\"block\"}]}", TOKEN)
                 .statusCode());
-        int next = leader;
-        while (next == leader) {
-          next = cluster.awaitLeader();
-        }
+        cluster.awaitSuccessorOf(leader);
         admin.call("DELETE", "/admin/faults", null, TOKEN);
         String state = admin.call("GET", "/admin/state", null, TOKEN).body();
         assertTrue(state.contains("\"outgoing\":true,\"incoming\":true"), state);
@@ -125,11 +121,10 @@ final class NodeTest {
             return replica;
           }
         };
-    Node node = Node.start(new TestCluster(folder, 1).options(1), line -> {}, parts);
+    Node node = Node.start(TestCluster.withTimeouts(folder, 1).options(1), line -> {}, parts);
 
     assertEquals(
-        "thread n1-loop failed: java.lang.IllegalStateException: planted",
-        node.failure().get(10, TimeUnit.SECONDS));
+        "thread n1-loop failed: java.lang.IllegalStateException: planted", node.failure().get());
     node.stop();
   }
 
@@ -150,11 +145,7 @@ final class NodeTest {
 
         assertEquals("202 " + body, atLeader.answer("POST", "/admin/transfer", body, TOKEN));
 
-        int next = leader;
-        while (next == leader) {
-          next = cluster.awaitLeader();
-        }
-        assertEquals(target, next);
+        assertEquals(target, cluster.awaitSuccessorOf(leader));
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.mq.node.main;
 
-import static org.junit.jupiter.api.Assertions.fail;
+import static io.mq.node.Waits.waitFor;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.HttpCaller;
 import io.mq.shared.config.NodeAddress;
@@ -9,21 +10,40 @@ import io.mq.shared.config.NodeLimits;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
+import io.mq.shared.wire.AdminState;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.awaitility.core.ConditionTimeoutException;
 
-/** Runs nodes in this process, on free loopback ports. */
+/**
+ * Runs nodes in this process, on free loopback ports. By default, no load can trigger their
+ * election timeouts, so it asks for an election when a test waits for a leader and there is none.
+ */
 final class TestCluster implements AutoCloseable {
 
-  private static final long DEADLINE_MILLIS = 20_000;
+  private static final String[] TOKEN = {"Authorization", "Bearer token"};
+  private static final NodeTiming NO_TIMEOUTS = new NodeTiming(10, 50, 300_000, 600_000);
+  private static final NodeLimits LIMITS =
+      new NodeLimits(
+          NodeLimits.DEFAULT.maxBodyBytes(), NodeLimits.DEFAULT.maxInFlightRequests(), 120_000);
+
+  /** How long an election or a transfer may take before the cluster asks for another. */
+  private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private static final int PORTS_PER_BLOCK = 1_000;
 
   /** The port of a stopped node looks free, so parallel test JVMs choose from separate blocks. */
@@ -38,9 +58,12 @@ final class TestCluster implements AutoCloseable {
   private final NodeSnapshots snapshots;
   private final List<NodeAddress> addresses = new ArrayList<>();
   private final TreeMap<Integer, Node> running = new TreeMap<>();
+  private final Map<Integer, HttpCaller> admins = new HashMap<>();
+  private boolean hadLeader;
+  private long nextElectionNanos;
 
   TestCluster(Path folder, int size) throws IOException {
-    this(folder, size, NodeTiming.DEFAULT, NodeSnapshots.DEFAULT);
+    this(folder, size, NO_TIMEOUTS, NodeSnapshots.DEFAULT);
   }
 
   TestCluster(Path folder, int size, NodeTiming timing, NodeSnapshots snapshots)
@@ -51,6 +74,11 @@ final class TestCluster implements AutoCloseable {
     for (int number = 1; number <= size; number++) {
       addresses.add(new NodeAddress(new NodeId(number), "127.0.0.1", freePort(), freePort()));
     }
+  }
+
+  /** Returns a cluster with the election timeouts of real nodes. Its leader may change any time. */
+  static TestCluster withTimeouts(Path folder, int size) throws IOException {
+    return new TestCluster(folder, size, NodeTiming.DEFAULT, NodeSnapshots.DEFAULT);
   }
 
   Node.Options options(int number) {
@@ -85,8 +113,7 @@ final class TestCluster implements AutoCloseable {
 
   Node.Options options(int number, String clusterId, boolean mustExist) {
     NodeConfig config =
-        new NodeConfig(
-            addresses, new NodeId(number), clusterId, timing, NodeLimits.DEFAULT, snapshots);
+        new NodeConfig(addresses, new NodeId(number), clusterId, timing, LIMITS, snapshots);
     return new Node.Options(
         config,
         data(number),
@@ -121,6 +148,15 @@ final class TestCluster implements AutoCloseable {
 
   void stop(int number) throws IOException, InterruptedException {
     running.remove(number).stop();
+    hadLeader &= !running.isEmpty();
+  }
+
+  /** Stops all nodes, without waiting for a transfer of leadership to one that has stopped. */
+  void stopAll() throws IOException, InterruptedException {
+    while (!running.isEmpty()) {
+      running.pollFirstEntry().getValue().stop(0);
+    }
+    hadLeader = false;
   }
 
   HttpCaller client(int number) {
@@ -131,37 +167,84 @@ final class TestCluster implements AutoCloseable {
     return new HttpCaller(address(number).internalPort());
   }
 
+  AdminState state(int number) throws Exception {
+    HttpCaller admin = admins.computeIfAbsent(number, this::admin);
+    return Json.parse(admin.call("GET", "/admin/state", null, TOKEN).body()).as(AdminState.class);
+  }
+
+  /** Waits for a line of the log that contains the text. */
+  void awaitLog(String text) {
+    waitFor(text).untilAsserted(() -> assertTrue(log.toString().contains(text), log::toString));
+  }
+
   /** Waits for a leader and returns its number. */
-  int awaitLeader() throws IOException, InterruptedException {
+  int awaitLeader() {
     return awaitSuccessorOf(0);
   }
 
   /** Waits for another leader. A node's status shows its old role for up to one tick. */
-  int awaitSuccessorOf(int former) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + DEADLINE_MILLIS * 1_000_000;
-    while (System.nanoTime() < deadline) {
-      List<Integer> leaders = new ArrayList<>();
-      for (int number : running.keySet()) {
-        try (HttpCaller client = client(number)) {
-          if (client.call("GET", "/status", null).body().contains("\"role\":\"Leader\"")) {
-            leaders.add(number);
-          }
-        }
-      }
-      if (leaders.size() == 1 && leaders.getFirst() != former) {
-        return leaders.getFirst();
-      }
-      Thread.sleep(10);
+  int awaitSuccessorOf(int former) {
+    return number(awaitLeader(leader -> number(leader) != former));
+  }
+
+  /** Waits for a leader that meets a condition, and returns its state. */
+  AdminState awaitLeader(Predicate<AdminState> condition) {
+    nextElectionNanos = System.nanoTime() + (hadLeader ? ELECTION_NANOS : 0);
+    try {
+      return waitFor("a single leader")
+          .until(() -> leader().filter(condition), Optional::isPresent)
+          .orElseThrow();
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError("no single leader; " + log, e);
     }
-    return fail("no single leader; " + log);
+  }
+
+  static int number(AdminState state) {
+    return Integer.parseInt(state.node().substring(1));
+  }
+
+  private Optional<AdminState> leader() throws Exception {
+    List<AdminState> states = new ArrayList<>();
+    for (int number : running.keySet()) {
+      states.add(state(number));
+    }
+    List<AdminState> leaders = states.stream().filter(it -> it.role().equals("LEADER")).toList();
+    if (leaders.isEmpty()) {
+      electIfNeeded(states);
+      return Optional.empty();
+    }
+    hadLeader = true;
+    return Optional.of(leaders.getFirst())
+        .filter(leader -> leaders.size() == 1)
+        .filter(leader -> states.stream().allMatch(other -> other.term() <= leader.term()));
+  }
+
+  private void electIfNeeded(List<AdminState> states) throws Exception {
+    if (timing.equals(NodeTiming.DEFAULT) || System.nanoTime() - nextElectionNanos < 0) {
+      return;
+    }
+    AdminState best =
+        states.stream()
+            .filter(state -> state.membership().equals("voter"))
+            .max(
+                Comparator.comparingLong(AdminState::lastTerm)
+                    .thenComparingLong(AdminState::lastIndex))
+            .orElseThrow();
+    long linked = best.links().stream().filter(link -> link.outgoing() && link.incoming()).count();
+    if (linked >= running.size() / 2) {
+      int number = number(best);
+      if (admins.get(number).call("POST", "/admin/election", "{}", TOKEN).statusCode() == 202) {
+        waitFor("the new term").until(() -> state(number).term() > best.term());
+      }
+      nextElectionNanos = System.nanoTime() + ELECTION_NANOS;
+    }
   }
 
   @Override
   public void close() throws IOException {
+    admins.values().forEach(HttpCaller::close);
     try {
-      while (!running.isEmpty()) {
-        stop(running.firstKey());
-      }
+      stopAll();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Links between nodes over real sockets. */
@@ -156,14 +157,14 @@ final class PeerLinksTest {
   }
 
   @Test
-  void when_the_receiver_dies_the_sender_notices_at_once_and_reconnects_later() throws Exception {
+  void when_the_receiver_dies_the_sender_notices_and_reconnects_later() throws Exception {
     TwoNodes.Server n2 = nodes.serveN2(identity(N2, "blue", "secret"), nodes.events2);
     PeerLinks links = nodes.dialN2(identity(N1, "blue", "secret"), n2.port());
     nodes.events1.await("up n2");
 
     n2.close();
-    long millis = nodes.events1.await("down n2");
-    assertTrue(millis < PROMPT_MILLIS, millis + " ms");
+    nodes.events1.await("down n2");
+
     assertFalse(links.isUp(N2));
     links.send(N2, message("lost"));
     nodes.events1.clear();
@@ -178,13 +179,35 @@ final class PeerLinksTest {
   }
 
   @Test
-  void when_the_sender_dies_the_receiver_notices_at_once() throws Exception {
+  @Tag("soak")
+  void the_sender_notices_at_once_that_the_receiver_has_died() throws Exception {
+    TwoNodes.Server n2 = nodes.serveN2(identity(N2, "blue", "secret"), nodes.events2);
+    nodes.dialN2(identity(N1, "blue", "secret"), n2.port());
+    nodes.events1.await("up n2");
+
+    n2.close();
+
+    long millis = nodes.events1.await("down n2");
+    assertTrue(millis < PROMPT_MILLIS, millis + " ms");
+  }
+
+  @Test
+  @Tag("soak")
+  void the_receiver_notices_at_once_that_the_sender_has_died() throws Exception {
+    nodes.linkN1ToN2("secret", "secret").close();
+
+    long millis = nodes.events2.await("down n1");
+    assertTrue(millis < PROMPT_MILLIS, millis + " ms");
+  }
+
+  @Test
+  void when_the_sender_dies_the_receiver_notices() throws Exception {
     PeerLinks links = nodes.linkN1ToN2("secret", "secret");
 
     links.close();
 
-    long millis = nodes.events2.await("down n1");
-    assertTrue(millis < PROMPT_MILLIS, millis + " ms");
+    nodes.events2.await("down n1");
+
     assertEquals(List.of("up n1", "down n1"), nodes.events2.all());
   }
 

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /** Records link events in order. Tests wait for them with a timeout. */
 final class RecordedEvents implements LinkEvents {
 
-  private static final long DEADLINE_MILLIS = 10_000;
+  private static final long DEADLINE_MILLIS = 120_000;
 
   /** The newest formats that peers have reported. */
   final Map<NodeId, Integer> formats = new ConcurrentHashMap<>();

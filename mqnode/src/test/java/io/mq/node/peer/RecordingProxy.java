@@ -14,7 +14,7 @@ import java.net.Socket;
 /** Forwards one connection to a port, and records what its client sends. */
 final class RecordingProxy implements AutoCloseable {
 
-  private static final int DEADLINE_MILLIS = 10_000;
+  private static final int DEADLINE_MILLIS = 120_000;
 
   private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
   private final ByteArrayOutputStream recorded = new ByteArrayOutputStream();

@@ -1,5 +1,6 @@
 package io.mq.node.peer;
 
+import static io.mq.node.Waits.waitFor;
 import static io.mq.node.peer.TwoNodes.N1;
 import static io.mq.node.peer.TwoNodes.N2;
 import static io.mq.node.peer.TwoNodes.NOT_CONNECTED;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Snapshot connections next to links, over real sockets. */
@@ -207,9 +209,8 @@ final class SnapshotConnectionTest {
 
     nodes.authorizer.admitted.set(0);
     links.sendPiece(N2, message("private"));
-    while (nodes.authorizer.admitted.get() < 4) { // Links retry as well.
-      Thread.sleep(5);
-    }
+    // Links retry as well.
+    waitFor("four attempts").until(() -> nodes.authorizer.admitted.get() >= 4);
 
     assertEquals(List.of(), nodes.pieces2.all());
     assertFalse(nodes.log1.contains(UP_AT_N1));
@@ -246,6 +247,14 @@ final class SnapshotConnectionTest {
   }
 
   @Test
+  void closing_the_links_closes_it() throws Exception {
+    openSnapshotConnection().close();
+
+    awaitLog(nodes.log2, DOWN_AT_N2);
+  }
+
+  @Test
+  @Tag("soak")
   void closing_the_links_closes_it_at_once() throws Exception {
     PeerLinks links = openSnapshotConnection();
 

@@ -1,6 +1,6 @@
 package io.mq.node.peer;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static io.mq.node.Waits.waitFor;
 
 import io.mq.node.http.HttpServer;
 import io.mq.node.http.Limits;
@@ -180,12 +180,8 @@ final class TwoNodes {
     };
   }
 
-  static void awaitLog(List<String> log, String line) throws InterruptedException {
-    long deadline = System.nanoTime() + 10_000_000_000L;
-    while (!log.contains(line)) {
-      assertTrue(System.nanoTime() < deadline, "no \"" + line + "\" in " + log);
-      Thread.sleep(2);
-    }
+  static void awaitLog(List<String> log, String line) {
+    waitFor(line).until(() -> List.copyOf(log), lines -> lines.contains(line));
   }
 
   static PeerIdentity identity(NodeId node, String cluster, String secret) {

@@ -1,5 +1,6 @@
 package io.mq.shared.client;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,13 +25,15 @@ class MqClientTest {
   private static final String SESSION_8 = "{\"session\":8,\"idleMillis\":300000}";
   private static final String SUCCESS = "{\"success\":true}";
 
+  private static final ClientSettings PATIENT = within(60_000, 60_000);
+
   private final List<AutoCloseable> open = new ArrayList<>();
 
-  /** The first request of a process may take longer than the timeouts of these tests. */
+  /** The first request of a process may take longer than the client waits when it closes. */
   @BeforeAll
   static void loadClasses() {
     try (FakeNode node = new FakeNode().answers(201, SESSION_7).answers(201, SUCCESS);
-        MqClient client = new MqClient(List.of(node.url()), within(30_000, 30_000))) {
+        MqClient client = new MqClient(List.of(node.url()), PATIENT)) {
       assertEquals(new Done<>(true), client.session().put("t", "a"));
     }
   }
@@ -69,7 +72,7 @@ class MqClientTest {
   @Test
   void requests_share_a_session_and_have_increasing_sequence_numbers() {
     FakeNode leader = node().answers(201, SESSION_7).answers(201, SUCCESS).answers(201, SUCCESS);
-    MqSession session = session(ClientSettings.DEFAULT, leader.url());
+    MqSession session = session(PATIENT, leader.url());
 
     assertEquals(new Done<>(true), session.put("t", "a"));
     assertEquals(new Done<>(true), session.put("t", "b"));
@@ -89,14 +92,14 @@ class MqClientTest {
 
     waiting.interrupt();
 
-    assertTrue(waiting.join(Duration.ofSeconds(10)), "the wait goes on");
+    assertTrue(waiting.join(Duration.ofSeconds(25)), "the wait goes on");
   }
 
   @Test
   void requests_confirm_earlier_responses_and_close_ends_the_session() {
     FakeNode leader =
         node().answers(201, SESSION_7).answers(201, SUCCESS).answersError(404, "QUEUE_EMPTY");
-    MqClient client = new MqClient(List.of(leader.url()), ClientSettings.DEFAULT);
+    MqClient client = new MqClient(List.of(leader.url()), PATIENT);
     MqSession session = client.session();
     session.put("t", "a");
     session.get("t");
@@ -108,12 +111,13 @@ class MqClientTest {
   }
 
   @Test
+  @Tag("e2e")
   void given_the_node_fails_while_a_lease_waits_then_the_next_one_waits_for_the_rest()
       throws IOException {
     FakeNode first = node().answers(201, SESSION_7).keepsSilent();
     FakeNode second =
         node().answers(200, "{\"messages\":[{\"id\":1,\"receipt\":\"1-1\",\"message\":\"a\"}]}");
-    MqSession session = session(within(300, 20_000), first.url(), second.url());
+    MqSession session = session(within(3_000, 60_000), first.url(), second.url());
 
     var leased = session.lease("t", 1, 5_000, 200);
 
@@ -131,7 +135,7 @@ class MqClientTest {
             .answers(201, SESSION_7)
             .answersError(404, "QUEUE_EMPTY")
             .answers(200, "{\"messages\":[{\"id\":1,\"receipt\":\"1-1\",\"message\":\"a\"}]}");
-    MqSession session = session(ClientSettings.DEFAULT, node.url());
+    MqSession session = session(PATIENT, node.url());
 
     var leased = session.lease("t", 1, 5_000, 3_600_000);
 
@@ -140,14 +144,15 @@ class MqClientTest {
   }
 
   @Test
+  @Tag("e2e")
   void the_session_continues_after_an_unknown_outcome() {
     FakeNode node = node().answers(201, SESSION_7).answers(201, SUCCESS).keepsSilent();
-    MqSession session = session(within(5_000, 5_000), node.url());
+    MqSession session = session(within(60_000, 60_000), node.url());
     assertEquals(new Done<>(true), session.put("t", "a"));
-    session.setDeadlineMillis(400);
+    session.setDeadlineMillis(2_000);
     assertInstanceOf(Unknown.class, session.put("t", "b"));
     node.answers(201, SUCCESS);
-    session.setDeadlineMillis(5_000);
+    session.setDeadlineMillis(60_000);
 
     assertEquals(new Done<>(true), session.put("t", "c"));
 
@@ -159,7 +164,7 @@ class MqClientTest {
   void redirects_are_followed_and_the_leader_is_remembered() {
     FakeNode leader = node().answers(201, SESSION_7).answers(201, SUCCESS);
     FakeNode follower = node().redirectsTo(leader, "/v1/sessions");
-    MqSession session = session(ClientSettings.DEFAULT, follower.url(), leader.url());
+    MqSession session = session(PATIENT, follower.url(), leader.url());
 
     assertEquals(new Done<>(true), session.put("t", "a"));
 
@@ -175,7 +180,7 @@ class MqClientTest {
             .answersError(503, "NO_LEADER")
             .answersError(503, "BUSY")
             .answers(201, SUCCESS);
-    MqSession session = session(ClientSettings.DEFAULT, node.url());
+    MqSession session = session(PATIENT, node.url());
 
     assertEquals(new Done<>(true), session.put("t", "a"));
 
@@ -185,10 +190,11 @@ class MqClientTest {
   }
 
   @Test
+  @Tag("e2e")
   void a_timed_out_request_is_retried_on_another_node() {
     FakeNode paused = node().answers(201, SESSION_7).keepsSilent();
     FakeNode other = node().answers(201, SUCCESS);
-    MqSession session = session(within(800, 20_000), paused.url(), other.url());
+    MqSession session = session(within(3_000, 60_000), paused.url(), other.url());
 
     assertEquals(new Done<>(true), session.put("t", "a"));
 
@@ -197,6 +203,7 @@ class MqClientTest {
   }
 
   @Test
+  @Tag("e2e")
   void redirects_to_a_node_that_timed_out_are_ignored() {
     FakeNode paused = node().answers(201, SESSION_7).keepsSilent();
     FakeNode follower =
@@ -204,7 +211,7 @@ class MqClientTest {
             .redirectsTo(paused, "/message")
             .redirectsTo(paused, "/message")
             .answers(201, SUCCESS);
-    MqSession session = session(within(800, 20_000), paused.url(), follower.url());
+    MqSession session = session(within(3_000, 60_000), paused.url(), follower.url());
 
     assertEquals(new Done<>(true), session.put("t", "a"));
 
@@ -213,30 +220,33 @@ class MqClientTest {
   }
 
   @Test
+  @Tag("e2e")
   void without_a_response_the_outcome_is_unknown() {
     FakeNode node = node().answers(201, SESSION_7);
     for (int i = 0; i < 20; i++) {
       node.keepsSilent();
     }
-    MqSession session = session(within(250, 700), node.url());
+    MqSession session = session(within(1_000, 3_000), node.url());
 
     assertInstanceOf(Unknown.class, session.put("t", "a"));
   }
 
   @Test
+  @Tag("e2e")
   void refusals_after_an_unknown_outcome_do_not_settle_it() {
     FakeNode node = node().answers(201, SESSION_7).answersError(504, "OUTCOME_UNKNOWN");
-    for (int i = 0; i < 200; i++) {
+    for (int i = 0; i < 2_000; i++) {
       node.answersError(503, "NO_LEADER");
     }
-    MqSession session = session(within(250, 700), node.url());
+    MqSession session = session(within(3_000, 3_000), node.url());
 
     assertInstanceOf(Unknown.class, session.put("t", "a"));
   }
 
   @Test
+  @Tag("e2e")
   void without_a_reachable_node_the_request_is_refused() throws IOException {
-    MqSession session = session(within(250, 700), deadUrl());
+    MqSession session = session(within(3_000, 3_000), deadUrl());
 
     Refused<?> refused = assertInstanceOf(Refused.class, session.put("t", "a"));
 
@@ -245,12 +255,13 @@ class MqClientTest {
   }
 
   @Test
+  @Tag("e2e")
   void the_last_refusal_is_reported_on_timeout() {
     FakeNode node = node().answers(201, SESSION_7);
-    for (int i = 0; i < 200; i++) {
+    for (int i = 0; i < 2_000; i++) {
       node.answersError(507, "QUEUES_FULL");
     }
-    MqSession session = session(within(250, 700), node.url());
+    MqSession session = session(within(3_000, 3_000), node.url());
 
     Refused<?> refused = assertInstanceOf(Refused.class, session.put("t", "a"));
 
@@ -261,7 +272,7 @@ class MqClientTest {
   @Test
   void a_dead_node_is_skipped() throws IOException {
     FakeNode leader = node().answers(201, SESSION_7).answers(201, SUCCESS);
-    MqSession session = session(ClientSettings.DEFAULT, deadUrl(), leader.url());
+    MqSession session = session(PATIENT, deadUrl(), leader.url());
 
     assertEquals(new Done<>(true), session.put("t", "a"));
   }
@@ -270,7 +281,7 @@ class MqClientTest {
   void new_urls_replace_the_old_ones() {
     FakeNode gone = node().answers(201, SESSION_7).answers(201, SUCCESS);
     FakeNode fresh = node().answers(201, SUCCESS);
-    MqClient client = new MqClient(List.of(gone.url()), ClientSettings.DEFAULT);
+    MqClient client = new MqClient(List.of(gone.url()), PATIENT);
     open.add(client);
     MqSession session = client.session();
     assertEquals(new Done<>(true), session.put("t", "a"));
@@ -289,7 +300,7 @@ class MqClientTest {
             .answersError(410, "SESSION_UNKNOWN")
             .answers(201, SESSION_8)
             .answers(201, SUCCESS);
-    MqSession session = session(ClientSettings.DEFAULT, node.url());
+    MqSession session = session(PATIENT, node.url());
 
     assertEquals(new Done<>(true), session.put("t", "a"));
 
@@ -303,7 +314,7 @@ class MqClientTest {
             .answers(201, SESSION_7)
             .answersError(504, "OUTCOME_UNKNOWN")
             .answersError(410, "SESSION_UNKNOWN");
-    MqSession session = session(ClientSettings.DEFAULT, node.url());
+    MqSession session = session(PATIENT, node.url());
 
     assertInstanceOf(Unknown.class, session.put("t", "a"));
     assertEquals(3, node.asked.size());
@@ -330,7 +341,7 @@ class MqClientTest {
             .answers(201, SESSION_7)
             .answersError(504, "OUTCOME_UNKNOWN")
             .answersError(404, "QUEUE_EMPTY");
-    MqSession session = session(ClientSettings.DEFAULT, node.url());
+    MqSession session = session(PATIENT, node.url());
 
     Refused<?> refused = assertInstanceOf(Refused.class, session.get("t"));
 
@@ -338,9 +349,10 @@ class MqClientTest {
   }
 
   @Test
+  @Tag("e2e")
   void without_sessions_a_put_is_not_retried() {
     FakeNode plain = node().answers(404, "{\"success\":false}").keepsSilent();
-    MqSession session = session(within(400, 2_000), plain.url());
+    MqSession session = session(within(3_000, 60_000), plain.url());
 
     assertInstanceOf(Unknown.class, session.put("t", "a"));
 
@@ -355,7 +367,7 @@ class MqClientTest {
             .answers(409, "{\"success\":false}")
             .answers(404, "{\"success\":false}")
             .answers(404, "{\"success\":false}");
-    MqSession session = session(ClientSettings.DEFAULT, plain.url());
+    MqSession session = session(PATIENT, plain.url());
 
     assertEquals(ErrorCode.TOPIC_EXISTS, refusal(session.createTopic("t")));
     assertEquals(ErrorCode.TOPIC_UNKNOWN, refusal(session.put("t", "a")));
@@ -370,7 +382,7 @@ class MqClientTest {
             .answers(200, "{\"success\": false}")
             .answers(500, "{\"success\": true}")
             .answers(400, "{\"success\": false}");
-    MqSession session = session(ClientSettings.DEFAULT, plain.url());
+    MqSession session = session(PATIENT, plain.url());
 
     assertEquals(ErrorCode.BAD_REQUEST, refusal(session.put("t", "a")));
     assertEquals(new Done<>(true), session.put("t", "b"));
@@ -381,7 +393,7 @@ class MqClientTest {
   void redirects_can_be_disabled() {
     FakeNode leader = node();
     FakeNode follower = node().redirectsTo(leader, "/v1/sessions");
-    MqSession session = session(ClientSettings.DEFAULT.withoutRedirects(), follower.url());
+    MqSession session = session(PATIENT.withoutRedirects(), follower.url());
 
     assertEquals(ErrorCode.NOT_LEADER, refusal(session.put("t", "a")));
     assertEquals(List.of(), leader.asked);
@@ -391,7 +403,7 @@ class MqClientTest {
   void topics_are_percent_encoded() {
     FakeNode node =
         node().answers(201, SESSION_7).answers(200, "{\"success\":true,\"message\":\"hello\"}");
-    MqSession session = session(ClientSettings.DEFAULT, node.url());
+    MqSession session = session(PATIENT, node.url());
 
     assertEquals(new Done<>("hello"), session.get("a/b c"));
 
@@ -406,7 +418,7 @@ class MqClientTest {
             .answers(
                 200,
                 "{\"messages\":[{\"id\":1,\"message\":\"a\"},{\"id\":2,\"messageBase64\":\"Yg==\"}]}");
-    MqSession session = session(ClientSettings.DEFAULT, node.url());
+    MqSession session = session(PATIENT, node.url());
 
     assertEquals(new Done<>(List.of("a", "b")), session.getAll("t", 2));
   }
@@ -425,7 +437,7 @@ class MqClientTest {
             .answers(501, "what?")
             .answers(201, SUCCESS);
     MqSession session =
-        session(ClientSettings.DEFAULT.askingForLeader(), old.url(), follower.url(), leader.url());
+        session(PATIENT.askingForLeader(), old.url(), follower.url(), leader.url());
 
     assertEquals(new Done<>(true), session.put("t", "a"));
 
@@ -448,7 +460,7 @@ class MqClientTest {
     for (int status : new int[] {408, 429, 500, 502, 503, 504, 520}) {
       FakeNode proxy = node().answers(status, "<html>no upstream</html>").answers(status, "");
       MqSession session =
-          new MqClient(List.of(proxy.url()), ClientSettings.DEFAULT).withoutSession();
+          new MqClient(List.of(proxy.url()), PATIENT).withoutSession();
 
       assertInstanceOf(Unknown.class, session.get("t"), "get, " + status);
       assertInstanceOf(Unknown.class, session.put("t", "a"), "put, " + status);
@@ -464,7 +476,7 @@ class MqClientTest {
             .answers(502, "{\"success\":false}")
             .answers(200, "{\"success\":true,\"message\":\"a\"}");
 
-    assertEquals(new Done<>("a"), session(ClientSettings.DEFAULT, proxy.url()).get("t"));
+    assertEquals(new Done<>("a"), session(PATIENT, proxy.url()).get("t"));
     assertEquals(proxy.asked.get(1), proxy.asked.get(2));
   }
 
@@ -476,7 +488,7 @@ class MqClientTest {
             .answers(502, "")
             .answers(404, "no route")
             .answers(200, "<html>Log in</html>");
-    MqSession session = session(ClientSettings.DEFAULT, proxy.url());
+    MqSession session = session(PATIENT, proxy.url());
 
     assertInstanceOf(Unknown.class, session.get("t"));
     assertInstanceOf(Unknown.class, session.put("t", "a"));
@@ -485,7 +497,7 @@ class MqClientTest {
   @Test
   void texts_that_would_arrive_changed_are_not_sent() {
     FakeNode node = node();
-    MqSession session = session(ClientSettings.DEFAULT, node.url());
+    MqSession session = session(PATIENT, node.url());
     String halfOfAPair = String.valueOf(Character.MIN_SURROGATE);
 
     for (String topic : List.of("", ".", "..", halfOfAPair)) {

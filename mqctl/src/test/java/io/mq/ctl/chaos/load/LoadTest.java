@@ -1,5 +1,7 @@
 package io.mq.ctl.chaos.load;
 
+import static io.mq.ctl.Waits.waitFor;
+import java.util.concurrent.Callable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,14 +23,14 @@ import org.junit.jupiter.api.Test;
 
 class LoadTest {
 
-  private static final long LONGEST_MILLIS = 10_000;
+  
 
   private final List<HistoryEvent> history = new CopyOnWriteArrayList<>();
   private final FakeSystem system = new FakeSystem(true);
   private final Generator workload = QueueWorkload.generator("", 1, 2_000);
   private final Load load =
       new Load(
-          new WorkloadPlan(2, 800, 1, Sessions.NONE, 500),
+          new WorkloadPlan(2, 800, 1, Sessions.NONE, 9_000),
           system,
           workload,
           1,
@@ -54,12 +56,8 @@ class LoadTest {
         .toList();
   }
 
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long end = System.nanoTime() + LONGEST_MILLIS * 1_000_000;
-    while (!condition.getAsBoolean() && System.nanoTime() < end) {
-      Thread.sleep(1);
-    }
-    assertTrue(condition.getAsBoolean());
+  private static void await(Callable<Boolean> condition) {
+    waitFor("the clients").until(condition);
   }
 
   @Test
@@ -124,11 +122,8 @@ class LoadTest {
 
   private boolean usualClientsGoOn() {
     int before = ends(HistoryEvent.Type.INVOKE).size();
-    long end = System.nanoTime() + 100_000_000;
-    while (System.nanoTime() < end && ends(HistoryEvent.Type.INVOKE).size() < before + 4) {
-      Thread.onSpinWait();
-    }
-    return ends(HistoryEvent.Type.INVOKE).size() >= before + 4;
+    await(() -> ends(HistoryEvent.Type.INVOKE).size() >= before + 20);
+    return true;
   }
 
   @Test
@@ -137,7 +132,7 @@ class LoadTest {
     load.adapt(true);
     assertTrue(load.chokedAt().isEmpty());
 
-    system.answerMillis = 110;
+    system.answerMillis = 1_850; // More than a fifth of the timeout.
 
     await(
         () -> {

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.workload;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.shared.check.Violation;
@@ -11,9 +12,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CheckerComparisonTest {
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4, 5, 6, 7, 8, 9})
+  @ValueSource(ints = {3, 4, 5, 6})
   void checker_agrees_with_brute_force_if_values_are_unique(int largest) {
     assertCovers(CheckerComparison.compare(8471 + largest, 20_000, largest, true));
+  }
+
+  @Tag("e2e")
+  @ParameterizedTest
+  @ValueSource(ints = {7, 8, 9})
+  void checker_agrees_with_brute_force_on_longer_histories(int largest) {
+    checker_agrees_with_brute_force_if_values_are_unique(largest);
   }
 
   @Test

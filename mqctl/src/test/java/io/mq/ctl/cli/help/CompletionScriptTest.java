@@ -46,7 +46,7 @@ class CompletionScriptTest {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
-    assertTrue(process.waitFor(30, TimeUnit.SECONDS), "does not end");
+    assertTrue(process.waitFor(120, TimeUnit.SECONDS), "does not end");
     return Files.readString(output, StandardCharsets.UTF_8).strip();
   }
 

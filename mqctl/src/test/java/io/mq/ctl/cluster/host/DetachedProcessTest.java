@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.host;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DetachedProcessTest {
 
-  private static final long LONGEST_MILLIS = 10_000;
+  private static final long LONGEST_MILLIS = 50_000; // Less than the processes sleep.
 
   @TempDir Path folder;
 
@@ -36,11 +37,7 @@ class DetachedProcessTest {
             log);
     try {
       List<String> expected = List.of("before", folder.toRealPath().toString(), "of mq two words");
-      long end = System.nanoTime() + LONGEST_MILLIS * 1_000_000;
-      while (!Files.readAllLines(log).equals(expected) && System.nanoTime() < end) {
-        Thread.sleep(5);
-      }
-      assertEquals(expected, Files.readAllLines(log));
+      waitFor("its output").until(() -> Files.readAllLines(log), expected::equals);
     } finally {
       assertTrue(process.signal(Host.Signal.KILL));
     }
@@ -70,9 +67,7 @@ class DetachedProcessTest {
     LocalProcess process =
         start(List.of(python.toString(), "-c", endsItsMainThread), folder.resolve("log"));
     Path stat = Path.of("/proc", Long.toString(process.pid()), "stat");
-    while (!Files.readString(stat).contains(" Z ")) {
-      Thread.sleep(5);
-    }
+    waitFor("a zombie").until(() -> Files.readString(stat).contains(" Z "));
 
     assertTrue(process.isAlive());
 
@@ -87,9 +82,7 @@ class DetachedProcessTest {
         start(
             List.of("/bin/sh", "-c", "(sleep 60 & echo $! > new); mv new orphan; exec sleep 60"),
             folder.resolve("log"));
-    while (!Files.exists(pid)) {
-      Thread.sleep(5);
-    }
+    waitFor("the orphan").until(() -> Files.exists(pid));
     ProcessHandle orphan =
         ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
     assertTrue(process.signal(Host.Signal.KILL));
@@ -106,10 +99,8 @@ class DetachedProcessTest {
     Path written = folder.resolve("written");
     LocalProcess process = start(List.of("/bin/sh", "-c", "> written; exec sleep 60"), log);
     try {
-      long end = System.nanoTime() + LONGEST_MILLIS * 1_000_000;
-      while (!Files.exists(written) && System.nanoTime() < end) {
-        Thread.sleep(5);
-      }
+      waitFor("the file").until(() -> Files.exists(written));
+
       assertEquals("rw-------", permissions(log));
       assertEquals("rw-------", permissions(written));
     } finally {

@@ -1,5 +1,6 @@
 package io.mq.ctl.systems.base;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cluster.host.Host.RunState;
@@ -13,12 +14,12 @@ import org.junit.jupiter.api.Test;
 
 class PauseGuardTest {
 
-  private static final long LONGEST_MILLIS = 10_000;
+  
 
   @Test
   void paused_processes_resume_when_the_guard_ends() throws Exception {
-    Process wrapper = new ProcessBuilder("sh", "-c", "sleep 60; true").start();
-    await(() -> wrapper.children().count() == 1);
+    Process wrapper = new ProcessBuilder("sh", "-c", "sleep 600; true").start();
+    waitFor("the child").until(() -> wrapper.children().count() == 1);
     ProcessHandle child = wrapper.children().findFirst().orElseThrow();
     try {
       ProcessIdentity identity = LocalHost.identify(wrapper.toHandle()).orElseThrow();
@@ -39,14 +40,8 @@ class PauseGuardTest {
   }
 
   private static void awaitPaused(ProcessIdentity process, boolean paused) throws Exception {
-    await(() -> (LocalHost.stateOf(Optional.of(process)) == RunState.PAUSED) == paused);
+    waitFor("paused: " + paused).until(() -> (LocalHost.stateOf(Optional.of(process)) == RunState.PAUSED) == paused);
   }
 
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long end = System.nanoTime() + LONGEST_MILLIS * 1_000_000;
-    while (!condition.getAsBoolean() && System.nanoTime() < end) {
-      Thread.sleep(5);
-    }
-    assertTrue(condition.getAsBoolean());
-  }
+  
 }
