@@ -1,9 +1,9 @@
 package io.mq.ctl;
 
-import java.util.concurrent.Callable;
 import static org.awaitility.pollinterval.IterativePollInterval.iterative;
 
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -25,6 +25,9 @@ public final class Waits {
 
   /** Fails as soon as the condition is false within that time. */
   public static void assertThroughout(String what, Duration time, Callable<Boolean> condition) {
-    waitFor(what).failFast("no longer: " + what, () -> !condition.call()).during(time).until(() -> true);
+    waitFor(what)
+        .failFast("no longer: " + what, () -> !condition.call())
+        .during(time)
+        .until(() -> true);
   }
 }

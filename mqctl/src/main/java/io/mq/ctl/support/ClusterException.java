@@ -10,7 +10,9 @@ public final class ClusterException extends RuntimeException {
     /** The operation failed. */
     FAILED,
     /** No node answered, or no leader was elected in time. */
-    UNREACHABLE
+    UNREACHABLE,
+    /** The operation timed out, and may have taken effect in part. */
+    UNKNOWN
   }
 
   private final Kind kind;
@@ -33,6 +35,11 @@ public final class ClusterException extends RuntimeException {
   /** No node answered, or no leader was elected in time. */
   public static ClusterException unreachable(String message) {
     return new ClusterException(Kind.UNREACHABLE, message);
+  }
+
+  /** The operation timed out, and may have taken effect in part. */
+  public static ClusterException unknown(String message) {
+    return new ClusterException(Kind.UNKNOWN, message);
   }
 
   /** Returns the kind of failure. */

@@ -1,6 +1,5 @@
 package io.mq.ctl.bench;
 
-import org.junit.jupiter.api.Tag;
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,25 +14,28 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
 class BenchRunTest {
 
-  private static final Outcome<Integer> EMPTY = new Outcome.Refused<>(ErrorCode.QUEUE_EMPTY, "empty");
+  private static final Outcome<Integer> EMPTY =
+      new Outcome.Refused<>(ErrorCode.QUEUE_EMPTY, "empty");
 
   /** Returns a plan that lasts until the topic is empty. */
   private static BenchPlan gets(int clients, Duration warmup) {
-    return new BenchPlan(BenchPlan.Operation.GET, "t", clients, warmup, Duration.ofHours(1), 100, 2);
+    return new BenchPlan(
+        BenchPlan.Operation.GET, "t", clients, warmup, Duration.ofHours(1), 100, 2);
   }
 
   @Test
   @Tag("soak")
   void puts_for_the_planned_time() throws Exception {
     BenchPlan plan =
-        new BenchPlan(BenchPlan.Operation.PUT, "t", 4, Duration.ZERO, Duration.ofMillis(300), 100, 2);
+        new BenchPlan(
+            BenchPlan.Operation.PUT, "t", 4, Duration.ZERO, Duration.ofMillis(300), 100, 2);
 
     BenchResult result =
         new BenchRun(plan, _ -> {})
@@ -52,7 +54,12 @@ class BenchRunTest {
     AtomicInteger left = new AtomicInteger(400);
     List<BenchRun.Progress> seen = new ArrayList<>();
     BenchResult result =
-        new BenchRun(gets(4, Duration.ZERO), seen::add).run(() -> () -> { Thread.sleep(2); return left.getAndDecrement() > 0 ? new Outcome.Done<>(2) : EMPTY;
+        new BenchRun(gets(4, Duration.ZERO), seen::add)
+            .run(
+                () ->
+                    () -> {
+                      Thread.sleep(2);
+                      return left.getAndDecrement() > 0 ? new Outcome.Done<>(2) : EMPTY;
                     });
     assertTrue(result.latencyMicros().min() >= 2_000, result.toString());
     assertTrue(result.latencyMicros().p50() <= result.latencyMicros().p99(), result.toString());
@@ -105,8 +112,11 @@ class BenchRunTest {
                         switch (number.getAndIncrement()) {
                           case 0 -> new Outcome.Refused<>(ErrorCode.TOPIC_UNKNOWN, "no topic");
                           case 1 -> new Outcome.Unknown<>("no answer");
-                          case 2 -> { Thread.sleep(5); yield new Outcome.Done<>(1); }
- default -> EMPTY;
+                          case 2 -> {
+                            Thread.sleep(5);
+                            yield new Outcome.Done<>(1);
+                          }
+                          default -> EMPTY;
                         });
     assertEquals(1, result.refused());
     assertEquals(1, result.unknown());
@@ -118,16 +128,10 @@ class BenchRunTest {
   void ends_early_if_the_topic_runs_empty() throws Exception {
     AtomicInteger left = new AtomicInteger(40);
     BenchPlan plan =
-        new BenchPlan(
-            BenchPlan.Operation.GET, "t", 4, Duration.ZERO, Duration.ofHours(1), 100, 1);
+        new BenchPlan(BenchPlan.Operation.GET, "t", 4, Duration.ZERO, Duration.ofHours(1), 100, 1);
     BenchResult result =
         new BenchRun(plan, ignored -> {})
-            .run(
-                () ->
-                    () ->
-                        left.getAndDecrement() > 0
-                            ? new Outcome.Done<>(1)
-                            : EMPTY);
+            .run(() -> () -> left.getAndDecrement() > 0 ? new Outcome.Done<>(1) : EMPTY);
     assertTrue(result.ranEmpty());
     assertEquals(40, result.messages());
     assertEquals(4, result.empty());

@@ -1,8 +1,6 @@
 package io.mq.ctl.chaos;
 
 import static io.mq.ctl.Waits.waitFor;
-import java.util.concurrent.Callable;
-import org.junit.jupiter.api.Timeout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,10 +21,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole runs on a system in memory. */
@@ -130,7 +129,8 @@ class ChaosRunTest {
   void a_system_that_stops_serving_without_a_fault_has_stalled() throws Exception {
     Schedule schedule = new Schedule(OptionalLong.of(1), HOUR_MILLIS, List.of());
 
-    RunVerdict verdict = run(new FakeSystem(true, Bug.STOPS_SERVING), schedule, SHORT_IDLE).verdict();
+    RunVerdict verdict =
+        run(new FakeSystem(true, Bug.STOPS_SERVING), schedule, SHORT_IDLE).verdict();
 
     assertEquals(List.of("STALLED"), verdict.kinds(), verdict.reason());
     assertTrue(log.toString().contains("ending the run"), log.toString());
@@ -231,7 +231,9 @@ class ChaosRunTest {
                         .verdict()
                         .kinds()
                         .contains("LOST"),
-                1, HOUR_MILLIS, log::add)
+                1,
+                HOUR_MILLIS,
+                log::add)
             .shrink(1);
 
     assertEquals(List.of(KILL), small.schedule().faults());

@@ -103,11 +103,14 @@ class BacklogIT {
   /** Waits until a cluster stops writing and deleting files, which would slow down the other. */
   private static void awaitIdle(Tool mqctl) throws InterruptedException {
     File folder = mqctl.folder("default").toFile();
-    waitFor("the files of the cluster stop changing").atMost(Duration.ofMinutes(2)).until(() -> {
-          long before = sizeOf(folder);
-          Threads.sleep(IDLE_MILLIS);
-          return sizeOf(folder) == before;
-        });
+    waitFor("the files of the cluster stop changing")
+        .atMost(Duration.ofMinutes(2))
+        .until(
+            () -> {
+              long before = sizeOf(folder);
+              Threads.sleep(IDLE_MILLIS);
+              return sizeOf(folder) == before;
+            });
   }
 
   private static long sizeOf(File file) {

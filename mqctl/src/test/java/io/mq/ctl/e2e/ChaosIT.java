@@ -1,7 +1,6 @@
 package io.mq.ctl.e2e;
 
 import static io.mq.ctl.Waits.assertThroughout;
-import org.junit.jupiter.api.Tag;
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -304,13 +304,14 @@ class ChaosIT {
           mqctl.begin("chaos run --rate 100 --schedule " + schedule + " --runs " + folder);
       try {
         waitFor("both faults").until(() -> isCut(mqctl) && isPaused(mqctl));
-        assertThroughout("both faults outlast a lease", Duration.ofSeconds(8), () -> !hasEnded(mqctl));
+        assertThroughout(
+            "both faults outlast a lease", Duration.ofSeconds(8), () -> !hasEnded(mqctl));
         waitFor("both faults still").until(() -> isCut(mqctl) && isPaused(mqctl));
       } finally {
         run.destroyForcibly().waitFor();
       }
 
-      waitFor("no fault").atMost(limit).until( () -> !isCut(mqctl) && !isPaused(mqctl));
+      waitFor("no fault").atMost(limit).until(() -> !isCut(mqctl) && !isPaused(mqctl));
       mqctl.run("wait leader").done();
     }
   }

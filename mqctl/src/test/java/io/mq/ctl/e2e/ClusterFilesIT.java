@@ -9,7 +9,6 @@ import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.mq.ctl.e2e;
 
-import static io.mq.ctl.Waits.waitFor;
 import static io.mq.ctl.Waits.assertThroughout;
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -124,7 +124,9 @@ class DamageMatrixIT {
       }
       cluster.awaitConvergence();
       for (RealNode node : cluster.nodes()) {
-        waitFor("a snapshot").atMost(PATIENCE).until(() -> cluster.state(node).filter(state -> state.firstIndex() > 1).isPresent());
+        waitFor("a snapshot")
+            .atMost(PATIENCE)
+            .until(() -> cluster.state(node).filter(state -> state.firstIndex() > 1).isPresent());
       }
       return cluster;
     } catch (Exception | AssertionError e) {
@@ -143,9 +145,12 @@ class DamageMatrixIT {
     cluster.startAll();
     if (victims.size() > 1 && VOTING_FILES.contains(file)) {
       for (RealNode victim : victims) {
-        waitFor(what + " is reported").atMost(PATIENCE).until(() -> cluster.state(victim).map(AdminState::damage).isPresent());
+        waitFor(what + " is reported")
+            .atMost(PATIENCE)
+            .until(() -> cluster.state(victim).map(AdminState::damage).isPresent());
       }
-      assertThroughout("no leader with " + what, Duration.ofSeconds(3), () -> cluster.leader().isEmpty());
+      assertThroughout(
+          "no leader with " + what, Duration.ofSeconds(3), () -> cluster.leader().isEmpty());
       assertEquals(0, cluster.nodes().getLast().inspect(), what);
       return "reported, no leader";
     }
@@ -180,7 +185,9 @@ class DamageMatrixIT {
     do {
       assertTrue(
           System.nanoTime() < deadline, () -> node.id() + " stays damaged\n" + cluster.logs());
-      waitFor(node.id() + " reports a repair").atMost(PATIENCE).until(() -> cluster.state(node).filter(DamageMatrixIT::isRepaired).isPresent());
+      waitFor(node.id() + " reports a repair")
+          .atMost(PATIENCE)
+          .until(() -> cluster.state(node).filter(DamageMatrixIT::isRepaired).isPresent());
     } while (node.inspect() != 0);
   }
 

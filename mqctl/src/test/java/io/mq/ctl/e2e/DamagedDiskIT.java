@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -106,7 +105,8 @@ class DamagedDiskIT {
   /** It says what is wrong, and is back in the quorum with everything. */
   private static void awaitRepair(RealCluster cluster, RealNode victim, String damage)
       throws InterruptedException, IOException {
-    waitFor("the node is repaired").until(() -> cluster.state(victim).map(AdminState::damage).isEmpty() && isTold(victim));
+    waitFor("the node is repaired")
+        .until(() -> cluster.state(victim).map(AdminState::damage).isEmpty() && isTold(victim));
     cluster.awaitConvergence();
     String log = Files.readString(victim.file("../log"));
     assertTrue(log.contains("DAMAGED: " + damage), log);

@@ -137,6 +137,9 @@ final class DeclaredInterface implements AutoCloseable {
     for (Object code : type("shared.wire.ErrorCode").getEnumConstants()) {
       entries.add("error " + code + " " + call(code, "httpStatus"));
     }
+    for (Object error : type("node.sqs.SqsError").getEnumConstants()) {
+      entries.add("error SQS " + call(error, "type") + " " + call(error, "code"));
+    }
     for (Object code : type("ctl.cli.ExitCode").getEnumConstants()) {
       entries.add("exit " + call(code, "status") + " " + code);
     }

@@ -58,7 +58,9 @@ class ExampleIsolationIT {
 
       mqctl.run("heal").done();
 
-      waitFor("n3 hears n1 again").atMost(PATIENCE).until(() -> probe(system, state).equals(everything));
+      waitFor("n3 hears n1 again")
+          .atMost(PATIENCE)
+          .until(() -> probe(system, state).equals(everything));
       // The data of PostgreSQL may be outside the state folder.
       mqctl.run("--no-input cluster down --purge").done();
     }

@@ -94,7 +94,10 @@ class FailoverTimesIT {
         // The old leader can still acknowledge a put while the signal is on its way.
         long inEffect = System.nanoTime();
         Producers.Acknowledged first =
-            waitFor("an acknowledged put after the fault").atMost(ROUND_DEADLINE).until(() -> producers.firstSentAfter(inEffect), Optional::isPresent).orElseThrow();
+            waitFor("an acknowledged put after the fault")
+                .atMost(ROUND_DEADLINE)
+                .until(() -> producers.firstSentAfter(inEffect), Optional::isPresent)
+                .orElseThrow();
         gaps.add((first.answeredNanos() - struck) / 1_000_000);
         fault.lift(leader);
       }
@@ -112,17 +115,21 @@ class FailoverTimesIT {
    */
   private static RealNode awaitOneLeaderAndAllCaughtUp(RealCluster cluster)
       throws InterruptedException {
-    waitFor("all five with one leader and near its commit index").atMost(ROUND_DEADLINE).until(() -> {
-          List<AdminState> states =
-              cluster.nodes().stream().map(cluster::state).flatMap(Optional::stream).toList();
-          long commit = states.stream().mapToLong(AdminState::commitIndex).max().orElse(0);
-          return states.size() == 5
-              && states.stream().map(AdminState::leader).distinct().count() == 1
-              && states.stream().mapToLong(AdminState::term).distinct().count() == 1
-              && states.stream().allMatch(state -> state.commitIndex() > commit - 200)
-              && states.stream()
-                  .allMatch(state -> state.links().stream().allMatch(AdminState.Link::outgoing));
-        });
+    waitFor("all five with one leader and near its commit index")
+        .atMost(ROUND_DEADLINE)
+        .until(
+            () -> {
+              List<AdminState> states =
+                  cluster.nodes().stream().map(cluster::state).flatMap(Optional::stream).toList();
+              long commit = states.stream().mapToLong(AdminState::commitIndex).max().orElse(0);
+              return states.size() == 5
+                  && states.stream().map(AdminState::leader).distinct().count() == 1
+                  && states.stream().mapToLong(AdminState::term).distinct().count() == 1
+                  && states.stream().allMatch(state -> state.commitIndex() > commit - 200)
+                  && states.stream()
+                      .allMatch(
+                          state -> state.links().stream().allMatch(AdminState.Link::outgoing));
+            });
     return cluster.awaitLeader();
   }
 

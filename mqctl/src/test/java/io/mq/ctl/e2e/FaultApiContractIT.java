@@ -18,7 +18,6 @@ import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,9 +48,11 @@ class FaultApiContractIT {
         FaultSpec block = FaultSpec.network(new Block(), LEASE_MILLIS);
 
         assertEquals(List.of("f1"), ids(admin.addFaults(node, List.of(delay))));
-        waitFor("the delay has met traffic").until(() ->
-                faults.list().succeeded().getOrDefault(node.id(), List.of()).stream()
-                    .anyMatch(fault -> fault.evidence().orElseThrow().bytes() > 0));
+        waitFor("the delay has met traffic")
+            .until(
+                () ->
+                    faults.list().succeeded().getOrDefault(node.id(), List.of()).stream()
+                        .anyMatch(fault -> fault.evidence().orElseThrow().bytes() > 0));
         assertEquals(List.of("f2", "f3"), ids(admin.addFaults(node, List.of(block, block))));
         assertEquals(
             List.of("f2"),

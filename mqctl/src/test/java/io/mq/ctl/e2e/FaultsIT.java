@@ -24,7 +24,6 @@ import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.MessageType;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -44,7 +43,7 @@ class FaultsIT {
   void network_faults_are_seen_by_clients_end_with_their_lease_and_lose_or_double_nothing()
       throws Exception {
     try (RealCluster cluster = RealCluster.start(3, RealCluster.STABLE_LEADER);
- MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
+        MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
       MqSession session = client.session();
       session.createTopic(TOPIC);
 
@@ -161,9 +160,12 @@ class FaultsIT {
   }
 
   private static void awaitNoFault(RealCluster cluster) throws InterruptedException {
-    waitFor("no fault on any node").until(() ->
-            cluster.nodes().stream()
-                .allMatch(node -> cluster.state(node).filter(s -> s.faults() == 0).isPresent()));
+    waitFor("no fault on any node")
+        .until(
+            () ->
+                cluster.nodes().stream()
+                    .allMatch(
+                        node -> cluster.state(node).filter(s -> s.faults() == 0).isPresent()));
   }
 
   private static long putMillis(MqSession session, int number) {

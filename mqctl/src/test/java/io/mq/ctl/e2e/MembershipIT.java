@@ -10,7 +10,6 @@ import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;

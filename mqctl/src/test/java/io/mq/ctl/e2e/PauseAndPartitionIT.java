@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.Outcome;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,7 +32,8 @@ class PauseAndPartitionIT {
         assertNotEquals(old.id(), successor.id());
         producers.awaitMorePuts(101);
         old.resume();
-        waitFor("the old leader follows").until(() -> cluster.state(old).filter(s -> s.role().equals("FOLLOWER")).isPresent());
+        waitFor("the old leader follows")
+            .until(() -> cluster.state(old).filter(s -> s.role().equals("FOLLOWER")).isPresent());
       }
       producers.stop();
       assertEquals(List.of(), producers.refusals());

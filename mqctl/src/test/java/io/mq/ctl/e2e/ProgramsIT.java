@@ -16,7 +16,6 @@ import io.mq.shared.history.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.parallel.Execution;
  */
 @Timeout(600)
 class ProgramsIT {
-
 
   private final HistoryBuilder history = new HistoryBuilder(History.Header.ofSeed(1));
   private final HistoryRecorder recorder = new HistoryRecorder(history);

@@ -1,7 +1,7 @@
 package io.mq.ctl.e2e;
 
 import static io.mq.ctl.Waits.waitFor;
-import org.awaitility.core.ConditionTimeoutException;
+
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.mq.ctl.cluster.host.FreePorts;
@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Real mqnode processes on free ports of the loopback, with real data directories below a temporary
@@ -49,10 +50,7 @@ public final class RealCluster implements AutoCloseable {
   private final Path folder;
   private final List<RealNode> nodes = new ArrayList<>();
   private final HttpClient http =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(TIMEOUT)
-          .build();
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT).build();
 
   private RealCluster(Path folder) {
     this.folder = folder;
@@ -148,7 +146,9 @@ public final class RealCluster implements AutoCloseable {
   /** The leader that a majority agrees on and that has committed in its own term. */
   RealNode awaitLeader() throws InterruptedException {
     try {
-      return waitFor("a leader that has committed").until(this::leader, Optional::isPresent).orElseThrow();
+      return waitFor("a leader that has committed")
+          .until(this::leader, Optional::isPresent)
+          .orElseThrow();
     } catch (ConditionTimeoutException e) {
       throw new AssertionError(e.getMessage() + "\n" + logs(), e);
     }
@@ -180,16 +180,18 @@ public final class RealCluster implements AutoCloseable {
 
   /** Waits until every node has applied what the leader has committed, to the same state. */
   void awaitConvergence() throws InterruptedException {
-    waitFor("all nodes at the same index with the same state").until(() -> {
-          List<AdminState> states =
-              nodes.stream().map(this::state).flatMap(Optional::stream).toList();
-          return states.size() == nodes.size()
-              && states.stream()
-                      .map(s -> s.appliedIndex() + " of " + s.lastIndex() + " " + s.stateHash())
-                      .distinct()
-                      .count()
-                  == 1;
-        });
+    waitFor("all nodes at the same index with the same state")
+        .until(
+            () -> {
+              List<AdminState> states =
+                  nodes.stream().map(this::state).flatMap(Optional::stream).toList();
+              return states.size() == nodes.size()
+                  && states.stream()
+                          .map(s -> s.appliedIndex() + " of " + s.lastIndex() + " " + s.stateHash())
+                          .distinct()
+                          .count()
+                      == 1;
+            });
   }
 
   /** What a node says about itself; empty if it does not answer. */

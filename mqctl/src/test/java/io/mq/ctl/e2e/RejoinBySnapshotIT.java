@@ -28,23 +28,32 @@ class RejoinBySnapshotIT {
   @Test
   void given_a_follower_whose_log_is_gone_then_it_rejoins_by_snapshot_and_no_client_sees_an_error()
       throws Exception {
-    try (RealCluster cluster = RealCluster.start(3, "\"snapshots\":{\"everyEntries\":500}," + RealCluster.STABLE_LEADER);
+    try (RealCluster cluster =
+            RealCluster.start(
+                3, "\"snapshots\":{\"everyEntries\":500}," + RealCluster.STABLE_LEADER);
         MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
       assertEquals(new Outcome.Done<>(true), client.session().createTopic(TOPIC));
       Producers producers = Producers.start(client, TOPIC, 8);
       RealNode leader = cluster.awaitLeader();
       RealNode follower =
           cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
-      waitFor("a first snapshot").until(() -> cluster.state(follower).filter(state -> state.firstIndex() > 1).isPresent());
+      waitFor("a first snapshot")
+          .until(() -> cluster.state(follower).filter(state -> state.firstIndex() > 1).isPresent());
       long had = cluster.state(follower).orElseThrow().lastIndex();
       follower.kill();
-      waitFor("the leader's log no longer reaches back to the follower's").until(() ->
-              cluster.state(leader).filter(state -> state.firstIndex() > had + 2_000).isPresent());
+      waitFor("the leader's log no longer reaches back to the follower's")
+          .until(
+              () ->
+                  cluster
+                      .state(leader)
+                      .filter(state -> state.firstIndex() > had + 2_000)
+                      .isPresent());
 
       long started = System.nanoTime();
       follower.start();
       long target = cluster.state(leader).map(AdminState::commitIndex).orElseThrow();
-      waitFor("the follower has what was committed when it started").until(() -> cluster.state(follower).filter(s -> s.appliedIndex() >= target).isPresent());
+      waitFor("the follower has what was committed when it started")
+          .until(() -> cluster.state(follower).filter(s -> s.appliedIndex() >= target).isPresent());
       long millis = Duration.ofNanos(System.nanoTime() - started).toMillis();
       producers.stop();
 

@@ -60,7 +60,9 @@ class ReleaseUpgradeIT {
         }
         assertEquals(List.of(), producers.refusals());
         assertEquals(List.of(), producers.unknowns());
-        waitFor("the same state on all nodes").atMost(DEADLINE).until(() -> states(mqctl, "stateHash").size() == 1);
+        waitFor("the same state on all nodes")
+            .atMost(DEADLINE)
+            .until(() -> states(mqctl, "stateHash").size() == 1);
         useWithOldTool(mqctl, old);
         producers.assertAllCameThrough(client, "t");
         System.out.println(
@@ -86,7 +88,9 @@ class ReleaseUpgradeIT {
     mqctl.run("cluster restart --rolling").done();
 
     String newest = new Formats(Formats.NEWEST, Formats.NEWEST).version();
-    waitFor("the newest format").atMost(DEADLINE).until(() -> states(mqctl, "version").equals(Set.of(newest)));
+    waitFor("the newest format")
+        .atMost(DEADLINE)
+        .until(() -> states(mqctl, "version").equals(Set.of(newest)));
     producers.awaitMorePuts(PUTS_PER_STEP, DEADLINE);
   }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.e2e.Producers.Acknowledged;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +21,9 @@ class RollingRestartIT {
       mqctl.run("cluster up -n 3").done();
       mqctl.run("topic create t").done();
       final List<Long> pids = mqctl.pids("default");
-      try (MqClient client = new MqClient(mqctl.clientUrls("default"), ClientSettings.DEFAULT.withDeadlineMillis(120_000))) {
+      try (MqClient client =
+          new MqClient(
+              mqctl.clientUrls("default"), ClientSettings.DEFAULT.withDeadlineMillis(120_000))) {
         Producers producers = Producers.start(client, "t", CLIENTS);
         producers.awaitMorePuts(101);
 

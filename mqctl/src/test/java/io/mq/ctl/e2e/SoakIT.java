@@ -167,7 +167,10 @@ class SoakIT {
             .mapToLong(state -> state.commitIndex())
             .max()
             .orElseThrow();
-    waitFor("the node has applied everything").atMost(Duration.ofSeconds(60)).until(() -> cluster.state(node).filter(state -> state.appliedIndex() >= target).isPresent());
+    waitFor("the node has applied everything")
+        .atMost(Duration.ofSeconds(60))
+        .until(
+            () -> cluster.state(node).filter(state -> state.appliedIndex() >= target).isPresent());
     return Duration.ofNanos(System.nanoTime() - began).toMillis();
   }
 }

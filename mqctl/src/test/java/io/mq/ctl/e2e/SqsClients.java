@@ -1,6 +1,7 @@
 package io.mq.ctl.e2e;
 
 import static io.mq.ctl.Waits.waitFor;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -275,7 +276,9 @@ final class SqsClients {
     }
     try {
       waitFor("the senders").atMost(most).until(() -> stoppedPrograms.get() == programs.size());
-      waitFor("empty queues").atMost(most).until(() -> isEmpty(queue) && (dead == null || isEmpty(dead)));
+      waitFor("empty queues")
+          .atMost(most)
+          .until(() -> isEmpty(queue) && (dead == null || isEmpty(dead)));
     } finally {
       stop();
     }

@@ -269,9 +269,11 @@ class SqsIT {
       for (int kill = 1; kill <= times; kill++) {
         long begun = System.nanoTime();
         int before = clients.sentCount();
-        waitFor("100 messages before kill " + kill).until(() ->
-                clients.sentCount() > before + 100
-                    && System.nanoTime() - begun > minPause.toNanos());
+        waitFor("100 messages before kill " + kill)
+            .until(
+                () ->
+                    clients.sentCount() > before + 100
+                        && System.nanoTime() - begun > minPause.toNanos());
         tool.run("kill-leader").done();
         tool.run("start all").done();
       }

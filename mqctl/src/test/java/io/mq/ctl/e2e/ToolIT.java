@@ -196,7 +196,7 @@ class ToolIT {
       for (int i = 0; i < 20; i++) {
         assertTrue(answers(shared), "connection " + i);
       }
-      Ended slow = mqctl.run("fault add slow-force all --delay 1ms");
+      Ended slow = mqctl.run("fault add disk-slow all --delay 1ms");
       assertEquals(1, slow.status(), slow.toString());
       assertTrue(slow.err().contains("n1 did not inject it: paused."), slow.toString());
       mqctl.run("isolate n1").done();

@@ -1,6 +1,5 @@
 package io.mq.ctl.e2e;
 
-import java.nio.file.Files;
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,8 +10,8 @@ import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.wire.Formats;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -22,8 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Upgrades a cluster from mqnode to {@code NextVersionNode}, which claims to be the next version.
  */
 class UpgradeIT {
-
-  
 
   @TempDir private Path folder;
 
@@ -38,7 +35,9 @@ class UpgradeIT {
       mqctl.run("cluster up -f " + Files.writeString(folder.resolve("default.yaml"), calm)).done();
       mqctl.run("topic create t").done();
       mqctl.run("topic create old").done();
-      try (MqClient client = new MqClient(mqctl.clientUrls("default"), ClientSettings.DEFAULT.withDeadlineMillis(120_000))) {
+      try (MqClient client =
+          new MqClient(
+              mqctl.clientUrls("default"), ClientSettings.DEFAULT.withDeadlineMillis(120_000))) {
         Producers producers = Producers.start(client, "t", 4);
         producers.awaitMorePuts(101);
 
@@ -53,7 +52,8 @@ class UpgradeIT {
         assertTrue(mqctl.run("status").err().contains("wait until it runs on n2 n3"));
 
         mqctl.run("cluster restart --rolling").done();
-        waitFor("the new format").until(() -> client.session().deleteTopic("old") instanceof Outcome.Done);
+        waitFor("the new format")
+            .until(() -> client.session().deleteTopic("old") instanceof Outcome.Done);
         producers.stop();
 
         assertEquals(List.of(), producers.refusals());

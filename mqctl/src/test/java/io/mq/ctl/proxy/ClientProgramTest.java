@@ -1,6 +1,5 @@
 package io.mq.ctl.proxy;
 
-import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +8,7 @@ import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClientProgramTest {
@@ -34,7 +34,8 @@ class ClientProgramTest {
   @Test
   void the_last_error_of_a_program_that_ends_is_reported() {
     try (ClientProgram client = program("read line; echo no such module >&2; exit 1")) {
-      IOException ended = assertThrows(IOException.class, () -> client.request("n1", READ, 120_000));
+      IOException ended =
+          assertThrows(IOException.class, () -> client.request("n1", READ, 120_000));
       assertTrue(ended.getMessage().startsWith("the client program has ended"), ended::toString);
     }
   }

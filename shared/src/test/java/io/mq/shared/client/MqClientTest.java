@@ -1,6 +1,5 @@
 package io.mq.shared.client;
 
-import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MqClientTest {
@@ -436,8 +436,7 @@ class MqClientTest {
             .answers(200, "{\"role\":\"Leader\",\"term\":2}")
             .answers(501, "what?")
             .answers(201, SUCCESS);
-    MqSession session =
-        session(PATIENT.askingForLeader(), old.url(), follower.url(), leader.url());
+    MqSession session = session(PATIENT.askingForLeader(), old.url(), follower.url(), leader.url());
 
     assertEquals(new Done<>(true), session.put("t", "a"));
 
@@ -459,8 +458,7 @@ class MqClientTest {
   void no_answer_of_a_proxy_is_reported_as_empty_or_refused() {
     for (int status : new int[] {408, 429, 500, 502, 503, 504, 520}) {
       FakeNode proxy = node().answers(status, "<html>no upstream</html>").answers(status, "");
-      MqSession session =
-          new MqClient(List.of(proxy.url()), PATIENT).withoutSession();
+      MqSession session = new MqClient(List.of(proxy.url()), PATIENT).withoutSession();
 
       assertInstanceOf(Unknown.class, session.get("t"), "get, " + status);
       assertInstanceOf(Unknown.class, session.put("t", "a"), "put, " + status);

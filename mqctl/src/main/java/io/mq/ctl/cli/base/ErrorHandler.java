@@ -32,6 +32,7 @@ public final class ErrorHandler implements IExecutionExceptionHandler, IParamete
             case USAGE -> ExitCode.USAGE;
             case FAILED -> ExitCode.FAILED;
             case UNREACHABLE -> ExitCode.UNREACHABLE;
+            case UNKNOWN -> ExitCode.UNDECIDED;
           };
       case RequestException e -> e.code().map(ErrorHandler::exitCode).orElse(ExitCode.UNDECIDED);
       case ConfigException _,

@@ -212,6 +212,7 @@ final class FaultAddCommand extends CommandGroup {
       spec.usageMessage()
           .description(kind.description())
           .footer("  mqctl fault add " + kind.type() + " " + kind.example());
+      spec.aliases(kind.type().aliases().toArray(String[]::new));
       kind.parameters().forEach(parameter -> spec.addOption(parameter.toOption()));
       if (kind.type() == Effect.Type.CLOCK_JUMP) {
         spec.addOption(OptionSpec.builder(BACK).hidden(true).description("Deprecated").build());

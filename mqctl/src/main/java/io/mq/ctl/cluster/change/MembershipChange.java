@@ -193,7 +193,7 @@ final class MembershipChange {
       }
       Threads.sleep(POLL_MILLIS);
     } while (System.nanoTime() - deadlineNanos < 0);
-    throw ClusterException.unreachable(
+    throw ClusterException.unknown(
         "timed out trying to %s: %s; run the same command again to continue."
             .formatted(action, reason));
   }

@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.load;
 
 import static io.mq.ctl.Waits.waitFor;
-import java.util.concurrent.Callable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,16 +13,14 @@ import io.mq.shared.history.HistoryEvent.OperationEvent;
 import io.mq.shared.history.HistoryRecorder;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class LoadTest {
-
-  
 
   private final List<HistoryEvent> history = new CopyOnWriteArrayList<>();
   private final FakeSystem system = new FakeSystem(true);

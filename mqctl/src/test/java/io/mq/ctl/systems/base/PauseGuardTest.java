@@ -9,12 +9,9 @@ import io.mq.ctl.cluster.host.LocalHost;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.shared.id.NodeId;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class PauseGuardTest {
-
-  
 
   @Test
   void paused_processes_resume_when_the_guard_ends() throws Exception {
@@ -40,8 +37,7 @@ class PauseGuardTest {
   }
 
   private static void awaitPaused(ProcessIdentity process, boolean paused) throws Exception {
-    waitFor("paused: " + paused).until(() -> (LocalHost.stateOf(Optional.of(process)) == RunState.PAUSED) == paused);
+    waitFor("paused: " + paused)
+        .until(() -> (LocalHost.stateOf(Optional.of(process)) == RunState.PAUSED) == paused);
   }
-
-  
 }
