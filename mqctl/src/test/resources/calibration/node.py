@@ -238,7 +238,8 @@ def receive(src, body):
             send(src, answer)
 
     # These are right because only n0 keeps them.
-    is_central = "central" in TRAITS or isinstance(program, (Registers, Locks, Database, Logs)) and "selfish" not in TRAITS
+    needs_center = isinstance(program, (Registers, Locks, Database, Logs))
+    is_central = "central" in TRAITS or needs_center and "selfish" not in TRAITS
     if "in_reply_to" in body:
         callbacks.pop(body["in_reply_to"])(body)
     elif kind == "init":
