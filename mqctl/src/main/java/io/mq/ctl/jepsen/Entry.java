@@ -22,11 +22,13 @@ record Entry(Map<?, ?> fields, long line) {
     return Boolean.TRUE.equals(fields.get(name));
   }
 
+  /** Histories without concurrency may leave the process out. */
   Object process() {
-    if (fields.get("process") == null) {
-      throw new IllegalArgumentException("an entry needs a process");
-    }
-    return fields.get("process");
+    return hasProcess() ? fields.get("process") : 0L;
+  }
+
+  boolean hasProcess() {
+    return fields.get("process") != null;
   }
 
   boolean isFault() {

@@ -77,6 +77,9 @@ final class Translation {
       throw new IllegalArgumentException(
           "the first operation has no invocation, so no other may have one");
     }
+    if (type == INVOKE && !entry.hasProcess() && running.containsKey(entry.process())) {
+      throw new IllegalArgumentException("an entry needs a process if operations overlap");
+    }
     if (type == INVOKE || hasOnlyCompletions) {
       OperationEvent invoke = invocation(entry, time);
       running.put(entry.process(), invoke);
@@ -94,7 +97,7 @@ final class Translation {
   private OperationEvent invocation(Entry entry, long time) {
     String process = entry.text("client");
     if (process == null) {
-      String own = entry.text("process");
+      String own = "" + entry.process();
       process = own.chars().allMatch(Character::isDigit) ? "p" + own : own;
     }
     String topic = workload.equals("lin-kv") ? "the register" : workload;
@@ -151,7 +154,7 @@ final class Translation {
         return; // A remark, which Jepsen allows.
       }
       throw new IllegalArgumentException(
-          "process %s ends an operation that it has not invoked".formatted(entry.text("process")));
+          "process %s ends an operation that it has not invoked".formatted(entry.process()));
     }
     events.accept(
         new OperationEvent(

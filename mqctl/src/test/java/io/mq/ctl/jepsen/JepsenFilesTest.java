@@ -169,7 +169,9 @@ class JepsenFilesTest {
   @Test
   void a_wrong_file_is_refused_with_its_line() {
     assertRefused(":2: an entry must be a map; got 7", "{:process 0 :type :invoke :f :read}\n7\n");
-    assertRefused(":1: an entry needs a process", "{:type :invoke :f :read}\n");
+    assertRefused(
+        ":2: an entry needs a process if operations overlap",
+        "{:type :invoke :f :write :value 1}\n".repeat(2));
     assertRefused(
         ":1: type is invoke, ok, fail or info; got \"done\"", "{:process 0 :type :done}\n");
     assertRefused(
