@@ -103,7 +103,9 @@ class CommandTreeTest {
         model().subcommands().get("fault").getSubcommands().get("add").getCommandSpec();
     assertEquals(
         Stream.concat(
-                Arrays.stream(Effect.Type.values()).map(Effect.Type::toString),
+                Arrays.stream(Effect.Type.values())
+                    .flatMap(
+                        type -> Stream.concat(Stream.of(type.toString()), type.aliases().stream())),
                 Stream.of("truncate"))
             .toList(),
         List.copyOf(add.subcommands().keySet()));

@@ -257,16 +257,29 @@ class RepairTest {
         "all nodes have a snapshot");
   }
 
+  /** A node that was damaged a moment ago may still hand over, and then has to lead again. */
   private void takeAllFrom(NodeId node) throws Exception {
+    makeLeader(node);
+    for (int taken = 0; taken < 150; ) {
+      Answer answer = cluster.node(node).execute(new Command.Get("t", 1)).get();
+      if (answer instanceof Answer.Done(Result.Messages messages)) {
+        assertEquals("m-" + taken++ + "-", messages.messages().getFirst().body().text());
+      } else {
+        assertTrue(
+            answer instanceof Answer.Failed failed && failed.code() == ErrorCode.NOT_LEADER,
+            answer.toString());
+        makeLeader(node);
+      }
+    }
+  }
+
+  private void makeLeader(NodeId node) {
     cluster.await(
         () -> {
           cluster.awaitLeader().transfer(Optional.of(node)).join();
           return cluster.awaitLeader() == cluster.node(node);
         },
         node + " leads");
-    for (int i = 0; i < 150; i++) {
-      assertEquals("m-" + i + "-", get());
-    }
   }
 
   private boolean isIntact(NodeId node) {
