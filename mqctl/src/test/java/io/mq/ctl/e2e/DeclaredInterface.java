@@ -140,7 +140,7 @@ final class DeclaredInterface implements AutoCloseable {
     for (Object error : type("node.sqs.SqsError").getEnumConstants()) {
       entries.add("error SQS " + call(error, "type") + " " + call(error, "code"));
     }
-    for (Object code : type("ctl.cli.ExitCode").getEnumConstants()) {
+    for (Object code : type("ctl.cli.base.ExitCode").getEnumConstants()) {
       entries.add("exit " + call(code, "status") + " " + code);
     }
     for (Field header : type("shared.wire.Headers").getFields()) {
@@ -160,15 +160,15 @@ final class DeclaredInterface implements AutoCloseable {
 
   /** Lists the fields of the files and requests that users write. */
   void addInputFields() throws ReflectiveOperationException {
-    names("cluster file", "shared.config.ClusterFileReader", "FIELDS");
-    names("cluster file nodes", "shared.config.ClusterFileReader", "FIELDS_OF_NODE");
+    names("cluster file", "ctl.config.ClusterFileReader", "FIELDS");
+    names("cluster file nodes", "ctl.config.ClusterFileReader", "FIELDS_OF_NODE");
     for (String part : List.of("Timing", "Snapshots", "Limits")) {
       for (RecordComponent field : type("shared.config.Node" + part).getRecordComponents()) {
         entries.add("input " + part.toLowerCase(Locale.ROOT) + ": " + field.getName());
       }
     }
-    names("schedule", "ctl.chaos.ScheduleFile", "KNOWN");
-    names("schedule faults", "ctl.chaos.ScheduleFile", "KNOWN_OF_FAULT");
+    names("schedule", "ctl.chaos.schedule.ScheduleFile", "KNOWN");
+    names("schedule faults", "ctl.chaos.schedule.ScheduleFile", "KNOWN_OF_FAULT");
     names("node configuration", "shared.config.NodeConfigReader", "FIELDS");
     names("node configuration addresses", "shared.config.NodeConfigReader", "ADDRESS_FIELDS");
     List<String> kinds = new ArrayList<>(Systems.faults());
