@@ -103,11 +103,10 @@ final class Launch {
       process.destroyForcibly();
       started.completeExceptionally(e);
     }
-    process.reap();
+    process.reap(onEnd);
     if (guard != null) {
       guard.destroyForcibly();
     }
-    onEnd.run();
   }
 
   private void spawn(Architecture architecture, boolean withNames) {

@@ -41,6 +41,7 @@ final class SpawnedProcess extends Process {
   private final ProcessBuilder builder;
   private final List<Integer> pipeEnds = new ArrayList<>();
   private final CountDownLatch ended = new CountDownLatch(1);
+  private final CountDownLatch noted = new CountDownLatch(1);
   private OutputStream input = OutputStream.nullOutputStream();
   private final InputStream[] outputs = {
     InputStream.nullInputStream(), InputStream.nullInputStream()
@@ -135,8 +136,22 @@ final class SpawnedProcess extends Process {
         .address();
   }
 
-  /** Waits for the end of the process and collects its exit value. Call it once. */
-  void reap() {
+  /**
+   * Waits for the end of the process and collects its exit value. Call it once.
+   *
+   * @param onEnd runs before {@link #waitFor} returns, so that the supervisor sees the files as the
+   *     program left them, and not as a caller has edited them afterwards
+   */
+  void reap(Runnable onEnd) {
+    try {
+      collectExitValue();
+      onEnd.run();
+    } finally {
+      noted.countDown();
+    }
+  }
+
+  private void collectExitValue() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment status = arena.allocate(JAVA_INT);
       int result;
@@ -183,13 +198,13 @@ final class SpawnedProcess extends Process {
 
   @Override
   public int waitFor() throws InterruptedException {
-    ended.await();
+    noted.await();
     return exitValue;
   }
 
   @Override
   public boolean waitFor(long timeout, TimeUnit unit) throws InterruptedException {
-    return ended.await(timeout, unit);
+    return noted.await(timeout, unit);
   }
 
   @Override
