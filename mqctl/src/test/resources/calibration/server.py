@@ -43,7 +43,8 @@ def answer(body):
         return execute(body)
     try:
         if getattr(local, "n1", None) is None:
-            local.n1 = socket.create_connection(N1_ADDRESS.split(":"), timeout=2)
+            # Shorter than the clients' timeout, or they would never see what takes-over answers.
+            local.n1 = socket.create_connection(N1_ADDRESS.split(":"), timeout=1)
         local.n1.sendall(json.dumps(body).encode() + b"\n")
         return json.loads(local.n1.makefile().readline())
     except (OSError, ValueError):

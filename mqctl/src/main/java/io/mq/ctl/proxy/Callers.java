@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * closes its output. So any mark counts, on the process or on an ancestor:
  *
  * <ul>
- *   <li>the variable {@code MQ_CLIENT} or {@code MQ_NODE};
+ *   <li>the variable {@code MQ_CLIENT} or {@code MQ_NODE_URL};
  *   <li>being in the session that mqctl started for a node;
  *   <li>a working directory or an open file in a node's folder, such as its log.
  * </ul>
@@ -52,6 +52,7 @@ final class Callers {
   record Bypass(NodeId from, NodeId to, int port) {}
 
   private final Map<NodeId, Path> folders = new TreeMap<>();
+  private final List<ProxyConfig.Node> nodes;
 
   private record Lookup(int port, int to, CompletableFuture<Identity> result) {}
 
@@ -72,6 +73,7 @@ final class Callers {
           new ThreadPoolExecutor.DiscardPolicy());
 
   Callers(List<ProxyConfig.Node> nodes) {
+    this.nodes = List.copyOf(nodes);
     nodes.stream()
         .filter(node -> node.folder() != null)
         .forEach(node -> folders.put(node.id(), Path.of(node.folder())));
@@ -242,10 +244,11 @@ final class Callers {
       if (variables.stream().anyMatch(each -> each.startsWith(ProxyConfig.CLIENT_VARIABLE + "="))) {
         return Optional.of(new Identity.Client());
       }
-      return folders.keySet().stream()
-          .filter(node -> variables.contains(ProxyConfig.NODE_VARIABLE + "=" + node))
+      return nodes.stream()
+          .filter(
+              node -> variables.contains(ProxyConfig.NODE_URL_VARIABLE + "=" + node.clientUrl()))
           .findFirst()
-          .map(Identity.Node::new);
+          .map(node -> new Identity.Node(node.id()));
     }
 
     /** A process with files of several nodes, such as mqctl, belongs to none. */

@@ -22,8 +22,14 @@ public record ProxyConfig(
     List<String> client,
     String noNetworkFaults) {
 
-  /** The environment variable that names a node, by which proxies recognize its connections. */
+  /** The environment variable that names a node. */
   public static final String NODE_VARIABLE = "MQ_NODE";
+
+  /**
+   * The environment variable by which proxies recognize a node's connections. Its name would not
+   * do, because other clusters on the machine have an n1, too.
+   */
+  public static final String NODE_URL_VARIABLE = "MQ_NODE_URL";
 
   /** The environment variable that marks a process as a client, which no network fault affects. */
   public static final String CLIENT_VARIABLE = "MQ_CLIENT";

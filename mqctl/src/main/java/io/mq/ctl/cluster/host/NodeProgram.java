@@ -242,6 +242,7 @@ public interface NodeProgram {
       Map<String, String> variables = new LinkedHashMap<>(program.env());
       if (program.system().isPresent()) {
         variables.put(ProxyConfig.NODE_VARIABLE, node.id().toString());
+        variables.put(ProxyConfig.NODE_URL_VARIABLE, node.clientUrl());
       }
       return variables;
     }

@@ -1,0 +1,68 @@
+package io.mq.ctl.proxy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+@EnabledOnOs(OS.LINUX)
+class CallersTest {
+
+  private static final NodeId N1 = new NodeId(1);
+  private static final NodeId N2 = new NodeId(2);
+
+  private final List<Process> processes = new ArrayList<>();
+
+  @TempDir private Path folder;
+
+  @AfterEach
+  void stop() {
+    processes.forEach(Process::destroyForcibly);
+  }
+
+  @Test
+  void a_connection_around_the_proxies_counts_only_for_its_own_cluster() throws IOException {
+    Process server =
+        start(
+            N1,
+            "s = socket.create_server(('127.0.0.1', 0)); print(s.getsockname()[1]);"
+                + " c = s.accept(); print('accepted')");
+    int port = Integer.parseInt(server.inputReader().readLine());
+    start(N2, "c = socket.create_connection(('127.0.0.1', " + port + "))");
+    assertEquals("accepted", server.inputReader().readLine());
+
+    assertEquals(List.of(new Callers.Bypass(N2, N1, port)), callers("ours").bypasses());
+    assertEquals(List.of(), callers("theirs").bypasses());
+  }
+
+  private Process start(NodeId node, String code) throws IOException {
+    String python = RequiredProgram.find("python3").toString();
+    ProcessBuilder builder =
+        new ProcessBuilder(python, "-u", "-c", "import socket; " + code + "; input()");
+    builder.environment().put(ProxyConfig.NODE_VARIABLE, node.toString());
+    builder.environment().put(ProxyConfig.NODE_URL_VARIABLE, url("ours", node));
+    processes.add(builder.start());
+    return processes.getLast();
+  }
+
+  private Callers callers(String cluster) {
+    return new Callers(List.of(node(cluster, N1), node(cluster, N2)));
+  }
+
+  private ProxyConfig.Node node(String cluster, NodeId id) {
+    return new ProxyConfig.Node(id, url(cluster, id), folder.resolve(cluster + id).toString());
+  }
+
+  private static String url(String cluster, NodeId node) {
+    return "http://" + node + "." + cluster + ".localhost";
+  }
+}
