@@ -29,8 +29,8 @@ class ExampleIsolationIT {
   static List<String> systems() throws IOException {
     List<String> names = new ArrayList<>();
     try (Stream<Path> examples = Files.list(EXAMPLES)) {
-      for (Path example : examples.sorted().toList()) {
-        // Kafka's isolated leader shows itself in the track record, by losing messages.
+      for (Path example : examples.filter(Files::isDirectory).sorted().toList()) {
+        // The probe cannot ask Kafka what a node hears.
         if (!example.endsWith("kafka")
             && !Files.readString(example.resolve("cluster.yaml")).contains("no_network_faults:")) {
           names.add(example.getFileName().toString());
