@@ -29,7 +29,7 @@ import java.util.random.RandomGenerator;
 /** The disks of nodes that run another program: power losses, and damage to their files. */
 public final class ProgramDisks {
 
-  /** Marks a node whose files were damaged. Nobody can tell whether it has repaired them. */
+  /** Marks a node whose files were damaged. Whether it has repaired them is unknown. */
   private static final String DAMAGED = "damaged";
 
   private final Cluster cluster;

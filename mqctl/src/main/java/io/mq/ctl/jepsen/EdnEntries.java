@@ -32,7 +32,7 @@ final class EdnEntries implements Entries {
       text.read();
       end = Parseable.END_OF_INPUT;
       if (text.skipBlanks() != end) {
-        throw new IllegalArgumentException("the history has ended, but the file goes on");
+        throw new IllegalArgumentException("the history has ended, but the file has more text");
       }
       return Optional.empty();
     }

@@ -71,7 +71,7 @@ final class PageCache {
    * Creates an empty cache.
    *
    * @param folder a real path
-   * @param unmodelled is told of changes that a power loss should drop but cannot
+   * @param unmodelled receives the changes that a power loss should drop but cannot
    */
   PageCache(Path folder, Consumer<String> unmodelled) {
     this.folder = folder;

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     footer = {"", "Exit codes: 0 converted or nothing to do, 1 failed, 2 wrong usage."})
 public final class ConvertCommand implements Callable<Integer> {
 
-  /** A conversion goes on when the mqctl that started it is killed, and may be about to end. */
+  /** A conversion continues when the mqctl that started it is killed, and may be about to end. */
   private static final long LOCK_WAIT_SECONDS = 10;
 
   private static final long POLL_MILLIS = 100;

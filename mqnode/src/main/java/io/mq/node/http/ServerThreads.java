@@ -40,7 +40,7 @@ final class ServerThreads extends QueuedThreadPool {
 
   @Override
   public void execute(Runnable task) {
-    // After a response, an HTTP connection goes on to read the next request, which does not block.
+    // After a response, an HTTP connection reads the next request, which does not block.
     if (task instanceof ConnectionMetaData) {
       onSelector(task);
     } else {

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a client sends, the answer is a result or a refusal, and the node goes on serving. */
+/** Whatever a client sends, the answer is a result or a refusal, and the node keeps serving. */
 final class ParsersTest {
 
   private static final String FORM = "application/x-www-form-urlencoded";

@@ -76,7 +76,7 @@ public record RunFolder(Path path) {
 
   /**
    * Writes a file of results. A symbolic link in its place is replaced and not followed, because
-   * the folder may have come from somebody else.
+   * the folder may have come from another user.
    */
   public static void write(Path file, CharSequence text) throws IOException {
     if (Files.isSymbolicLink(file)) {

@@ -10,7 +10,7 @@ import io.mq.shared.check.Violation;
 
 /** What can be wrong with a history, the worst first. */
 enum Anomaly {
-  GARBAGE_READ("GARBAGE_READ", "a read returned a value that nobody wrote", READ_UNCOMMITTED),
+  GARBAGE_READ("GARBAGE_READ", "a read returned a value that was never written", READ_UNCOMMITTED),
   DUPLICATE_APPEND("DUPLICATE_APPEND", "an append took effect twice", READ_UNCOMMITTED),
   G0("G0", "transactions overwrote each other (dirty write)", READ_UNCOMMITTED),
   G1A("G1a", "a read returned a write that was rolled back (aborted read)", READ_COMMITTED),

@@ -284,7 +284,7 @@ final class LogChecker {
             past.getValue().witness());
       } else if (isUnseen) {
         findings.undecided(
-            "%s was not polled as far as offset %d, so losses remain unseen"
+            "%s was not polled up to offset %d, so losses remain unseen"
                 .formatted(name, send.offset()));
       }
     }
@@ -306,8 +306,8 @@ final class LogChecker {
   }
 
   /**
-   * A consumer that starts at the listed offset must not skip a message that nobody has committed.
-   * So a system may list the last committed offset, or the one after it.
+   * A consumer that starts at the listed offset must not skip an uncommitted message. So a system
+   * may list the last committed offset, or the one after it.
    */
   private void checkCommitsAhead() {
     NavigableMap<Long, Long> highestByCall = new TreeMap<>();

@@ -85,7 +85,8 @@ final class ExhaustiveTwin {
       case READ_UNCOMMITTED -> true;
       case READ_COMMITTED -> readsCommitted(before, next);
       case SNAPSHOT_ISOLATION -> {
-        // The snapshot may be old, as long as nobody has since written a key that this one writes.
+        // The snapshot may be old, as long as no other transaction has since written a key that
+        // this one writes.
         for (int size = before.size(); ; size--) {
           if (readsSnapshot(before.subList(0, size), next)) {
             yield true;

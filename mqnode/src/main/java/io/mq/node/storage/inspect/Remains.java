@@ -28,7 +28,7 @@ import java.util.TreeMap;
 
 /**
  * Whatever can still be read in a data directory, including files that were set aside. Unlike
- * {@link SegmentedLog#open}, it goes on after damage, needs no file to be present, and changes
+ * {@link SegmentedLog#open}, it continues after damage, needs no file to be present, and changes
  * nothing. {@link LogInspector} tells whether something is missing.
  */
 public final class Remains {
