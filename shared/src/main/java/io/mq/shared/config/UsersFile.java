@@ -1,0 +1,240 @@
+package io.mq.shared.config;
+
+import io.mq.shared.json.Json;
+import io.mq.shared.json.Yaml;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reads and writes the file of users, as in {@code docs/security.md}.
+ *
+ * <p>Errors end up in logs, and any value in a broken file may be a misplaced secret. So unlike
+ * those of other files, they name the line but never quote a value. Unknown fields are errors,
+ * because a mistyped one would silently change who may do what.
+ */
+public final class UsersFile {
+
+  /** What {@link #isName} accepts. */
+  public static final String NAME_RULE =
+      "1 to 64 letters, digits and . _ @ -, beginning with a letter or digit";
+
+  /** What {@link #isSecret} accepts. */
+  public static final String SECRET_RULE = "16 to 256 visible ASCII characters";
+
+  /** What {@link #prefix} accepts. */
+  public static final String PREFIX_RULE =
+      "the beginning of topic names, of 1 to 249 bytes, or \"*\" for all topics";
+
+  private static final int MAX_USERS = 10_000;
+  private static final int MAX_PREFIX_BYTES = 249;
+  private static final int NEW_SECRET_BYTES = 24;
+  private static final String SECRET = "secret";
+  private static final String PREVIOUS_SECRET = "previous_secret";
+  private static final List<String> FIELDS =
+      Stream.concat(
+              Stream.of("name", SECRET, PREVIOUS_SECRET),
+              Stream.of(Right.values()).map(Right::word))
+          .toList();
+
+  /** The errors of the parser that quote nothing, and the line of all others. */
+  private static final Pattern SAFE_PART =
+      Pattern.compile(
+          "line [0-9]+(: the file (?:is empty|exceeds|has more).*| has a (?:tab|no-break).*)?");
+
+  private UsersFile() {}
+
+  /** Returns true if a user may have this name. */
+  public static boolean isName(String name) {
+    return name.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
+  }
+
+  /** Returns true if a user may have this secret. */
+  public static boolean isSecret(String secret) {
+    return secret.matches("[!-~]{16,256}");
+  }
+
+  /** Returns a random secret. */
+  public static String newSecret() {
+    byte[] bytes = new byte[NEW_SECRET_BYTES];
+    new SecureRandom().nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
+  }
+
+  /**
+   * Returns the prefix that a text stands for, if it is valid. A star at its end is optional. An
+   * empty text is invalid, so that an unset variable in a script grants nothing.
+   */
+  public static Optional<String> prefix(String text) {
+    String prefix = text.endsWith("*") ? text.substring(0, text.length() - 1) : text;
+    return text.isEmpty()
+            || prefix.getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX_BYTES
+            || prefix.chars().anyMatch(Character::isISOControl)
+        ? Optional.empty()
+        : Optional.of(prefix);
+  }
+
+  /** Returns the text that {@link #prefix} reads as this prefix. */
+  public static String spell(String prefix) {
+    return prefix.isEmpty() || prefix.endsWith("*") ? prefix + "*" : prefix;
+  }
+
+  /** Reads the users of a file. */
+  public static List<User> read(Path file) throws ConfigException {
+    return parse(file, text(file));
+  }
+
+  /** Returns the text of a file. */
+  public static String text(Path file) throws ConfigException {
+    try {
+      return ConfigValue.read(file);
+    } catch (NoSuchFileException e) {
+      throw new ConfigException("users file " + file + " does not exist");
+    } catch (IOException e) {
+      String reason = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
+      throw new ConfigException("cannot read users file " + file + ": " + reason);
+    } catch (ConfigException e) {
+      throw new ConfigException("users file " + file + ", " + e.getMessage());
+    }
+  }
+
+  /** Parses the text of a file, which errors name. */
+  public static List<User> parse(Path file, String text) throws ConfigException {
+    try {
+      return users(document(text));
+    } catch (ConfigException e) {
+      throw new ConfigException("users file " + file + ", " + e.getMessage());
+    }
+  }
+
+  private static ConfigValue document(String text) throws ConfigException {
+    // JSON is YAML, except for the tabs that may indent it.
+    boolean isJson = text.stripLeading().matches("(?s)\\{\\s*\".*");
+    try {
+      return ConfigValue.parse(text, isJson, "write users: [] for no users");
+    } catch (ConfigException e) {
+      Matcher safe = SAFE_PART.matcher(e.getMessage());
+      boolean hasLine = safe.lookingAt();
+      throw new ConfigException(
+          hasLine && safe.group(1) != null
+              ? safe.group()
+              : (hasLine ? safe.group() : "line 1")
+                  + ": expected valid "
+                  + (isJson ? "JSON" : "YAML")
+                  + " with the field users, no field twice, and quotes around \"*\"");
+    }
+  }
+
+  private static List<User> users(ConfigValue root) throws ConfigException {
+    requireFields(root, List.of("users"));
+    ConfigValue list = root.field("users").orElse(root);
+    if (!(list.value() instanceof List<?> all) || all.size() > MAX_USERS) {
+      throw error(list, "users must be a list of at most " + MAX_USERS + " users, or []");
+    }
+    List<User> users = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    Map<String, Integer> secretLines = new HashMap<>();
+    for (ConfigValue entry : list.elements()) {
+      User user = user(entry);
+      if (!names.add(user.name())) {
+        throw error(entry, "an earlier user has the same name");
+      }
+      for (String secret : user.secrets()) {
+        Integer line = secretLines.put(secret, entry.line());
+        if (line != null) {
+          throw error(entry, "the user in line " + line + " has the same secret; choose another");
+        }
+      }
+      users.add(user);
+    }
+    return List.copyOf(users);
+  }
+
+  private static User user(ConfigValue entry) throws ConfigException {
+    requireFields(entry, FIELDS);
+    ConfigValue name = entry.field("name").orElse(entry);
+    if (!isName(name.written())) {
+      throw error(name, "a user needs a name of " + NAME_RULE);
+    }
+    Map<Right, List<String>> prefixes = new EnumMap<>(Right.class);
+    for (Right right : Right.values()) {
+      Optional<ConfigValue> field = entry.field(right.word());
+      if (field.isPresent()) {
+        prefixes.put(right, prefixes(right, field.get()));
+      }
+    }
+    return new User(
+        name.written(), secret(entry, SECRET), secret(entry, PREVIOUS_SECRET), prefixes);
+  }
+
+  private static Optional<String> secret(ConfigValue user, String field) throws ConfigException {
+    Optional<ConfigValue> secret = user.field(field);
+    if (secret.isPresent() && !isSecret(secret.get().written())) {
+      throw error(secret.get(), field + " must have " + SECRET_RULE);
+    }
+    return secret.map(ConfigValue::written);
+  }
+
+  private static List<String> prefixes(Right right, ConfigValue field) throws ConfigException {
+    List<String> prefixes = new ArrayList<>();
+    for (ConfigValue each : field.value() instanceof List ? field.elements() : List.of(field)) {
+      prefixes.add(
+          prefix(each.value() == null ? "" : each.written())
+              .orElseThrow(
+                  () -> error(each, "each entry of " + right.word() + " must be " + PREFIX_RULE)));
+    }
+    return prefixes;
+  }
+
+  private static void requireFields(ConfigValue object, List<String> known) throws ConfigException {
+    String expected = "expected " + String.join(", ", known);
+    if (!(object.value() instanceof Map)) {
+      throw error(object, expected);
+    }
+    for (Map.Entry<String, ConfigValue> field : object.fields().entrySet()) {
+      if (!known.contains(field.getKey())) {
+        // Too short for a secret.
+        String name = field.getKey().matches("[A-Za-z_-]{1,15}") ? " " + field.getKey() : "";
+        throw error(field.getValue(), "unknown field" + name + "; " + expected);
+      }
+    }
+  }
+
+  private static ConfigException error(ConfigValue at, String message) {
+    return new ConfigException("line " + at.line() + ": " + message);
+  }
+
+  /** Returns the text of a file with these users. */
+  public static String write(List<User> users) {
+    return Yaml.write(Map.of("users", users.stream().map(UsersFile::fields).toList()));
+  }
+
+  private static Map<String, Object> fields(User user) {
+    Map<String, Object> fields = Json.object("name", user.name());
+    user.secret().ifPresent(secret -> fields.put(SECRET, secret));
+    user.previousSecret().ifPresent(secret -> fields.put(PREVIOUS_SECRET, secret));
+    user.prefixes()
+        .forEach(
+            (right, prefixes) -> {
+              if (!prefixes.isEmpty()) {
+                fields.put(right.word(), prefixes.stream().map(UsersFile::spell).toList());
+              }
+            });
+    return fields;
+  }
+}

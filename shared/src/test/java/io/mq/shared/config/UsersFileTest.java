@@ -1,0 +1,105 @@
+package io.mq.shared.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The file of users. */
+final class UsersFileTest {
+
+  private static final String SECRET = "hunter2hunter2hunter2";
+
+  private static List<User> parse(String text) throws ConfigException {
+    return UsersFile.parse(Path.of("users.yaml"), text);
+  }
+
+  @Test
+  void rights_apply_to_prefixes_and_do_not_imply_each_other() throws Exception {
+    User user =
+        parse("users: [{name: shop, produce: orders, manage: [tmp-*, 2024], monitor: ['*']}]")
+            .getFirst();
+
+    assertTrue(user.has(Right.PRODUCE, "orders") && user.has(Right.PRODUCE, "orders-eu"));
+    assertFalse(user.has(Right.PRODUCE, "order") || user.has(Right.PRODUCE, "Orders"));
+    assertTrue(user.has(Right.MANAGE, "tmp-1") && user.has(Right.MANAGE, "2024-12"));
+    assertFalse(user.has(Right.CONSUME, "tmp-1") || user.has(Right.PRODUCE, "tmp-1"));
+    assertTrue(user.sees("anything"));
+  }
+
+  @Test
+  void json_may_be_indented_with_tabs() throws Exception {
+    assertEquals("[a]", parse("{\n\t\"users\": [\n\t\t{\"name\": \"a\"}\n\t]\n}").toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "*", "a*", "null", "~", "no", "007", "1e5", "#a", "a: b", "'", "\"", "&a", "- a", " a ",
+        "ü", "!a", "%", "@", "`", "|", "\\"
+      })
+  void what_is_written_is_read_again(String text) throws Exception {
+    String secret = text.replaceAll("[^!-~]", "") + "0123456789012345";
+    List<User> users =
+        List.of(
+            new User(
+                "123",
+                Optional.of(secret),
+                Optional.of("1e345678901234567890"),
+                Map.of(Right.CONSUME, List.of(text, ""))));
+
+    assertEquals(users, parse(UsersFile.write(users)));
+  }
+
+  @Test
+  void a_file_may_have_no_users() throws Exception {
+    assertEquals(List.of(), parse(UsersFile.write(List.of())));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "``                                                  | the file is empty",
+        "SECRET                                              | with the field users",
+        "users:                                              | users must be a list",
+        "users: SECRET                                       | users must be a list",
+        "users: [SECRET]                                     | expected name, secret",
+        "users: [{secret: SECRET}]                           | needs a name",
+        "users: [{name: 'a SECRET'}]                         | needs a name",
+        "users: [{name: a, SECRET: b}]                       | unknown field;",
+        "users: [{name: a, secret:SECRET}]                   | line 1",
+        "users: [{name: a, consumer: b}]                     | unknown field consumer",
+        "users: [{name: a, secret: short}]                   | 16 to 256",
+        "users: [{name: a, secret: 'SECRET b'}]              | 16 to 256",
+        "users: [{name: a, secret: [SECRET]}]                | 16 to 256",
+        "users: [{name: a, secret: *SECRET}]                 | valid YAML",
+        "users: [{name: a, secret: \"SECRET}]                | valid YAML",
+        "users: [{name: a, SECRET: 1, SECRET: 2}]            | no field twice",
+        "{\"users\": [{\"secret\": SECRET}]}                 | valid JSON",
+        "users: [{name: a, produce: [*]}]                    | quotes around",
+        "users: [{name: a, produce: ['']}]                   | each entry of produce",
+        "users: [{name: a, produce: [null]}]                 | each entry of produce",
+        "users: [{name: a}, {name: a}]                       | the same name",
+        "users: [{name: a, secret: SECRET}, {name: b, previous_secret: SECRET}] | the same secret"
+      })
+  void an_error_says_what_is_wrong_but_quotes_no_secret(String text, String expected) {
+    String message =
+        assertThrows(ConfigException.class, () -> parse(text.replace("SECRET", SECRET)))
+            .getMessage();
+
+    assertTrue(message.startsWith("users file users.yaml, line 1"), message);
+    assertTrue(message.contains(expected), message);
+    assertFalse(message.contains("hunter2"), message);
+  }
+}
