@@ -130,6 +130,19 @@ class TidyTest {
   }
 
   @Test
+  void only_hosts_proxies_and_supervisors_ask_the_system_about_processes() {
+    Pattern asks = Pattern.compile("ProcessHandle(\\.(of|all)|::)|\\.(descendants|toHandle)\\(");
+    List<String> wrong = new ArrayList<>();
+    for (Source source : sources) {
+      if (source.isMain()
+          && !source.packageName().matches("io\\.mq\\.ctl\\.(cluster\\.host|proxy|power)")) {
+        collect(source, asks, "ask the Host, or use a ChildProcess", wrong);
+      }
+    }
+    assertNone(wrong);
+  }
+
+  @Test
   void no_file_and_no_method_is_too_long() {
     List<String> wrong = new ArrayList<>();
     for (Source source : sources) {

@@ -64,7 +64,8 @@ public final class Cluster {
             () -> ClusterException.failed("cluster " + folder.name() + " no longer exists."));
   }
 
-  Host host() {
+  /** Returns where the nodes run. */
+  public Host host() {
     return Host.of(state());
   }
 

@@ -1,13 +1,13 @@
 package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.host.Host;
-import io.mq.ctl.cluster.host.LocalHost;
 import io.mq.ctl.cluster.host.Needs;
 import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.DataFolder;
+import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.ClusterFile;
@@ -119,10 +119,7 @@ public final class Clusters {
                   + "another --name, or run mqctl cluster down --purge first.")
               .formatted(name));
     }
-    if (backup
-        && file.isPresent()
-        && (file.get().program().isPresent()
-            || file.get().nodes().stream().anyMatch(node -> node.initial().isPresent()))) {
+    if (backup && file.filter(settings -> !canRestore(settings)).isPresent()) {
       throw ClusterException.usage(
           "--from cannot be combined with a file that sets command or the log of a node.");
     }
@@ -137,8 +134,15 @@ public final class Clusters {
     }
   }
 
+  private static boolean canRestore(ClusterFile file) {
+    return switch (NodeKind.of(file.program())) {
+      case NodeKind.Mqnode _ -> file.nodes().stream().allMatch(node -> node.initial().isEmpty());
+      case NodeKind.Other _ -> false;
+    };
+  }
+
   private static void requireNoLeftovers(ClusterFolder folder) {
-    List<ProcessIdentity> running = LocalHost.leftovers(folder);
+    List<ProcessIdentity> running = Host.local().leftovers(folder);
     if (!running.isEmpty()) {
       throw ClusterException.failed(
           "%s has no cluster.json, but its processes are still running; stop them first: %s."

@@ -3,6 +3,7 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.host.FreePorts;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.ClusterFile;
@@ -81,8 +82,11 @@ public final class NewCluster {
 
   /** Returns whether all nodes are mqnodes at one address. */
   private static boolean sharesPort(ClusterFile file) {
-    return file.program().isEmpty()
-        && file.nodes().stream().map(ClusterFile.Node::ip).distinct().count() == 1;
+    return switch (NodeKind.of(file.program())) {
+      case NodeKind.Mqnode _ ->
+          file.nodes().stream().map(ClusterFile.Node::ip).distinct().count() == 1;
+      case NodeKind.Other _ -> false;
+    };
   }
 
   private static List<NodeRecord> nodes(

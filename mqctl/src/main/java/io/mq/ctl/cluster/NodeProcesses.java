@@ -2,7 +2,6 @@ package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
-import io.mq.ctl.cluster.host.FreePorts;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.Host.Signal;
@@ -146,8 +145,7 @@ public final class NodeProcesses {
     if (!host.isAlive(node)) {
       throw ClusterException.failed(node.id() + " exited during startup." + output(node.id()));
     }
-    if (node.proxiedAdminUrl().isEmpty()
-        && !FreePorts.isListening(node.ip(), node.internalPort())) {
+    if (node.servesAdminApi() && !host.mayListen(node, node.internalPort())) {
       return false; // Cheaper than a failing request while nodes need the CPU to start.
     }
     try {

@@ -2,6 +2,7 @@ package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
@@ -25,6 +26,13 @@ public final class OldData {
 
   private OldData() {}
 
+  private static boolean mayHaveOldData(ClusterState state) {
+    return switch (state.kind()) {
+      case NodeKind.Mqnode _ -> true;
+      case NodeKind.Other _ -> false;
+    };
+  }
+
   /** Returns true if any of the nodes is down and has data of that release. */
   private static boolean isIn(Cluster cluster, List<NodeRecord> nodes) {
     return nodes.stream()
@@ -41,7 +49,7 @@ public final class OldData {
    */
   static void convertFor(Cluster cluster, List<NodeRecord> nodes, Progress progress) {
     ClusterState state = cluster.state();
-    if (state.program().isPresent() || !isIn(cluster, nodes)) {
+    if (!mayHaveOldData(state) || !isIn(cluster, nodes)) {
       return;
     }
     MqnodeCommands mqnode = new MqnodeCommands(cluster);
@@ -69,7 +77,7 @@ public final class OldData {
   /** Deletes the files that a conversion has kept. Call this once the cluster serves. */
   static void deleteKeptFiles(Cluster cluster, Progress progress) {
     ClusterState state = cluster.state();
-    for (NodeId node : state.program().isPresent() ? List.<NodeId>of() : state.nodeIds()) {
+    for (NodeId node : mayHaveOldData(state) ? state.nodeIds() : List.<NodeId>of()) {
       Path data = cluster.folder().dataFolder(node);
       Path old = data.resolve(DataLayout.OLD_FILES);
       Path marker = data.resolve(DataLayout.CONVERTED);

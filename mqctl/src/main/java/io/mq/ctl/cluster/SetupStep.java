@@ -1,7 +1,8 @@
 package io.mq.ctl.cluster;
 
-import io.mq.ctl.cluster.host.FreePorts;
+import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -47,7 +48,7 @@ final class SetupStep {
       if (!Threads.await(
           POLL_MILLIS,
           timeoutMillis,
-          () -> !Host.of(state).isAlive(node) || FreePorts.isListening(node.ip(), node.port()))) {
+          () -> !Host.of(state).isAlive(node) || Host.of(state).mayListen(node, node.port()))) {
         throw ClusterException.unreachable(
             "setup cannot run: %s did not listen on {port}, %s, within %s ms.%s"
                 .formatted(node.id(), node.port(), timeoutMillis, tail(cluster.log(node.id()))));
@@ -102,8 +103,7 @@ final class SetupStep {
       Thread.currentThread().interrupt();
       throw ClusterException.failed("interrupted while the setup command ran.");
     } finally {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
+      ChildProcess.of(process).ifPresent(running -> running.signal(Signal.KILL));
     }
   }
 

@@ -1,9 +1,7 @@
 package io.mq.ctl.cluster;
 
-import io.mq.ctl.cluster.host.FreePorts;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
-import io.mq.ctl.cluster.host.LocalHost;
 import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -173,12 +171,12 @@ public record UpPlan(
       return variables;
     }
 
-    private static Optional<ClusterException> portInUse(NodeRecord node) {
+    private Optional<ClusterException> portInUse(NodeRecord node) {
       return Stream.of(node.chosenPort(), node.chosenInternalPort())
           .flatMap(Optional::stream)
-          .filter(port -> !FreePorts.isFree(node.ip(), port))
+          .flatMap(port -> Host.of(state).busyPort(node.ip(), port).stream())
           .findFirst()
-          .map(port -> LocalHost.portInUse(node.id(), port));
+          .map(busy -> busy.error(node.id()));
     }
   }
 }

@@ -1,11 +1,8 @@
 package io.mq.ctl.doctor;
 
 import io.mq.ctl.cluster.StateHome;
-import io.mq.ctl.cluster.host.FreePorts;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
-import io.mq.ctl.cluster.host.LocalHost;
-import io.mq.ctl.cluster.host.PortOwners;
 import io.mq.ctl.cluster.host.PortOwners.Owner;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -104,12 +101,15 @@ final class ClusterChecks {
 
   static List<CheckResult> pinnedPorts(List<ClusterState> clusters) {
     List<Pinned> pinned = new ArrayList<>();
-    clusters.forEach(cluster -> addPinned(cluster, pinned));
-    List<CheckResult> failures =
-        pinned.stream()
-            .filter(port -> !FreePorts.isFree(port.ip(), port.port()))
-            .map(port -> portInUse(port, PortOwners.find(port.port())))
-            .toList();
+    List<CheckResult> failures = new ArrayList<>();
+    for (ClusterState cluster : clusters) {
+      for (Pinned port : pinned(cluster)) {
+        pinned.add(port);
+        Host.of(cluster)
+            .busyPort(port.ip(), port.port())
+            .ifPresent(busy -> failures.add(portInUse(port, busy.owner())));
+      }
+    }
     return CheckResult.orOk(
         failures,
         "pinned ports",
@@ -118,7 +118,8 @@ final class ClusterChecks {
             : "the ports of nodes that are down are free (" + pinned.size() + ")");
   }
 
-  private static void addPinned(ClusterState cluster, List<Pinned> pinned) {
+  private static List<Pinned> pinned(ClusterState cluster) {
+    List<Pinned> pinned = new ArrayList<>();
     for (NodeRecord node : cluster.nodes()) {
       if (!Host.of(cluster).isAlive(node)) {
         String part = node.id().toString();
@@ -138,6 +139,7 @@ final class ClusterChecks {
                 pinned.add(new Pinned(cluster.name(), "the proxies", ip, proxy.port()));
               }
             });
+    return pinned;
   }
 
   static CheckResult portInUse(Pinned port, Optional<Owner> owner) {
@@ -179,18 +181,17 @@ final class ClusterChecks {
   }
 
   private static void addCrashed(ClusterState state, List<CheckResult> failures) {
+    Host host = Host.of(state);
     for (NodeRecord node : state.nodes()) {
-      addCrashed(state.name(), node.id().toString(), node.process(), failures);
+      node.process()
+          .filter(_ -> !host.isAlive(node))
+          .ifPresent(gone -> failures.add(crashed(state.name(), node.id().toString(), gone.pid())));
     }
-    Optional<ProcessIdentity> proxies = state.program().flatMap(ProgramState::process);
-    addCrashed(state.name(), "the proxies", proxies, failures);
-  }
-
-  private static void addCrashed(
-      String cluster, String part, Optional<ProcessIdentity> saved, List<CheckResult> failures) {
-    if (saved.isPresent() && LocalHost.stateOf(saved) == RunState.DOWN) {
-      failures.add(crashed(cluster, part, saved.get().pid()));
-    }
+    state
+        .program()
+        .filter(program -> !host.runsProxies(program))
+        .flatMap(ProgramState::process)
+        .ifPresent(gone -> failures.add(crashed(state.name(), "the proxies", gone.pid())));
   }
 
   static CheckResult crashed(String cluster, String part, long pid) {
@@ -219,7 +220,7 @@ final class ClusterChecks {
     List<CheckResult> failures = new ArrayList<>();
     for (ClusterFolder folder : home.entries()) {
       List<ProcessIdentity> processes =
-          folder.isBeingChanged() ? List.of() : LocalHost.leftovers(folder);
+          folder.isBeingChanged() ? List.of() : Host.local().leftovers(folder);
       if (!processes.isEmpty()) {
         failures.add(
             CheckResult.problem(

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cluster.UpPlan.Condition;
-import io.mq.ctl.cluster.host.LocalHost;
+import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -156,7 +156,7 @@ class UpPlanTest {
     ClusterState state = make("nodes: 2");
     Process process = new ProcessBuilder("sleep", "60").start();
     try {
-      ProcessIdentity identity = LocalHost.identify(process.toHandle()).orElseThrow();
+      ProcessIdentity identity = ChildProcess.of(process).orElseThrow().identity();
       clusters().home().folder("demo").save(state.with(N1, Optional.of(identity)));
 
       UpPlan plan = plan(Optional.empty());

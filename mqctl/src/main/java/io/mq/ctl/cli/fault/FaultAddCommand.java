@@ -7,6 +7,7 @@ import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ProgramDisks;
 import io.mq.ctl.cluster.admin.NodeSelector;
+import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.config.Durations;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Link;
@@ -277,13 +278,15 @@ final class FaultAddCommand extends CommandGroup {
       Effect effect = effect();
       Cluster cluster = cluster();
       List<NodeId> selected = select(cluster, nodes);
-      if (kind.type() == Effect.Type.BIT_FLIP && cluster.state().program().isPresent()) {
-        return damage(this, cluster, selected, FileDamage.BIT_FLIP, seed);
-      }
-      return inject(
-          cluster.state(),
-          FaultPlan.ofNodes(effect, selected, options(Set.of())),
-          "Injected " + effect.describe() + " on " + names(selected));
+      return switch (cluster.state().kind()) {
+        case NodeKind.Other _ when kind.type() == Effect.Type.BIT_FLIP ->
+            damage(this, cluster, selected, FileDamage.BIT_FLIP, seed);
+        case NodeKind.Mqnode _, NodeKind.Other _ ->
+            inject(
+                cluster.state(),
+                FaultPlan.ofNodes(effect, selected, options(Set.of())),
+                "Injected " + effect.describe() + " on " + names(selected));
+      };
     }
   }
 

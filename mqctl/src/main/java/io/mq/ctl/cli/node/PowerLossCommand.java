@@ -4,6 +4,7 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.ProgramDisks;
+import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -30,12 +31,20 @@ public final class PowerLossCommand extends NodesCommand {
 
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
-    if (cluster.state().program().isEmpty()) {
-      if (seed != null) {
-        throw ClusterException.usage("mqnode always discards all unsynced data; omit --seed.");
-      }
-      return report("Cut the power of", selected, cluster.losePower(selected));
+    return switch (cluster.state().kind()) {
+      case NodeKind.Mqnode _ -> ofMqnode(cluster, selected);
+      case NodeKind.Other _ -> ofOtherProgram(cluster, selected);
+    };
+  }
+
+  private ExitCode ofMqnode(Cluster cluster, List<NodeId> selected) {
+    if (seed != null) {
+      throw ClusterException.usage("mqnode always discards all unsynced data; omit --seed.");
     }
+    return report("Cut the power of", selected, cluster.losePower(selected));
+  }
+
+  private ExitCode ofOtherProgram(Cluster cluster, List<NodeId> selected) {
     OptionalLong part = seed == null ? OptionalLong.empty() : OptionalLong.of(seed);
     var losses = new ProgramDisks(cluster).losePower(selected, part);
     ExitCode result = report("Cut the power of", selected, List.copyOf(losses.keySet()));

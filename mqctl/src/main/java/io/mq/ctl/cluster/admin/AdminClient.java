@@ -236,7 +236,7 @@ public final class AdminClient implements AutoCloseable {
 
   /** Returns true if the node serves linearizable reads, or runs another program. */
   public boolean servesReads(NodeRecord node) {
-    if (node.proxiedAdminUrl().isPresent()) {
+    if (!node.servesAdminApi()) {
       return true;
     }
     try {
@@ -263,7 +263,7 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private boolean isPaused(NodeRecord node) {
-    return node.proxiedAdminUrl().isEmpty() && host.state(node) == RunState.PAUSED;
+    return node.servesAdminApi() && host.state(node) == RunState.PAUSED;
   }
 
   private JsonObject exchange(NodeRecord node, HttpRequest call, int timeoutMillis)

@@ -43,9 +43,7 @@ public final class Adoption {
    */
   public static List<Adopted> adopt(ClusterFolder folder, List<Long> pids, boolean byHand) {
     List<RunningNode> nodes =
-        ProcessHandle.allProcesses()
-            .filter(process -> pids.isEmpty() || pids.contains(process.pid()))
-            .flatMap(process -> RunningNode.of(process).stream())
+        Host.local().findNodes(pids).stream()
             .filter(node -> byHand || node.belongsTo(folder))
             .toList();
     if (nodes.isEmpty()) {

@@ -6,7 +6,6 @@ import io.mq.ctl.cluster.NodeProcesses;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
-import io.mq.ctl.cluster.host.FreePorts;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.DataFolder;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -20,11 +19,10 @@ import io.mq.shared.wire.AdminState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /**
  * Adds nodes to a running cluster and removes nodes from it. Every step can be repeated, so an
@@ -61,14 +59,9 @@ final class MembershipChange {
           "a cluster has at most %s nodes; this one would have %s."
               .formatted(ClusterFile.MAX_NODES, size));
     }
-    Set<Integer> taken = NewCluster.pinned(cluster.home());
-    String ip = state.nodes().getFirst().ip();
-    Iterator<Integer> ports = FreePorts.find(2 * count, Set.of(ip), taken).iterator();
-    List<NodeRecord> added = new ArrayList<>();
-    for (int i = 1; i <= count; i++) {
-      NodeId id = new NodeId(state.lastNumber() + i);
-      added.add(NodeRecord.joining(id, ip, ports.next(), ports.next(), NodeOverrides.NONE));
-    }
+    List<NodeId> ids =
+        IntStream.rangeClosed(1, count).mapToObj(i -> new NodeId(state.lastNumber() + i)).toList();
+    List<NodeRecord> added = cluster.host().place(state, ids, NewCluster.pinned(cluster.home()));
     cluster.folder().write(state.plus(added));
   }
 

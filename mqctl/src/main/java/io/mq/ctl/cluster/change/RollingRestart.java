@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.OldData;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
@@ -61,8 +62,9 @@ public final class RollingRestart {
 
   private List<NodeId> run() {
     List<NodeId> order = leaderLast();
-    if (cluster.state().program().isEmpty()) {
-      requireCompatible(order.getFirst());
+    switch (cluster.state().kind()) {
+      case NodeKind.Mqnode _ -> requireCompatible(order.getFirst());
+      case NodeKind.Other _ -> {} // Nothing tells which data its versions can read.
     }
     for (NodeId node : order) {
       restart(node);

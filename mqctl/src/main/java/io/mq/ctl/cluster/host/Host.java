@@ -3,13 +3,16 @@ package io.mq.ctl.cluster.host;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Where the nodes of a cluster run. Only a host knows whether a node runs, and can start or signal
@@ -35,9 +38,14 @@ public interface Host {
     CONT
   }
 
+  /** Returns this machine, where new clusters run and where processes without a state are found. */
+  static Host local() {
+    return LocalHost.INSTANCE;
+  }
+
   /** Returns where the nodes of a cluster run. */
   static Host of(ClusterState cluster) {
-    return LocalHost.INSTANCE;
+    return local();
   }
 
   /**
@@ -95,13 +103,57 @@ public interface Host {
   void deleteData(
       ClusterFolder folder, ClusterState state, Collection<NodeId> nodes, Progress progress);
 
+  /**
+   * Returns the records of nodes that are about to join a running cluster.
+   *
+   * @param takenPorts those of all clusters on this machine
+   */
+  List<NodeRecord> place(ClusterState state, List<NodeId> ids, Set<Integer> takenPorts);
+
+  /** Returns false if a node certainly does not listen on one of its ports yet. */
+  default boolean mayListen(NodeRecord node, int port) {
+    return true;
+  }
+
+  /** A port at which a stopped node or proxy could not listen again. */
+  record BusyPort(int port, Optional<PortOwners.Owner> owner) {
+
+    /** Returns the error of a node that needs this port. */
+    public ClusterException error(NodeId node) {
+      return ClusterException.failed(
+          "port %s of %s is used by %s; stop that process first, because a node's ports do not change."
+              .formatted(
+                  port, node, owner.map(PortOwners.Owner::describe).orElse("another program")));
+    }
+  }
+
+  /** Returns who uses a port; empty if it is free, or if nodes share no ports with others here. */
+  default Optional<BusyPort> busyPort(String ip, int port) {
+    return Optional.empty();
+  }
+
+  /** Has a guard resume a node if mqctl ends. Must be called before the node is paused. */
+  default void guardPause(PauseGuard guard, NodeRecord node) {}
+
+  /** Returns the running processes that were started for a cluster but are not in its state. */
+  default List<ProcessIdentity> leftovers(ClusterFolder folder) {
+    return List.of();
+  }
+
+  /** Returns the mqnodes with these pids, whoever started them; all if there are no pids. */
+  default List<RunningNode> findNodes(List<Long> pids) {
+    return List.of();
+  }
+
   /** Returns true if the proxies between the nodes of another program run. */
-  boolean runsProxies(ProgramState program);
+  default boolean runsProxies(ProgramState program) {
+    return false;
+  }
 
   /** Starts the proxies if the cluster has any and they are down, and waits until they listen. */
-  void startProxies(
-      ClusterFolder folder, ClusterState state, Progress progress, long timeoutMillis);
+  default void startProxies(
+      ClusterFolder folder, ClusterState state, Progress progress, long timeoutMillis) {}
 
   /** Stops the proxies, if any. */
-  void stopProxies(ClusterFolder folder, ClusterState state);
+  default void stopProxies(ClusterFolder folder, ClusterState state) {}
 }

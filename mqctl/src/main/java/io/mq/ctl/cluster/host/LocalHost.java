@@ -1,11 +1,13 @@
 package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.config.ClusterFile.NodeOverrides;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
@@ -13,18 +15,18 @@ import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * Nodes as processes of this machine. Its static methods serve the code that only makes sense here:
- * the checks of {@code doctor}, and child processes that belong to no cluster.
- */
-public final class LocalHost implements Host {
+/** Nodes as processes of this machine. */
+final class LocalHost implements Host {
 
   static final Host INSTANCE = new LocalHost();
 
@@ -41,7 +43,7 @@ public final class LocalHost implements Host {
   }
 
   /** Returns the state of a process; down if there is none. */
-  public static RunState stateOf(Optional<ProcessIdentity> process) {
+  static RunState stateOf(Optional<ProcessIdentity> process) {
     return process
         .map(LocalProcess::new)
         .filter(LocalProcess::isAlive)
@@ -82,8 +84,16 @@ public final class LocalHost implements Host {
     }
   }
 
-  /** Returns the running processes that were started for a cluster but are not in its state. */
-  public static List<ProcessIdentity> leftovers(ClusterFolder folder) {
+  @Override
+  public List<RunningNode> findNodes(List<Long> pids) {
+    return ProcessHandle.allProcesses()
+        .filter(process -> pids.isEmpty() || pids.contains(process.pid()))
+        .flatMap(process -> RunningNode.of(process).stream())
+        .toList();
+  }
+
+  @Override
+  public List<ProcessIdentity> leftovers(ClusterFolder folder) {
     // Listed before the state is read, which contains processes that are started in between.
     List<ProcessIdentity> running;
     try (Stream<Path> entries = Files.list(folder.path())) {
@@ -118,35 +128,49 @@ public final class LocalHost implements Host {
     for (int port : new int[] {node.port(), node.internalPort()}) {
       if (!Threads.await(
           POLL_MILLIS, PORT_RELEASE_MILLIS, () -> FreePorts.isFree(node.ip(), port))) {
-        throw portInUse(node.id(), port);
+        throw new BusyPort(port, PortOwners.find(port)).error(node.id());
       }
     }
   }
 
-  public static ClusterException portInUse(NodeId node, int port) {
-    return ClusterException.failed(
-        "port %s of %s is used by %s; stop that process first, because a node's ports do not change."
-            .formatted(
-                port,
-                node,
-                PortOwners.find(port).map(PortOwners.Owner::describe).orElse("another program")));
+  @Override
+  public List<NodeRecord> place(ClusterState state, List<NodeId> ids, Set<Integer> takenPorts) {
+    String ip = state.nodes().getFirst().ip();
+    Iterator<Integer> ports = FreePorts.find(2 * ids.size(), Set.of(ip), takenPorts).iterator();
+    List<NodeRecord> placed = new ArrayList<>();
+    for (NodeId id : ids) {
+      placed.add(NodeRecord.joining(id, ip, ports.next(), ports.next(), NodeOverrides.NONE));
+    }
+    return placed;
+  }
+
+  @Override
+  public boolean mayListen(NodeRecord node, int port) {
+    return FreePorts.isListening(node.ip(), port);
+  }
+
+  @Override
+  public Optional<BusyPort> busyPort(String ip, int port) {
+    return FreePorts.isFree(ip, port)
+        ? Optional.empty()
+        : Optional.of(new BusyPort(port, PortOwners.find(port)));
+  }
+
+  @Override
+  public void guardPause(PauseGuard guard, NodeRecord node) {
+    node.process().ifPresent(process -> guard.watch(node.id(), new LocalProcess(process)));
   }
 
   @Override
   public boolean signal(NodeRecord node, Signal signal) {
-    return signal(node.process(), signal);
-  }
-
-  /** Sends a signal to a process and its descendants. Returns false if there is none. */
-  public static boolean signal(Optional<ProcessIdentity> process, Signal signal) {
-    return process.isPresent() && new LocalProcess(process.get()).signal(signal);
+    return node.process().filter(process -> new LocalProcess(process).signal(signal)).isPresent();
   }
 
   @Override
   public boolean awaitEnd(NodeRecord node, long timeoutMillis) {
     LocalProcess process = new LocalProcess(node.process().orElseThrow());
     boolean hasEnded = process.awaitEnd(timeoutMillis);
-    if (hasEnded && node.proxiedAdminUrl().isPresent()) {
+    if (hasEnded && !node.servesAdminApi()) {
       process.killGroup(); // Another program may have started helpers that detached from it.
     }
     return hasEnded;
@@ -172,20 +196,5 @@ public final class LocalHost implements Host {
   @Override
   public void stopProxies(ClusterFolder folder, ClusterState state) {
     new ProxyProcess(folder, state).stop();
-  }
-
-  /** Returns the identity of a process; empty if it has ended. */
-  public static Optional<ProcessIdentity> identify(ProcessHandle process) {
-    return LocalProcess.of(process).map(LocalProcess::identity);
-  }
-
-  /** Returns the pids of a process and its descendants; empty if it has ended. */
-  public static List<Long> pids(ProcessIdentity process) {
-    return new LocalProcess(process).tree().stream().map(ProcessHandle::pid).toList();
-  }
-
-  /** Returns the words before a command that keep the terminal's signals away from it. */
-  public static List<String> newSession() {
-    return DetachedProcess.newSession();
   }
 }

@@ -40,7 +40,7 @@ public final class PortOwners {
   }
 
   /** Returns the process that listens on a port, if it can be seen. */
-  public static Optional<Owner> find(int port) {
+  static Optional<Owner> find(int port) {
     return Sockets.listeners(port)
         .findFirst()
         .map(

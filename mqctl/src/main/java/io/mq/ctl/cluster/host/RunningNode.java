@@ -25,14 +25,14 @@ public record RunningNode(ProcessIdentity process, List<String> arguments) {
       List.of("--data", "--initial", "--restore");
 
   /** Returns the node with this pid; empty if the process is anything else. */
-  public static Optional<RunningNode> of(ProcessHandle handle) {
+  static Optional<RunningNode> of(ProcessHandle handle) {
     try {
       List<String> words = read(handle.pid(), "cmdline");
       for (int i = 1; i < words.size(); i++) {
         if (words.get(i).endsWith("/mqnode.jar") && words.get(i - 1).equals("-jar")) {
           List<String> arguments = words.subList(i + 1, words.size());
-          return LocalHost.identify(handle)
-              .map(process -> new RunningNode(process, arguments))
+          return LocalProcess.of(handle)
+              .map(process -> new RunningNode(process.identity(), arguments))
               .filter(
                   node ->
                       node.parameters().size() == 2

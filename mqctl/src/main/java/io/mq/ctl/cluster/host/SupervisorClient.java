@@ -60,7 +60,8 @@ public final class SupervisorClient {
         folder.nodeFolder(node.id()).resolve(NodeStart.FILE), Json.write(Json.fields(start)));
     try {
       return ProcessHandle.of(ask(state, node.id(), "POST", "start").number("pid"))
-          .flatMap(LocalHost::identify)
+          .flatMap(LocalProcess::of)
+          .map(LocalProcess::identity)
           .orElseThrow(
               () ->
                   ClusterException.failed(

@@ -69,6 +69,11 @@ public record NodeRecord(
     return proxiedAdminUrl.orElse("http://" + ip + ":" + internalPort);
   }
 
+  /** Returns true if the node serves the admin API itself, and not the proxies on its behalf. */
+  public boolean servesAdminApi() {
+    return proxiedAdminUrl.isEmpty();
+  }
+
   /** Returns a copy with another process. */
   public NodeRecord with(Optional<ProcessIdentity> other) {
     return new NodeRecord(

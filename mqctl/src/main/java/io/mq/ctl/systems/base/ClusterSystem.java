@@ -2,10 +2,13 @@ package io.mq.ctl.systems.base;
 
 import io.mq.ctl.chaos.nemesis.Disks;
 import io.mq.ctl.chaos.nemesis.SystemUnderTest;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest.Injection;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.host.PauseGuard;
+import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.events.EventFeed;
 import io.mq.ctl.fault.FaultPlan;
@@ -102,7 +105,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final List<NodeId> pause(List<NodeId> nodes) {
-    nodes.forEach(node -> pauseGuard.watch(node, cluster.state().node(node).process()));
+    nodes.forEach(node -> cluster.host().guardPause(pauseGuard, cluster.state().node(node)));
     return cluster.pause(nodes);
   }
 
@@ -119,7 +122,10 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final Optional<Disks> disks() {
-    return cluster.state().program().map(_ -> new ClusterDisks(cluster));
+    return switch (cluster.state().kind()) {
+      case NodeKind.Mqnode _ -> Optional.empty();
+      case NodeKind.Other _ -> Optional.of(new ClusterDisks(cluster));
+    };
   }
 
   @Override

@@ -1,9 +1,8 @@
 package io.mq.ctl.systems.maelstrom;
 
+import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.Host.Signal;
-import io.mq.ctl.cluster.host.LocalHost;
 import io.mq.ctl.cluster.state.NodeLog;
-import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -163,20 +162,20 @@ final class MaelstromNode {
   /** Stops the process, waits for its end, and returns true if it ran. */
   boolean stop(boolean gracefully) {
     Process stopped = process;
-    Optional<ProcessIdentity> running = process();
+    Optional<ChildProcess> running = process();
     process = null;
     if (running.isEmpty()) {
       return false;
     }
     try {
       if (!gracefully
-          || !LocalHost.signal(running, Signal.TERM)
+          || !running.get().signal(Signal.TERM)
           || !stopped.waitFor(STOP_MILLIS, TimeUnit.MILLISECONDS)) {
-        LocalHost.signal(running, Signal.KILL);
+        running.get().signal(Signal.KILL);
         stopped.waitFor(STOP_MILLIS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
-      LocalHost.signal(running, Signal.KILL);
+      running.get().signal(Signal.KILL);
       Thread.currentThread().interrupt();
     }
     return true;
@@ -184,14 +183,11 @@ final class MaelstromNode {
 
   /** Pauses or resumes the process and returns true if it ran. */
   boolean signal(Signal signal) {
-    return LocalHost.signal(process(), signal);
+    return process().filter(running -> running.signal(signal)).isPresent();
   }
 
   /** Returns the process, if it runs. */
-  Optional<ProcessIdentity> process() {
-    return Optional.ofNullable(process)
-        .filter(Process::isAlive)
-        .flatMap(running -> ProcessHandle.of(running.pid()))
-        .flatMap(LocalHost::identify);
+  Optional<ChildProcess> process() {
+    return Optional.ofNullable(process).flatMap(ChildProcess::of);
   }
 }

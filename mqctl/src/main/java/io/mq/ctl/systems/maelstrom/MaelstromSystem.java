@@ -17,15 +17,13 @@ import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
-import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.Host.Signal;
-import io.mq.ctl.cluster.host.LocalHost;
 import io.mq.ctl.cluster.host.Needs;
-import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.cluster.host.PauseGuard;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.systems.base.Messages;
-import io.mq.ctl.systems.base.PauseGuard;
 import io.mq.ctl.systems.maelstrom.RaftRoles.Role;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.history.Values;
@@ -184,8 +182,8 @@ public final class MaelstromSystem implements SystemUnderTest {
   }
 
   private NodeStatus status(NodeId node) {
-    Optional<ProcessIdentity> process = nodes.get(node).process();
-    if (process.isEmpty() || LocalHost.stateOf(process) == RunState.PAUSED) {
+    Optional<ChildProcess> process = nodes.get(node).process();
+    if (process.isEmpty() || process.get().isPaused()) {
       return new NodeStatus(
           node, process.isEmpty() ? Condition.DOWN : Condition.PAUSED, Optional.empty());
     }
@@ -415,7 +413,8 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   @Override
   public List<NodeId> pause(List<NodeId> paused) {
-    paused.forEach(id -> pauseGuard.watch(id, nodes.get(id).process()));
+    paused.forEach(
+        id -> nodes.get(id).process().ifPresent(process -> process.guardPause(pauseGuard, id)));
     return paused.stream().filter(id -> nodes.get(id).signal(Signal.STOP)).toList();
   }
 

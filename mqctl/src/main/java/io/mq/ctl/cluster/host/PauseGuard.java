@@ -1,7 +1,5 @@
-package io.mq.ctl.systems.base;
+package io.mq.ctl.cluster.host;
 
-import io.mq.ctl.cluster.host.LocalHost;
-import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -10,7 +8,6 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Resumes paused processes when this program ends, even if it is killed. A small shell process
@@ -25,17 +22,14 @@ public final class PauseGuard implements AutoCloseable {
   private Process process;
 
   /** Registers a node and its child processes. Must be called before they are paused. */
-  public void watch(NodeId node, Optional<ProcessIdentity> running) {
-    if (running.isEmpty()) {
-      return;
-    }
+  void watch(NodeId node, LocalProcess running) {
     try {
       if (process == null) {
         process = start();
       }
       OutputStream in = process.getOutputStream();
-      for (long pid : LocalHost.pids(running.get())) {
-        in.write((pid + "\n").getBytes(StandardCharsets.US_ASCII));
+      for (ProcessHandle each : running.tree()) {
+        in.write((each.pid() + "\n").getBytes(StandardCharsets.US_ASCII));
       }
       in.flush();
     } catch (IOException e) {
@@ -45,7 +39,7 @@ public final class PauseGuard implements AutoCloseable {
 
   /** Uses a separate session, so that signals to this program's process group do not reach it. */
   private static Process start() throws IOException {
-    List<String> command = new ArrayList<>(LocalHost.newSession());
+    List<String> command = new ArrayList<>(DetachedProcess.newSession());
     command.addAll(List.of("/bin/sh", "-c", SCRIPT));
     return new ProcessBuilder(command)
         .redirectOutput(Redirect.DISCARD)
