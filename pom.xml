@@ -27,6 +27,7 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <!-- Libraries. jackson, kotlin and slf4j follow what Javalin is built against. -->
+    <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.0</awaitility.version>
     <awssdk.version>2.59.7</awssdk.version>
     <edn.version>0.7.1</edn.version>
@@ -69,9 +70,9 @@
     <e2e.tests>**/ReadmeTourIT.java,**/InterfaceIT.java</e2e.tests>
     <tests.left.out>e2e,soak</tests.left.out>
     <!-- End-to-end tests often wait, so more run at a time than there are cores. Most of their nodes run for
-         seconds: too short for the second compiler, or for compiling early what was hot in the training run. -->
+         seconds: too short for the second compiler. -->
     <e2e.forks>3</e2e.forks>
-    <e2e.java.options>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</e2e.java.options>
+    <e2e.java.options>-XX:TieredStopAtLevel=1</e2e.java.options>
     <test.jvm>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
     <!-- Tests that mostly wait are marked CONCURRENT and run beside the others of their class. -->
     <test.concurrency>
@@ -220,6 +221,12 @@
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <version>${awaitility.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <version>${archunit.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.source.tree.MethodTree;
 import com.sun.source.util.TreeScanner;
 import com.sun.source.util.Trees;
-import io.mq.tidy.ImportRules.Rule;
 import io.mq.tidy.SourceTree.Source;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,27 +56,6 @@ class TidyTest {
   static void readSources() {
     sources = SourceTree.read();
     assertTrue(sources.size() > 50, "the sources were not found: " + sources.size());
-  }
-
-  @Test
-  void every_import_is_allowed_by_the_rules_of_its_package() {
-    List<String> wrong = new ArrayList<>();
-    for (Source source : sources) {
-      if (!source.isMain()) {
-        continue;
-      }
-      for (Rule rule : ImportRules.ALL) {
-        if (!rule.speaksFor(source.packageName())) {
-          continue;
-        }
-        for (String imported : source.imports()) {
-          if (!rule.allows(imported)) {
-            wrong.add(source + " imports " + imported + ", against " + rule.packageName());
-          }
-        }
-      }
-    }
-    assertNone(wrong);
   }
 
   @Test

@@ -1,0 +1,108 @@
+package io.mq.ctl;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.AdminClient;
+import java.util.Random;
+import java.util.Scanner;
+import java.util.Timer;
+import org.junit.jupiter.api.Test;
+
+/** The import rules that the packages of mqctl state in their package-info.java. */
+class ImportRulesTest {
+
+  private static final JavaClasses MAIN =
+      new ClassFileImporter()
+          .withImportOption(location -> !location.contains("test-classes"))
+          .importPackages("io.mq.ctl");
+
+  @Test
+  void libraries_stay_in_the_packages_that_wrap_them() {
+    neverUses("io.mq.ctl..", resideInAPackage("com.fasterxml.."));
+    neverUses("io.mq.ctl.[cli|shell]..", resideInAPackage("okhttp3.."));
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.mq.ctl.ui")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.javalin..")
+        .check(MAIN);
+  }
+
+  @Test
+  void services_know_nothing_of_the_command_line() {
+    neverUses(
+        "io.mq.ctl.[cluster|fault|trigger|proxy|power|doctor|chaos|config|support|systems|jepsen|report|ui]..",
+        resideInAnyPackage("picocli..", "org.jline..", "io.mq.ctl.cli.."));
+  }
+
+  @Test
+  void the_proxies_and_the_supervisor_know_nothing_of_the_rest() {
+    DescribedPredicate<JavaClass> others = not(resideInAPackage("io.mq.ctl.."));
+    usesOnly("io.mq.ctl.power", others);
+    usesOnly("io.mq.ctl.proxy", others.or(resideInAPackage("io.mq.ctl.power")));
+  }
+
+  @Test
+  void the_doctor_asks_only_the_cluster_and_the_machine() {
+    usesOnly(
+        "io.mq.ctl.doctor",
+        resideInAnyPackage(
+            "java..",
+            "com.sun.management",
+            "io.mq.shared..",
+            "io.mq.ctl.[cluster|config|fault|support].."));
+  }
+
+  @Test
+  void only_the_launcher_of_a_chaos_run_knows_what_system_it_tests() {
+    usesOnly("io.mq.ctl.chaos..", resideInAnyPackage("java..", "io.mq.."));
+    usesOnly(
+        "io.mq.ctl.chaos.*..",
+        resideInAnyPackage(
+                "java..",
+                "io.mq.shared..",
+                "io.mq.ctl.[chaos|cluster|config|fault|power|support|trigger]..")
+            .and(not(belongToAnyOf(Cluster.class, AdminClient.class))));
+  }
+
+  @Test
+  void the_checker_of_transactions_is_pure() {
+    usesOnly(
+        "io.mq.ctl.chaos.txn",
+        resideInAnyPackage(
+                "java.lang..",
+                "java.util",
+                "java.util.[function|stream]",
+                "io.mq.shared.[history|check]")
+            .and(not(belongToAnyOf(Timer.class, Random.class, Scanner.class))));
+  }
+
+  private static void usesOnly(String packages, DescribedPredicate<JavaClass> allowed) {
+    classes()
+        .that()
+        .resideInAPackage(packages)
+        .should()
+        .onlyDependOnClassesThat(allowed.or(resideInAPackage(packages)))
+        .check(MAIN);
+  }
+
+  private static void neverUses(String packages, DescribedPredicate<JavaClass> forbidden) {
+    noClasses()
+        .that()
+        .resideInAPackage(packages)
+        .should()
+        .dependOnClassesThat(forbidden)
+        .check(MAIN);
+  }
+}

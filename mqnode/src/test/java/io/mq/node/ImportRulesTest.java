@@ -1,0 +1,118 @@
+package io.mq.node;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.mq.node.raft.Configuration;
+import io.mq.node.raft.RaftStatus;
+import io.mq.shared.backup.BackupContent;
+import io.mq.shared.backup.BackupId;
+import io.mq.shared.backup.BackupMessage;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Random;
+import java.util.Scanner;
+import java.util.Timer;
+import org.junit.jupiter.api.Test;
+
+/** The import rules that the packages of mqnode and shared state in their package-info.java. */
+class ImportRulesTest {
+
+  private static final JavaClasses MAIN =
+      new ClassFileImporter()
+          .withImportOption(location -> !location.contains("test-classes"))
+          .importPackages("io.mq");
+
+  private static final DescribedPredicate<JavaClass> HTTP_LIBRARIES =
+      resideInAnyPackage("io.javalin..", "okhttp3..");
+
+  /** Collections, functions and bytes: nothing that waits, reads a clock or touches the world. */
+  private static final DescribedPredicate<JavaClass> PURE =
+      resideInAnyPackage(
+              "java.lang..",
+              "java.math",
+              "java.nio",
+              "java.nio.charset",
+              "java.util",
+              "java.util.[function|stream|random|zip]")
+          .or(belongToAnyOf(MessageDigest.class, NoSuchAlgorithmException.class))
+          .and(DescribedPredicate.not(belongToAnyOf(Timer.class, Random.class, Scanner.class)));
+
+  @Test
+  void the_vocabulary_and_the_checkers_of_shared_use_little_but_the_jdk() {
+    usesOnly(
+        "io.mq.shared.id", resideInAnyPackage("java.lang..", "java.util", "java.util.function"));
+    usesOnly("io.mq.shared.wire", resideInAnyPackage("java..", "io.mq.shared.id"));
+    usesOnly("io.mq.shared.fault", resideInAnyPackage("java..", "io.mq.shared.[id|json]"));
+    usesOnly("io.mq.shared.check", PURE.or(resideInAPackage("io.mq.shared.[id|history]")));
+    neverUses("io.mq.shared.[config|history]", HTTP_LIBRARIES);
+  }
+
+  @Test
+  void raft_and_the_queues_are_pure() {
+    usesOnly("io.mq.node.raft", PURE.or(resideInAPackage("io.mq.shared.id")));
+    usesOnly(
+        "io.mq.node.queue..",
+        PURE.or(resideInAPackage("io.mq.shared.[id|wire]"))
+            .or(belongToAnyOf(BackupContent.class, BackupMessage.class, BackupId.class)));
+  }
+
+  @Test
+  void what_the_simulator_runs_leaves_threads_and_clocks_to_the_loop() {
+    neverUses(
+        "io.mq.node.[replica|snapshot]",
+        resideInAnyPackage("java.util.concurrent", "java.util.concurrent.locks")
+            .or(belongToAnyOf(Clock.class, Instant.class)));
+    neverUses("io.mq.node.sim..", resideInAPackage("java.time.."));
+  }
+
+  @Test
+  void what_lies_below_the_ports_knows_no_http() {
+    DescribedPredicate<JavaClass> ports =
+        resideInAPackage("io.mq.node.[api|peer|admin|main]").or(HTTP_LIBRARIES);
+    neverUses("io.mq.node.[storage|loop|replica|snapshot|sim]..", ports);
+    neverUses("io.mq.node.loop", resideInAPackage("io.mq.node.sim.."));
+  }
+
+  @Test
+  void storage_knows_only_files_and_the_entries_of_raft() {
+    neverUses(
+        "io.mq.node.storage..",
+        resideInAnyPackage("io.mq.node.[replica|loop|snapshot|link|sim|queue]..", "java.net.."));
+  }
+
+  @Test
+  void the_ports_reach_the_replica_through_the_loop_and_never_the_files() {
+    neverUses(
+        "io.mq.node.[api|sqs|peer|admin]",
+        resideInAnyPackage("io.mq.node.[storage|sim|raft]..", "java.nio.[channels|file]..")
+            .and(DescribedPredicate.not(belongToAnyOf(RaftStatus.class, Configuration.class))));
+  }
+
+  private static void usesOnly(String packages, DescribedPredicate<JavaClass> allowed) {
+    classes()
+        .that()
+        .resideInAPackage(packages)
+        .should()
+        .onlyDependOnClassesThat(allowed.or(resideInAPackage(packages)))
+        .check(MAIN);
+  }
+
+  private static void neverUses(String packages, DescribedPredicate<JavaClass> forbidden) {
+    noClasses()
+        .that()
+        .resideInAPackage(packages)
+        .should()
+        .dependOnClassesThat(forbidden)
+        .check(MAIN);
+  }
+}
