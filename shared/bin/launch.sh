@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # the variables named below come from the launchers
 # Sourced by mqctl/bin/mqctl and mqnode/bin/mqnode, which set $root, $name (of module and jar), and the
-# JVM's flags: $collector, $flags and $cache_flags (for the start-up cache). POSIX sh. Starts almost no
-# processes before java, because each one delays the program.
+# JVM's flags: $collector and $flags. POSIX sh. Starts almost no processes before java, because each one
+# delays the program.
 
 # Resolves the symbolic links of $1 into $followed. The launchers do the same to find this file.
 follow() {
@@ -154,8 +154,10 @@ launch() {
     *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC*) collector= ;;
   esac
   # -AOTAdapterCaching: keeps machine code out of the cache, because an older CPU may not run it.
+  # -AOTReplayTraining: ignores the profiles in the cache. With them, short commands wait for the compiler, and
+  # nodes optimize much later whatever was not hot in the training run.
   # -Xlog:disable: hides the warning about an unusable cache, which only costs time.
-  cache_flags="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -Xlog:disable $cache_flags"
+  cache_flags="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTReplayTraining -Xlog:disable"
   set -- "-Dmq.home=$root" -jar "$jar" "$@"
   if [ -n "${MQ_AOT_TRAIN-}" ]; then
     # A training run: the JVM writes the cache when it ends.
