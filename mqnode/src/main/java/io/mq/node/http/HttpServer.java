@@ -29,13 +29,6 @@ public final class HttpServer implements AutoCloseable {
   private static final int SESSION_SECONDS = 60;
 
   /**
-   * Cache line size divided by reference size. Without this property Jetty asks JMX for it, which
-   * delays the start by 100 ms.
-   */
-  private static final String REFERENCES_PER_CACHE_LINE =
-      "org.eclipse.jetty.util.referencesPerCacheLine";
-
-  /**
    * A virtual thread that loads or initializes a class keeps its carrier thread, also while it
    * waits for a lock. If the first requests of a node fill all carriers in this way, the holder of
    * that lock never runs again and the ports stay silent. By default there is one carrier per core.
@@ -48,9 +41,6 @@ public final class HttpServer implements AutoCloseable {
     if (System.getProperty(CARRIER_THREADS) == null) {
       int cores = Runtime.getRuntime().availableProcessors();
       System.setProperty(CARRIER_THREADS, Integer.toString(Math.max(cores, MIN_CARRIER_THREADS)));
-    }
-    if (System.getProperty(REFERENCES_PER_CACHE_LINE) == null) {
-      System.setProperty(REFERENCES_PER_CACHE_LINE, Integer.toString(64 / 4));
     }
   }
 
