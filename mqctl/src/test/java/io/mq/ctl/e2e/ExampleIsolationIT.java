@@ -2,6 +2,7 @@ package io.mq.ctl.e2e;
 
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.ctl.RequiredProgram;
 import java.io.IOException;
@@ -30,9 +31,7 @@ class ExampleIsolationIT {
     List<String> names = new ArrayList<>();
     try (Stream<Path> examples = Files.list(EXAMPLES)) {
       for (Path example : examples.filter(Files::isDirectory).sorted().toList()) {
-        // The probe cannot ask Kafka what a node hears.
-        if (!example.endsWith("kafka")
-            && !Files.readString(example.resolve("cluster.yaml")).contains("no_network_faults:")) {
+        if (!Files.readString(example.resolve("cluster.yaml")).contains("no_network_faults:")) {
           names.add(example.getFileName().toString());
         }
       }
@@ -43,7 +42,11 @@ class ExampleIsolationIT {
   @ParameterizedTest
   @MethodSource("systems")
   void an_isolated_node_hears_nothing_until_the_network_heals(String system) throws Exception {
-    RequiredProgram.find(system, system + "-server", system.replace("postgresql", "psql"));
+    if (system.equals("kafka")) {
+      assumeTrue(Files.exists(EXAMPLES.resolve("kafka/lib")), "see the README of the example");
+    } else {
+      RequiredProgram.find(system, system + "-server", system.replace("postgresql", "psql"));
+    }
     String everything = system.equals("redis") ? "heard: data sentinels" : "heard: data";
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -f " + EXAMPLES.resolve(system + "/cluster.yaml")).done();

@@ -33,6 +33,29 @@ def etcd():
     return {"data": soon(lambda: "kvs" in call(n3, "range", serializable=True))}
 
 
+def kafka():
+    from kafka.protocol.admin import CreateTopicsRequest
+    from kafka.protocol.metadata import MetadataRequest
+    from kafka.protocol.parser import KafkaProtocol
+
+    def ask(node, request):
+        protocol = KafkaProtocol()
+        protocol.send_request(request)
+        with socket.create_connection((node["ip"], node["port"]), 10) as connection:
+            connection.sendall(protocol.send_bytes())
+            while data := connection.recv(65536):
+                for _, response in protocol.receive_bytes(data):
+                    return response
+        raise ConnectionError(node["port"])
+
+    def knows(node):
+        return any(topic[1] == token for topic in ask(node, MetadataRequest[1](None)).topics)
+
+    ask(n1, CreateTopicsRequest[0]([(token, 1, 1, [], [])], 5000))
+    assert soon(lambda: knows(n1))
+    return {"data": soon(lambda: knows(n3))}
+
+
 def nats():
     subscriber, publisher = (socket.create_connection((node["ip"], node["port"])) for node in (n3, n1))
     subscriber.sendall(f"CONNECT {{}}\r\nSUB {token} 1\r\n".encode())

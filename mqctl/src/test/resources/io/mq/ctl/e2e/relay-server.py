@@ -103,7 +103,9 @@ class Handler(socketserver.StreamRequestHandler):
             try:
                 return json.loads(self.primary[1].readline())
             except TimeoutError:
+                # The request may still reach n1, so any definite answer would be a second bug.
                 self.is_alone = True
+                return {"code": 0}
         if self.is_alone and body["type"] == "echo":
             return {"echo": "no primary"}
         with data.lock:

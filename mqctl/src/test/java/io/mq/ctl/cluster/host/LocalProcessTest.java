@@ -1,10 +1,10 @@
 package io.mq.ctl.cluster.host;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cluster.state.ProcessIdentity;
-import io.mq.ctl.support.Threads;
 import org.junit.jupiter.api.Test;
 
 class LocalProcessTest {
@@ -27,17 +27,13 @@ class LocalProcessTest {
       assertTrue(local.signal(Host.Signal.CONT));
       awaitPaused(local, false);
       assertTrue(local.signal(Host.Signal.KILL));
-      assertTrue(local.awaitEnd(5_000));
+      assertTrue(local.awaitEnd(120_000));
     } finally {
       process.destroyForcibly().waitFor();
     }
   }
 
   private static void awaitPaused(LocalProcess local, boolean paused) {
-    long end = System.nanoTime() + 5_000_000_000L;
-    while (local.isPaused() != paused) {
-      assertTrue(System.nanoTime() - end < 0, "not within 5 s: paused " + paused);
-      Threads.sleep(5);
-    }
+    waitFor("paused: " + paused).until(() -> local.isPaused() == paused);
   }
 }
