@@ -48,6 +48,7 @@
     <!-- Build tools. -->
     <errorprone.version>2.52.0</errorprone.version>
     <google-java-format.version>1.37.0</google-java-format.version>
+    <jib-maven-plugin.version>3.5.1</jib-maven-plugin.version>
     <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.15.0</maven-compiler-plugin.version>

@@ -16,6 +16,9 @@
 
   <properties>
     <main.class>io.mq.node.main.MqNode</main.class>
+    <image.name>localhost/mqnode:${project.version}</image.name>
+    <image.goal>buildTar</image.goal>
+    <image.architecture>amd64</image.architecture>
   </properties>
 
   <dependencies>
@@ -117,4 +120,116 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- mvn -Pimage package writes target/mqnode-image.tar. With -Dpush=NAME, it pushes to a registry instead. -->
+      <id>image</id>
+      <properties>
+        <image.root>${project.basedir}/target/image</image.root>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>image-root</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/image/root</executable>
+                  <arguments>
+                    <argument>${image.root}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.google.cloud.tools</groupId>
+            <artifactId>jib-maven-plugin</artifactId>
+            <version>${jib-maven-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>image</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>${image.goal}</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <from>
+                <image>scratch</image>
+                <platforms>
+                  <platform>
+                    <os>linux</os>
+                    <architecture>${image.architecture}</architecture>
+                  </platform>
+                </platforms>
+              </from>
+              <to>
+                <image>${image.name}</image>
+              </to>
+              <containerizingMode>packaged</containerizingMode>
+              <container>
+                <format>OCI</format>
+                <mainClass>${main.class}</mainClass>
+                <entrypoint>/bin/mqnode</entrypoint>
+                <user>10001:10001</user>
+                <workingDirectory>/data</workingDirectory>
+                <environment>
+                  <PATH>/bin</PATH>
+                </environment>
+              </container>
+              <extraDirectories>
+                <paths>${image.root}</paths>
+                <permissions>
+                  <permission>
+                    <file>{/bin/*,/opt/java/bin/*,/opt/java/lib/jspawnhelper,/**/ld-*.so*}</file>
+                    <mode>755</mode>
+                  </permission>
+                  <permission>
+                    <!-- Jib gives all files to root. A new Docker volume takes over this mode. -->
+                    <file>{/data,/tmp}</file>
+                    <mode>777</mode>
+                  </permission>
+                </permissions>
+              </extraDirectories>
+              <outputPaths>
+                <tar>${project.basedir}/target/mqnode-image.tar</tar>
+              </outputPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>image-in-registry</id>
+      <activation>
+        <property>
+          <name>push</name>
+        </property>
+      </activation>
+      <properties>
+        <image.goal>build</image.goal>
+        <image.name>${push}</image.name>
+      </properties>
+    </profile>
+    <profile>
+      <id>image-for-arm</id>
+      <activation>
+        <os>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <image.architecture>arm64</image.architecture>
+      </properties>
+    </profile>
+  </profiles>
 </project>
