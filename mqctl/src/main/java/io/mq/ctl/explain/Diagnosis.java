@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Why a cluster serves requests or does not.
@@ -95,6 +96,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
               .formatted(answering, voters.size(), majority));
       health.nodes().forEach(this::addCondition);
       addConnections(groups);
+      health.nodes().forEach(node -> node.state().ifPresent(this::addOldAddresses));
       Optional<NodeHealth> leader = health.leader();
       boolean serves = leader.isPresent() && supporters(leader.get()) >= majority;
       addOtherLeaders(leader.filter(_ -> serves));
@@ -191,6 +193,31 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
         }
       }
       faults.forEach((node, active) -> active.forEach(fault -> reasons.add(reason(node, fault))));
+    }
+
+    /** Finds peers that a node cannot reach, and expects at another address than they have. */
+    private void addOldAddresses(AdminState node) {
+      for (AdminState.Link link : node.links()) {
+        Optional<String> expected = peerUrl(node, link.peer());
+        health.nodes().stream()
+            .flatMap(each -> each.state().stream())
+            .filter(peer -> peer.node().equals(link.peer()) && !link.outgoing())
+            .flatMap(peer -> peerUrl(peer, peer.node()).stream())
+            .filter(actual -> expected.isPresent() && !expected.get().equals(actual))
+            .forEach(
+                actual ->
+                    reasons.add(
+                        ("%s expects %s at %s, but it is at %s: correct that in the configuration"
+                                + " file of %1$s, and restart %1$s.")
+                            .formatted(node.node(), link.peer(), expected.get(), actual)));
+      }
+    }
+
+    private static Optional<String> peerUrl(AdminState state, String node) {
+      return state.members().stream()
+          .filter(member -> member.node().equals(node))
+          .flatMap(member -> Stream.ofNullable(member.peerUrl()))
+          .findFirst();
     }
 
     /** Counts the voters that are connected to a leader, including itself. */

@@ -34,6 +34,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -201,7 +202,7 @@ public final class AdminApi implements Route.Api {
 
   /** Responds when the change is committed. Repeating a change has no effect. */
   private HttpResponse changeMembers(HttpRequest request) throws ApiException, JsonException {
-    MemberChange change = memberChange(json(request, List.of("add", "promote", "remove")));
+    MemberChange change = memberChange(json(request, List.of("add", "promote", "remove", "move")));
     var configuration = await(replica.changeMembers(change), TIMEOUT_MILLIS);
     List<?> members = StateView.members(configuration).stream().map(Json::fields).toList();
     return respond(200, Map.of("members", members));
@@ -211,27 +212,36 @@ public final class AdminApi implements Route.Api {
     List<JsonObject> add = json.objects("add");
     List<String> promote = json.texts("promote");
     List<String> remove = json.texts("remove");
-    if (Stream.of(add, promote, remove).filter(list -> !list.isEmpty()).count() != 1) {
-      throw ApiException.badRequest("list nodes in exactly one of add, promote and remove");
+    List<JsonObject> move = json.objects("move");
+    if (Stream.of(add, promote, remove, move).filter(list -> !list.isEmpty()).count() != 1) {
+      throw ApiException.badRequest("list nodes in exactly one of add, promote, remove and move");
     }
-    if (add.isEmpty()) {
-      return promote.isEmpty()
-          ? new MemberChange.Remove(nodes(remove))
-          : new MemberChange.Promote(nodes(promote));
+    if (!add.isEmpty()) {
+      return new MemberChange.Add(addresses(add));
     }
-    TreeMap<NodeId, MemberAddress> learners = new TreeMap<>();
-    for (JsonObject member : add) {
+    if (!move.isEmpty()) {
+      return new MemberChange.Move(addresses(move));
+    }
+    return promote.isEmpty()
+        ? new MemberChange.Remove(nodes(remove))
+        : new MemberChange.Promote(nodes(promote));
+  }
+
+  private static SortedMap<NodeId, MemberAddress> addresses(List<JsonObject> members)
+      throws ApiException, JsonException {
+    TreeMap<NodeId, MemberAddress> addresses = new TreeMap<>();
+    for (JsonObject member : members) {
       NodeId node = node(member.text("node"));
       try {
         MemberAddress address = new MemberAddress(member.text("clientUrl"), member.text("peerUrl"));
-        if (learners.put(node, address) != null) {
+        if (addresses.put(node, address) != null) {
           throw ApiException.badRequest("duplicate node " + node);
         }
       } catch (IllegalArgumentException e) {
         throw ApiException.badRequest(e.getMessage());
       }
     }
-    return new MemberChange.Add(learners);
+    return addresses;
   }
 
   private static SortedSet<NodeId> nodes(List<String> names) throws ApiException {

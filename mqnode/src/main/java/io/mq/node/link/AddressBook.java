@@ -8,7 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Addresses of all nodes, taken from the replicated configuration. Thread-safe. */
+/** Addresses of all nodes, as this node knows them now. Thread-safe. */
 public final class AddressBook {
 
   private volatile SortedMap<NodeId, MemberAddress> addresses = new TreeMap<>();

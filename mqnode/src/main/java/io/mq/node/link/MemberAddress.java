@@ -30,6 +30,11 @@ public record MemberAddress(String clientUrl, String peerUrl) {
     return text.matches("https?://[^\\s/]+");
   }
 
+  /** Returns true for an address such as 0.0.0.0, at which a node listens but cannot be reached. */
+  public boolean isWildcard() {
+    return peerUrl.matches("https?://(0\\.0\\.0\\.0|\\[[0:]+])(:[0-9]+)?");
+  }
+
   /** Returns the text form that the replicated configuration contains. */
   public String text() {
     return clientUrl + " " + peerUrl;

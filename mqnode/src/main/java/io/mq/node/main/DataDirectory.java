@@ -10,6 +10,7 @@ import io.mq.node.storage.Origin;
 import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.FileDisk;
+import io.mq.shared.config.NodeConfigReader;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,8 +89,15 @@ record DataDirectory(
                           + " messages"));
       return new DataDirectory(directory, disk, isNew, origin, peers, opened);
     } catch (LogRefusedException e) {
+      String advice =
+          e.reason() == LogRefusedException.Reason.OTHER_CLUSTER
+                  && identity.clusterId().startsWith(NodeConfigReader.DERIVED_ID_PREFIX)
+              ? "; if only addresses have changed, set cluster_id in the configuration file to the"
+                  + " cluster of the directory"
+              : "";
       throw closing(
-          directory, new StartFailedException("data directory " + path + ": " + e.getMessage(), e));
+          directory,
+          new StartFailedException("data directory " + path + ": " + e.getMessage() + advice, e));
     } catch (IOException e) {
       throw closing(directory, new StartFailedException(e.getMessage(), e));
     } catch (StartFailedException e) {

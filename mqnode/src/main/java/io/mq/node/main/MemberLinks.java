@@ -2,21 +2,28 @@ package io.mq.node.main;
 
 import io.mq.node.http.ApiException;
 import io.mq.node.link.AddressBook;
+import io.mq.node.link.MemberAddress;
+import io.mq.node.loop.ReplicaPort;
 import io.mq.node.peer.PeerEndpoint;
 import io.mq.node.peer.PeerLinks;
 import io.mq.node.raft.Configuration;
+import io.mq.node.raft.RaftStatus.RoleName;
+import io.mq.node.replica.AdminOutcome;
+import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.ReplicaEvent.MembersChanged;
 import io.mq.node.storage.KnownPeers;
+import io.mq.shared.config.NodeConfig;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Applies membership changes to this node's connections: which peers it connects to, which it
- * accepts, and where it redirects clients. Thread-safe.
+ * Applies changes of members and their addresses to this node's connections: which peers it
+ * connects to, which it accepts, and where it redirects clients. Thread-safe.
  */
 final class MemberLinks implements PeerEndpoint.Authorizer {
 
@@ -25,29 +32,86 @@ final class MemberLinks implements PeerEndpoint.Authorizer {
   private final PeerLinks links;
   private final AddressBook book;
   private final Consumer<IOException> onDiskFailure;
+  private final MemberAddresses addresses;
   private volatile Configuration configuration;
+  private volatile Optional<MemberAddress> movedTo;
+  private boolean wasRemoved;
 
   MemberLinks(
-      NodeId self,
+      NodeConfig config,
       Configuration initial,
       KnownPeers known,
       PeerLinks links,
       AddressBook book,
       Consumer<IOException> onDiskFailure) {
-    this.self = self;
+    this.self = config.self();
+    this.addresses = new MemberAddresses(self, Node.members(config, false).addresses(), initial);
+    this.movedTo = addresses.own();
     this.configuration = initial;
     this.known = known;
     this.links = links;
     this.book = book;
     this.onDiskFailure = onDiskFailure;
-    book.replace(initial.addresses());
+    book.replace(addresses.current());
+    TreeMap<NodeId, String> fromFile = new TreeMap<>();
+    config.addresses().forEach(address -> fromFile.put(address.node(), address.peerUrl()));
+    links.setFallbacks(fromFile);
   }
 
   /** Applies a membership change. */
-  void follow(MembersChanged now) {
+  synchronized void follow(MembersChanged now) {
     configuration = now.configuration();
-    book.replace(now.addresses());
-    links.setMembers(isRemoved(now) ? new TreeMap<>() : peerUrls());
+    wasRemoved = isRemoved(now);
+    addresses.setRecorded(now.addresses());
+    boolean hadMoved = movedTo.isPresent();
+    movedTo = addresses.own();
+    apply();
+    if (movedTo.isPresent() && !hadMoved) {
+      links.reopen(); // Only the log has told this node that it was elsewhere.
+    }
+  }
+
+  @Override
+  public synchronized void moved(SortedMap<NodeId, MemberAddress> announced) {
+    SortedMap<NodeId, String> before = addresses.current();
+    addresses.setAnnounced(announced);
+    if (!addresses.current().equals(before)) {
+      apply();
+    }
+  }
+
+  private void apply() {
+    book.replace(addresses.current());
+    links.setMembers(wasRemoved ? new TreeMap<>() : peerUrls());
+  }
+
+  /** Returns the address of this node if its peers may know an earlier one. */
+  Optional<MemberAddress> movedTo() {
+    return movedTo;
+  }
+
+  /**
+   * Has the replica record new addresses whenever it leads, until the links close. Failed attempts
+   * are repeated, for example until all nodes support that.
+   */
+  void recordMoves(ReplicaPort replica, Consumer<String> log) {
+    SortedMap<NodeId, MemberAddress> moves = unrecorded();
+    if (!moves.isEmpty() && replica.status().raft().role() == RoleName.LEADER) {
+      var _ =
+          replica
+              .changeMembers(new MemberChange.Move(moves))
+              .thenAccept(
+                  outcome -> {
+                    if (outcome instanceof AdminOutcome.Done<Configuration>) {
+                      moves.forEach((node, to) -> log.accept(node + " has moved to " + to.text()));
+                    }
+                  });
+    }
+    links.later(() -> recordMoves(replica, log));
+  }
+
+  private synchronized SortedMap<NodeId, MemberAddress> unrecorded() {
+    return addresses.unrecorded();
   }
 
   /** Returns true if this node was removed from the cluster. */

@@ -25,6 +25,7 @@ import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -107,7 +108,7 @@ final class Node {
     PeerLinks links = new PeerLinks();
     this.memberLinks =
         new MemberLinks(
-            config.self(), data.origin().initial(), data.peers(), links, book, this::onDiskFailure);
+            config, data.origin().initial(), data.peers(), links, book, this::onDiskFailure);
     this.connections =
         new PeerConnections(identity(options), memberLinks, links, faults, loop, log);
     loop.onThreadDeath(this::onThreadDeath);
@@ -132,6 +133,7 @@ final class Node {
             Limits.ofPeerPort(),
             log);
     connections.start(this::onLinkRefused);
+    memberLinks.recordMoves(loop, log);
     this.sqs =
         new SqsApi(
             config.limits().requestTimeoutMillis(),
@@ -159,7 +161,8 @@ final class Node {
         config.selfAddress().peerUrl(),
         data.origin().incarnationText(),
         () -> loop.status().formats(),
-        options.clusterSecret());
+        options.clusterSecret(),
+        memberLinks::movedTo);
   }
 
   /** Other nodes accept connections at this port, so the node can do without. */
@@ -229,6 +232,9 @@ final class Node {
         log.accept("started without a cluster secret: accepts peers from loopback addresses only");
       }
       EventLog events = new EventLog(config.self(), Clock.systemUTC());
+      if (peers.isLoopback()) {
+        warnOfLoopback(config, events, log);
+      }
       AddressBook book = new AddressBook();
       NodeFaults faults =
           new NodeFaults(
@@ -250,6 +256,17 @@ final class Node {
       closeQuietly(peers);
       throw e;
     }
+  }
+
+  /** Uses a thread, because the names of peers may take long to resolve. */
+  private static void warnOfLoopback(NodeConfig config, EventLog events, Consumer<String> log) {
+    Thread.ofPlatform()
+        .daemon()
+        .name("loopback-check")
+        .start(
+            () ->
+                LoopbackCheck.warning(config, InetAddress::getByName)
+                    .ifPresent(log.andThen(events::members)));
   }
 
   private static DataDirectory openData(

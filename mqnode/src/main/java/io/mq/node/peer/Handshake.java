@@ -1,5 +1,6 @@
 package io.mq.node.peer;
 
+import io.mq.node.link.MemberAddress;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Formats;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,9 @@ import javax.crypto.spec.SecretKeySpec;
  *       answers an old challenge.
  * </ol>
  *
+ * <p>A dialer that has moved also sends its new URLs. They have an HMAC of their own, because
+ * release 60fc8571 does not know them and must still accept the first one.
+ *
  * <p>Links are not encrypted. An attacker who can modify the traffic between two nodes can take
  * over an established link. Thread-safe.
  */
@@ -41,6 +45,7 @@ final class Handshake {
   static final String NONCE = "Mq-Nonce";
   static final String PROOF = "Mq-Proof";
   static final String CHALLENGE = "Mq-Challenge";
+  static final String MOVED = "Mq-Moved";
 
   private static final int NONCE_BYTES = 16;
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -139,6 +144,22 @@ final class Handshake {
       return misconfigured("a peer says which data directory it has; got " + hello.incarnation());
     }
     return Optional.empty();
+  }
+
+  /** Returns the signed new address of this node, if it has moved. */
+  Optional<String> announce(Hello hello) {
+    return self.moved()
+        .get()
+        .map(MemberAddress::text)
+        .map(text -> proof("moved", hello, text) + " " + text);
+  }
+
+  /** Returns the address in a dialer's announcement; empty if that is null or not authentic. */
+  Optional<MemberAddress> announced(Hello hello, String announcement) {
+    String[] parts = announcement == null ? new String[0] : announcement.split(" ", 2);
+    return parts.length == 2 && isSame(proof("moved", hello, parts[1]), parts[0])
+        ? MemberAddress.parse(parts[1])
+        : Optional.empty();
   }
 
   /** Returns a fresh random nonce. */

@@ -4,6 +4,7 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -16,7 +17,7 @@ import okio.ByteString;
 
 /**
  * Opens connections to one peer and authenticates both sides. Logs a refusal once, not on every
- * attempt. Thread-safe.
+ * attempt. Tries the peer's URLs in turn, and stays with one that works. Thread-safe.
  */
 final class PeerConnector {
 
@@ -40,17 +41,27 @@ final class PeerConnector {
     void down(WebSocket socket, Optional<Refused> refused);
   }
 
+  /** So many attempts take a few seconds, which is longer than a restart of the peer. */
+  private static final int FAILURES_TO_REPORT = 20;
+
   private final NodeId peer;
-  private final String url;
   private final Handshake handshake;
   private final OkHttpClient client;
   private final Consumer<String> log;
   private String lastRefusal = "";
+  private List<String> urls;
+  private volatile String url;
+  private int failures;
 
   PeerConnector(
-      NodeId peer, String url, Handshake handshake, OkHttpClient client, Consumer<String> log) {
+      NodeId peer,
+      List<String> urls,
+      Handshake handshake,
+      OkHttpClient client,
+      Consumer<String> log) {
     this.peer = peer;
-    this.url = url;
+    this.urls = urls;
+    this.url = urls.getFirst();
     this.handshake = handshake;
     this.client = client;
     this.log = log;
@@ -60,14 +71,36 @@ final class PeerConnector {
     return peer;
   }
 
-  String url() {
-    return url;
+  /** Replaces the URLs. Returns false, and changes nothing, if the one in use is not among them. */
+  synchronized boolean keepsUrl(List<String> others) {
+    if (!others.contains(url)) {
+      return false;
+    }
+    urls = others;
+    return true;
+  }
+
+  /** Turns to the next URL after an attempt that has not reached the peer. */
+  private void missed(Optional<String> unexplained) {
+    String tried;
+    synchronized (this) {
+      url = urls.get((urls.indexOf(url) + 1) % urls.size());
+      if (unexplained.isEmpty()
+          || failures == FAILURES_TO_REPORT
+          || ++failures < FAILURES_TO_REPORT) {
+        return;
+      }
+      tried = String.join(" or ", urls);
+    }
+    log.accept(
+        "cannot reach %s at %s (%s); if it has moved, correct its address in the configuration file"
+            .formatted(peer, tried, unexplained.get()));
   }
 
   /** Starts to open a connection. Events arrive on other threads. */
   WebSocket dial(Channel channel, Events events) {
     Handshake.Hello hello = handshake.hello(peer, channel);
-    Request request =
+    Request.Builder request =
         new Request.Builder()
             .url(url + PeerEndpoint.PATH)
             .header(Handshake.NODE, hello.node())
@@ -78,9 +111,9 @@ final class PeerConnector {
             .header(Handshake.VERSION, hello.version())
             .header(Handshake.CHANNEL, hello.channel())
             .header(Handshake.NONCE, hello.nonce())
-            .header(Handshake.PROOF, hello.proof())
-            .build();
-    return client.newWebSocket(request, new Listener(hello, channel, events));
+            .header(Handshake.PROOF, hello.proof());
+    handshake.announce(hello).ifPresent(address -> request.header(Handshake.MOVED, address));
+    return client.newWebSocket(request.build(), new Listener(hello, channel, events));
   }
 
   private static Optional<Refused> refusal(Response response) {
@@ -107,6 +140,7 @@ final class PeerConnector {
   }
 
   private synchronized void forgetRefusal() {
+    failures = 0;
     lastRefusal = "";
   }
 
@@ -114,6 +148,7 @@ final class PeerConnector {
     private final Handshake.Hello hello;
     private final Channel channel;
     private final Events events;
+    private volatile boolean wasUp;
 
     Listener(Handshake.Hello hello, Channel channel, Events events) {
       this.hello = hello;
@@ -125,6 +160,7 @@ final class PeerConnector {
     public void onOpen(WebSocket socket, Response response) {
       String challenge = response.header(Handshake.CHALLENGE);
       if (handshake.isAnswer(hello, challenge, response.header(Handshake.PROOF))) {
+        wasUp = true;
         forgetRefusal();
         socket.send(ByteString.encodeUtf8(handshake.confirmation(hello, challenge)));
         events.up(socket);
@@ -149,6 +185,9 @@ final class PeerConnector {
     public void onFailure(WebSocket socket, Throwable failure, Response response) {
       Optional<Refused> refused = refusal(response);
       refused.ifPresent(no -> reportOnce(channel, no.reason()));
+      if (!wasUp && channel == Channel.LINK && refused.flatMap(Refused::permanent).isEmpty()) {
+        missed(Optional.of(String.valueOf(failure.getMessage())).filter(_ -> refused.isEmpty()));
+      }
       events.down(socket, refused);
     }
   }

@@ -10,6 +10,7 @@ import io.mq.node.http.HttpRequest;
 import io.mq.node.http.HttpResponse;
 import io.mq.node.http.Route;
 import io.mq.node.link.LinkEvents;
+import io.mq.node.link.MemberAddress;
 import io.mq.node.link.Receiver;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
@@ -19,6 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +56,9 @@ public final class PeerEndpoint {
 
     /** Returns true if a connected peer may stay connected under the current configuration. */
     boolean isAuthorized(NodeId peer);
+
+    /** Receives the new addresses of all connected peers that have moved, after any change. */
+    default void moved(SortedMap<NodeId, MemberAddress> addresses) {}
   }
 
   /** Called when peers open and close their links to this node. */
@@ -67,6 +73,7 @@ public final class PeerEndpoint {
 
   private static final String VERIFIED_PEER = "mq-peer";
   private static final String PEER_URL = "mq-peer-url";
+  private static final String MOVED_TO = "mq-moved-to";
   private static final String PEER_FORMAT = "mq-peer-format";
   private static final String CHANNEL = "mq-channel";
 
@@ -235,6 +242,9 @@ public final class PeerEndpoint {
     }
     request.setAttribute(VERIFIED_PEER, peer);
     request.setAttribute(PEER_URL, hello.url());
+    handshake
+        .announced(hello, request.header(Handshake.MOVED))
+        .ifPresent(address -> request.setAttribute(MOVED_TO, address));
     request.setAttribute(PEER_FORMAT, Formats.parse(hello.version()).orElseThrow().newest());
     request.setAttribute(CHANNEL, Channel.of(hello.channel()).orElseThrow());
     String challenge = Handshake.nonce();
@@ -280,6 +290,7 @@ public final class PeerEndpoint {
       log.accept(channel.title() + " from " + peer + " up");
     }
     if (channel == Channel.LINK) {
+      reportMoves();
       peers.peerConnected(peer, link.attribute(PEER_URL));
       events.supports(peer, link.<Integer>attribute(PEER_FORMAT));
       events.linkUp(peer);
@@ -295,9 +306,17 @@ public final class PeerEndpoint {
     }
     log.accept(channel.title() + " from " + peer + " down");
     if (channel == Channel.LINK) {
+      reportMoves();
       peers.peerDisconnected(peer);
       events.linkDown(peer);
     }
+  }
+
+  /** Synchronized, so that the last report is of the last change. */
+  private synchronized void reportMoves() {
+    SortedMap<NodeId, MemberAddress> addresses = new TreeMap<>();
+    links.forEach((peer, link) -> link.movedTo.ifPresent(address -> addresses.put(peer, address)));
+    authorizer.moved(addresses);
   }
 
   private boolean isCurrent(WsContext link) {
@@ -344,10 +363,12 @@ public final class PeerEndpoint {
   private static final class InboundConnection {
 
     private final WsContext link;
+    private final Optional<MemberAddress> movedTo;
     private final AtomicLong queuedBytes = new AtomicLong();
 
     InboundConnection(WsContext link) {
       this.link = link;
+      this.movedTo = Optional.ofNullable(link.attribute(MOVED_TO));
     }
 
     boolean isOf(WsContext other) {

@@ -1,5 +1,6 @@
 package io.mq.node.peer;
 
+import io.mq.node.link.MemberAddress;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Formats;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.function.Supplier;
  * @param incarnation of the data directory, in hexadecimal
  * @param formats the current formats of this node
  * @param secret the cluster secret; without one, only peers on loopback addresses are accepted
+ * @param moved returns the address of this node if its peers may know an earlier one
  */
 public record PeerIdentity(
     NodeId node,
@@ -20,7 +22,19 @@ public record PeerIdentity(
     String url,
     String incarnation,
     Supplier<Formats> formats,
-    Optional<String> secret) {
+    Optional<String> secret,
+    Supplier<Optional<MemberAddress>> moved) {
+
+  /** Creates the identity of a node that has not moved. */
+  public PeerIdentity(
+      NodeId node,
+      String clusterId,
+      String url,
+      String incarnation,
+      Supplier<Formats> formats,
+      Optional<String> secret) {
+    this(node, clusterId, url, incarnation, formats, secret, Optional::empty);
+  }
 
   /** Omits the secret. */
   @Override

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import okhttp3.ConnectionSpec;
 import okhttp3.Dispatcher;
 import okhttp3.Interceptor;
@@ -56,7 +57,7 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
   private static final Duration SNAPSHOT_IDLE = Duration.ofSeconds(10);
 
   /** The outbound connections to one peer. */
-  private record Peer(String url, OutboundLink link, SnapshotConnection snapshots) {
+  private record Peer(PeerConnector connector, OutboundLink link, SnapshotConnection snapshots) {
 
     void close() {
       link.close();
@@ -84,11 +85,12 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
 
   private volatile BiPredicate<NodeId, ByteBuffer> inbound = (to, message) -> false;
   private SortedMap<NodeId, String> members = new TreeMap<>();
+  private SortedMap<NodeId, String> fallbacks = new TreeMap<>();
 
   /** URLs of the peers that have a link to this node, members or not. */
   private final SortedMap<NodeId, String> connected = new TreeMap<>();
 
-  private BiFunction<NodeId, String, Peer> opener;
+  private BiFunction<NodeId, List<String>, Peer> opener;
 
   /** Creates links that drop every message until {@link #start} is called. */
   public PeerLinks() {
@@ -151,10 +153,10 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
     this.inbound = inbound;
     Handshake handshake = new Handshake(self);
     opener =
-        (peer, url) -> {
-          PeerConnector connector = new PeerConnector(peer, url, handshake, client, log);
+        (peer, urls) -> {
+          PeerConnector connector = new PeerConnector(peer, urls, handshake, client, log);
           return new Peer(
-              url,
+              connector,
               new OutboundLink(connector, timer, events, refusals, log),
               new SnapshotConnection(connector, timer, snapshotIdle, snapshotAnswers, log));
         };
@@ -170,6 +172,19 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
     members = new TreeMap<>(peerUrls);
     reconcile();
     later(this::closeUnused);
+  }
+
+  /** Sets a second URL for members, which is tried while the first does not lead to them. */
+  public synchronized void setFallbacks(SortedMap<NodeId, String> peerUrls) {
+    fallbacks = new TreeMap<>(peerUrls);
+    reconcile();
+  }
+
+  /** Opens all links again, so that the peers get a new handshake. */
+  public synchronized void reopen() {
+    peers.values().forEach(Peer::close);
+    peers = Map.of();
+    reconcile();
   }
 
   /** Runs {@code action} once links to former members may close. */
@@ -201,7 +216,7 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
   }
 
   private void reconcile() {
-    if (opener == null) {
+    if (opener == null || timer.isShutdown()) {
       return;
     }
     Map<NodeId, Peer> next = new TreeMap<>(peers);
@@ -210,8 +225,10 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
         .forEach(
             (peer, url) -> {
               Peer before = next.get(peer);
-              if (before == null || !before.url().equals(url)) {
-                Peer now = opener.apply(peer, url);
+              List<String> urls =
+                  Stream.of(url, fallbacks.getOrDefault(peer, url)).distinct().toList();
+              if (before == null || !before.connector().keepsUrl(urls)) {
+                Peer now = opener.apply(peer, urls);
                 next.put(peer, now);
                 opened.add(now);
                 if (before != null) {

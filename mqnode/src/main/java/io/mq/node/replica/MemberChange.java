@@ -39,12 +39,22 @@ public sealed interface MemberChange {
     }
   }
 
+  /** Records new addresses of members. */
+  record Move(SortedMap<NodeId, MemberAddress> addresses) implements MemberChange {
+
+    /** Copies the map. */
+    public Move {
+      addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
+    }
+  }
+
   /** Returns a short description for logs and traces. */
   default String describe() {
     return switch (this) {
       case Add(SortedMap<NodeId, MemberAddress> learners) -> "add " + learners.keySet();
       case Promote(SortedSet<NodeId> nodes) -> "promote " + nodes;
       case Remove(SortedSet<NodeId> nodes) -> "remove " + nodes;
+      case Move(SortedMap<NodeId, MemberAddress> addresses) -> "move " + addresses.keySet();
     };
   }
 }

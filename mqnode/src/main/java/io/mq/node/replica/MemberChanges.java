@@ -8,6 +8,7 @@ import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Formats;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -32,10 +33,18 @@ final class MemberChanges {
   }
 
   /** Begins a change. Returns the core's output unless the change was rejected beforehand. */
-  Optional<Output> begin(MemberChange wanted, Consumer<AdminOutcome<Configuration>> operator) {
+  Optional<Output> begin(
+      MemberChange wanted, int format, Consumer<AdminOutcome<Configuration>> operator) {
     RaftStatus status = core.status();
     if (status.role() != RoleName.LEADER) {
       operator.accept(AdminOutcome.notLeader(status.leader()));
+      return Optional.empty();
+    }
+    if (wanted instanceof MemberChange.Move && format < Formats.MOVED_MEMBERS) {
+      operator.accept(
+          AdminOutcome.failed(
+              ErrorCode.NOT_UPGRADED,
+              "addresses can be changed when all nodes run the new version of mq"));
       return Optional.empty();
     }
     Input.ChangeMembership change;

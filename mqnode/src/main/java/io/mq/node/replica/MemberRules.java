@@ -59,6 +59,7 @@ final class MemberRules {
       case MemberChange.Add add -> add(add.learners());
       case MemberChange.Promote promote -> promote(promote.nodes());
       case MemberChange.Remove remove -> remove(remove.nodes());
+      case MemberChange.Move move -> move(move.addresses());
     };
   }
 
@@ -139,6 +140,19 @@ final class MemberRules {
     return change(voters, learners, now.addresses());
   }
 
+  /** Another member may still be recorded at a new address, because that one has moved, too. */
+  private Input.ChangeMembership move(SortedMap<NodeId, MemberAddress> wanted)
+      throws RefusedException {
+    TreeMap<NodeId, String> addresses = new TreeMap<>(now.addresses());
+    for (var entry : wanted.entrySet()) {
+      if (!now.isMember(entry.getKey())) {
+        throw new RefusedException(entry.getKey() + " is no member");
+      }
+      addresses.put(entry.getKey(), entry.getValue().text());
+    }
+    return change(now.voters(), now.learners(), addresses);
+  }
+
   private void requireActiveMajority(SortedSet<NodeId> voters) throws RefusedException {
     SortedSet<NodeId> silent =
         voters.stream()
@@ -184,6 +198,7 @@ final class MemberRules {
   /** Returns true if a configuration is the result of this change. */
   static boolean isGoal(Input.ChangeMembership change, Configuration configuration) {
     return configuration.voters().equals(change.voters())
-        && configuration.learners().equals(change.learners());
+        && configuration.learners().equals(change.learners())
+        && change.addresses().entrySet().containsAll(configuration.addresses().entrySet());
   }
 }

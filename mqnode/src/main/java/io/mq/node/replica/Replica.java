@@ -288,7 +288,7 @@ public final class Replica {
   /** See {@link ReplicaPort#changeMembers}. */
   public void changeMembers(MemberChange change, Consumer<AdminOutcome<Configuration>> operator) {
     proposeAll(); // Earlier requests come first in the log.
-    members.begin(change, operator).ifPresent(this::carryOut);
+    members.begin(change, queues.format(), operator).ifPresent(this::carryOut);
   }
 
   /** Ends a batch of events: proposes the collected commands, and takes a snapshot if due. */

@@ -31,7 +31,8 @@ public record Intervention(long atNanos, Action action, List<String> arguments) 
     GET("get", "n1"),
     ADD("add", "n6"),
     PROMOTE("promote", "n6"),
-    REMOVE("remove", "n1");
+    REMOVE("remove", "n1"),
+    MOVE("move", "n1");
 
     private final String word;
     private final String example;

@@ -67,7 +67,7 @@ final class Interventions {
       }
       case CUT, DELAY, DROP, PARTITION, HEAL -> changeLinks(what);
       case PUT, GET -> request(what);
-      case ADD, PROMOTE, REMOVE -> changeMembers(what);
+      case ADD, PROMOTE, REMOVE, MOVE -> changeMembers(what);
     }
   }
 
@@ -139,6 +139,12 @@ final class Interventions {
             TreeMap<NodeId, MemberAddress> added = new TreeMap<>();
             added.put(node, new MemberAddress("http://" + node + ":1", "http://" + node + ":2"));
             yield new MemberChange.Add(added);
+          }
+          case MOVE -> {
+            String host = "http://" + node + "-at-" + what.atNanos();
+            TreeMap<NodeId, MemberAddress> moved = new TreeMap<>();
+            moved.put(node, new MemberAddress(host + ":1", host + ":2"));
+            yield new MemberChange.Move(moved);
           }
           case PROMOTE -> new MemberChange.Promote(new TreeSet<>(List.of(node)));
           default -> new MemberChange.Remove(new TreeSet<>(List.of(node)));

@@ -408,7 +408,7 @@ final class AdminApiTest {
         "{\"promote\":[\"n1\"],\"remove\":[\"n2\"]} | list nodes in exactly one of add",
         "{\"promote\":[\"two\"]}           | invalid node two",
         "{\"remove\":[null]}               | remove must be a list of strings",
-        "{\"promote\":[\"n2\"],\"x\":1}   | unknown field x; expected add, promote, remove",
+        "{\"promote\":[\"n2\"],\"x\":1}   | unknown field x; expected add, promote, remove, move",
         "{\"add\":[{\"node\":\"n4\"}]}     | field add[0].clientUrl is missing",
         "{\"add\":[{\"node\":\"n4\",\"clientUrl\":\"c4\",\"peerUrl\":\"http://p4\"}]} | an"
             + " address is a URL such as http://127.0.0.1:8001",

@@ -140,6 +140,17 @@ final class TestCluster implements AutoCloseable {
     running.put(number, Node.start(options(number), line -> log.add("n" + number + " " + line)));
   }
 
+  /** Gives a stopped node new ports, in the configuration of nodes that start from now on. */
+  NodeAddress move(int number) throws IOException {
+    return move(new NodeAddress(new NodeId(number), "127.0.0.1", freePort(), freePort()));
+  }
+
+  NodeAddress move(NodeAddress to) {
+    addresses.replaceAll(address -> address.node().equals(to.node()) ? to : address);
+    Optional.ofNullable(admins.remove(to.node().number())).ifPresent(HttpCaller::close);
+    return to;
+  }
+
   void startAll() throws StartFailedException {
     for (int number = 1; number <= addresses.size(); number++) {
       start(number);

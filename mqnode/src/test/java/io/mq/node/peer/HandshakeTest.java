@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.link.MemberAddress;
 import io.mq.node.peer.Handshake.Hello;
 import io.mq.shared.id.NodeId;
 import java.util.Optional;
@@ -176,6 +177,29 @@ final class HandshakeTest {
         Optional.of(
             new Handshake.Refusal(false, "a peer says which data directory it has; got mine")),
         n2.refuse(saying(N1, "http://127.0.0.1:7", "mine").hello(N2, Channel.LINK), LOOPBACK));
+  }
+
+  @Test
+  void a_new_address_counts_only_with_the_proof_of_the_same_handshake() {
+    MemberAddress moved = new MemberAddress("http://b:1", "http://b:2");
+    Handshake n1 =
+        new Handshake(
+            new PeerIdentity(
+                N1,
+                "blue",
+                "http://b:2",
+                "1",
+                () -> TwoNodes.FORMATS,
+                Optional.of("secret"),
+                () -> Optional.of(moved)));
+    Handshake n2 = of(N2, "blue", "secret");
+    Hello hello = n1.hello(N2, Channel.LINK);
+    String announcement = n1.announce(hello).orElseThrow();
+
+    assertEquals(Optional.of(moved), n2.announced(hello, announcement));
+    assertEquals(Optional.empty(), n2.announced(hello, announcement.replace("//b:1", "//c:1")));
+    assertEquals(Optional.empty(), n2.announced(n1.hello(N2, Channel.LINK), announcement));
+    assertEquals(Optional.empty(), n2.announced(hello, null));
   }
 
   private static Handshake saying(NodeId node, String url, String incarnation) {

@@ -1,6 +1,7 @@
 package io.mq.node.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.mq.node.link.MemberAddress;
@@ -113,6 +114,18 @@ class MemberRulesTest {
     IntStream.rangeClosed(5, 33).forEach(i -> many.put(new NodeId(i), address(i)));
 
     assertEquals(refused("a cluster has at most 31 members"), refusal(new MemberChange.Add(many)));
+  }
+
+  @Test
+  void a_move_changes_the_address_of_a_member_and_nothing_else() throws Exception {
+    Input.ChangeMembership change = plan(new MemberChange.Move(map(new NodeId(2), address(9))));
+
+    assertEquals(voters, change.voters());
+    assertEquals(address(9).text(), change.addresses().get(new NodeId(2)));
+    assertEquals(address(3).text(), change.addresses().get(new NodeId(3)));
+    assertFalse(MemberRules.isGoal(change, leader().configuration()));
+    assertEquals(
+        refused("n4 is no member"), refusal(new MemberChange.Move(map(new NodeId(4), address(9)))));
   }
 
   private Input.ChangeMembership plan(MemberChange change) throws MemberRules.RefusedException {

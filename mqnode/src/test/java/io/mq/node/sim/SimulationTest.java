@@ -44,6 +44,28 @@ class SimulationTest {
     }
   }
 
+  @Test
+  void addresses_that_change_amid_crashes_and_changes_of_members_break_no_promise() {
+    int recorded = 0;
+    for (long seed = 1; seed <= 20; seed++) {
+      StringBuilder moves = new StringBuilder();
+      for (int i = 1; i * 150L * Scheduler.MILLIS < SHORT_NANOS; i++) {
+        moves.append(i * 150).append("ms move n").append(i % 3 + 1).append(';');
+      }
+      SimOptions options =
+          SimOptions.draw(seed, Profile.CHURN, 3, SHORT_NANOS)
+              .with(Intervention.parse(moves.toString()));
+      List<String> trace = new ArrayList<>();
+
+      Simulation.Result result = Simulation.trace(options, Assembly.SOUND, trace::add);
+
+      assertTrue(result.isClean(), () -> options.describe() + ": " + result.violation());
+      // Answers to the simulated operator begin with the leader's name.
+      recorded += (int) trace.stream().filter(line -> line.matches(".* op +done: .*")).count();
+    }
+    assertTrue(recorded > 100, "only " + recorded + " moves were recorded");
+  }
+
   private static long duration(long seed) {
     return seed % 20 == 0 ? LONG_NANOS : SHORT_NANOS;
   }

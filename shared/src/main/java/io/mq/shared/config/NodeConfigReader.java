@@ -26,6 +26,9 @@ import java.util.function.Consumer;
  */
 public final class NodeConfigReader {
 
+  /** How the id of a cluster begins if the file has none, so that it depends on the addresses. */
+  public static final String DERIVED_ID_PREFIX = "addresses-";
+
   private static final List<String> FIELDS =
       List.of(
           "addresses", "cluster_id", "timing", "limits", "snapshots", "host_names", "shared_port");
@@ -173,7 +176,7 @@ public final class NodeConfigReader {
       byte[] digest =
           MessageDigest.getInstance("SHA-256")
               .digest(text.toString().getBytes(StandardCharsets.UTF_8));
-      return "addresses-" + HexFormat.of().formatHex(digest, 0, 8);
+      return DERIVED_ID_PREFIX + HexFormat.of().formatHex(digest, 0, 8);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java runtime has SHA-256", e);
     }

@@ -31,6 +31,9 @@ public record Formats(int current, int newest) {
    */
   public static final int STRONG_HASHES = 9;
 
+  /** From this format on, the leader records the new address of a member that has moved. */
+  public static final int MOVED_MEMBERS = 9;
+
   /** Every release that can be a member of a cluster supports this format. */
   public static final int OF_ALL_RELEASES = RETRIED_LEASES;
 
