@@ -24,6 +24,11 @@
       <artifactId>mq-shared</artifactId>
     </dependency>
     <dependency>
+      <!-- Makes the certificates of clusters. -->
+      <groupId>com.squareup.okhttp3</groupId>
+      <artifactId>okhttp-tls</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster;
 
+import io.mq.shared.client.Credentials;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
@@ -42,6 +43,7 @@ public final class Cluster {
   private final ClusterFolder folder;
   private final Map<String, String> environment;
   private AdminClient admin;
+  private Credentials adminCredentials;
 
   Cluster(ClusterFolder folder, Map<String, String> environment) {
     this.folder = folder;
@@ -296,8 +298,9 @@ public final class Cluster {
   }
 
   /** Shared by all requests of this object; its idle connections close by themselves. */
-  private AdminClient admin(ClusterState state) {
-    if (admin == null) {
+  private synchronized AdminClient admin(ClusterState state) {
+    if (admin == null || !state.credentials().equals(adminCredentials)) {
+      adminCredentials = state.credentials();
       admin = new AdminClient(state);
     }
     return admin;

@@ -130,7 +130,7 @@ public final class LiveValues implements Completions.Names, AutoCloseable {
               state.nodes().stream().map(node -> node.id().toString()).toList(),
               all);
       if (refreshTopics && health.leader().isPresent()) {
-        pollTopics(health.leader().get());
+        pollTopics(state, health.leader().get());
       }
     } catch (ClusterException e) {
       // There is no cluster, or none is selected.
@@ -141,10 +141,10 @@ public final class LiveValues implements Completions.Names, AutoCloseable {
     }
   }
 
-  private void pollTopics(NodeHealth leader) {
+  private void pollTopics(ClusterState state, NodeHealth leader) {
     refreshTopics = false;
     topicsNanos = System.nanoTime();
-    ClientSettings settings = ClientSettings.DEFAULT.withDeadlineMillis(TOPICS_DEADLINE_MILLIS);
+    ClientSettings settings = state.clientSettings().withDeadlineMillis(TOPICS_DEADLINE_MILLIS);
     try (MqClient client = new MqClient(List.of(leader.node().clientUrl()), settings)) {
       if (client.session().topicNames() instanceof Outcome.Done<List<String>>(List<String> names)) {
         topics = names.stream().limit(MAX_TOPICS).toList();

@@ -1,5 +1,6 @@
 package io.mq.ctl.events;
 
+import io.mq.shared.client.HttpCalls;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
@@ -94,7 +95,7 @@ public final class EventFeed implements AutoCloseable {
 
   private List<NodeEvent> recall(ClusterState state, NodeRecord node) {
     Request request = request(state, node, "").build();
-    try (Response response = http.newCall(request).execute()) {
+    try (Response response = new HttpCalls(http, state.credentials()).newCall(request).execute()) {
       List<NodeEvent> events = new ArrayList<>();
       if (response.isSuccessful()) {
         for (JsonObject each : Json.parse(response.body().string()).objects("events")) {
@@ -148,6 +149,8 @@ public final class EventFeed implements AutoCloseable {
         NodeFeed feed = new NodeFeed(state, node, listener);
         feeds.put(node.id(), feed);
         threads.execute(feed::run);
+      } else if (!closed) {
+        feeds.get(node.id()).update(state);
       }
     }
   }
@@ -169,7 +172,8 @@ public final class EventFeed implements AutoCloseable {
   /** The event stream of one node, with reconnects. */
   private final class NodeFeed {
 
-    private final ClusterState state;
+    private volatile ClusterState state;
+    private volatile HttpCalls calls;
     private final NodeRecord node;
     private final Consumer<NodeEvent> listener;
     private long lastId;
@@ -180,8 +184,17 @@ public final class EventFeed implements AutoCloseable {
 
     NodeFeed(ClusterState state, NodeRecord node, Consumer<NodeEvent> listener) {
       this.state = state;
+      this.calls = new HttpCalls(http, state.credentials());
       this.node = node;
       this.listener = listener;
+    }
+
+    /** Follows the cluster from plain text to TLS and back, with the next connection. */
+    void update(ClusterState now) {
+      if (!now.access().equals(state.access())) {
+        calls = new HttpCalls(http, now.credentials());
+        state = now;
+      }
     }
 
     /** Stops when the node has left the cluster: another one may use its address now. */
@@ -210,11 +223,11 @@ public final class EventFeed implements AutoCloseable {
 
     private void read() throws IOException {
       Request request =
-          request(state, node, checkpoints == null ? "" : "?checkpoints=true")
+          request(state, state.node(node.id()), checkpoints == null ? "" : "?checkpoints=true")
               .header("Accept", "text/event-stream")
               .header("Last-Event-ID", Long.toString(lastId))
               .build();
-      call = http.newCall(request);
+      call = calls.newCall(request);
       if (stopped) {
         return;
       }

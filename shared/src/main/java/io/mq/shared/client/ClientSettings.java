@@ -7,6 +7,7 @@ package io.mq.shared.client;
  *     below the deadline, so that the client soon leaves a node that hangs
  * @param deadlineMillis timeout of a request with all its attempts
  * @param asksForLeader find the leader with {@code GET /status}, for programs that do not redirect
+ * @param credentials for TLS, and for nodes that have users
  */
 public record ClientSettings(
     int connectTimeoutMillis,
@@ -14,10 +15,21 @@ public record ClientSettings(
     int deadlineMillis,
     boolean followsRedirects,
     int maxIdleConnections,
-    boolean asksForLeader) {
+    boolean asksForLeader,
+    Credentials credentials) {
 
   /** 300 ms to connect, 700 ms for the first attempt, 10 s for a request; follows redirects. */
   public static final ClientSettings DEFAULT = new ClientSettings(300, 700, 10_000, true, 5, false);
+
+  /** Creates settings without credentials. */
+  public ClientSettings(int connectTimeoutMillis, int tryTimeoutMillis, int deadlineMillis, boolean followsRedirects, int maxIdleConnections, boolean asksForLeader) {
+    this(connectTimeoutMillis, tryTimeoutMillis, deadlineMillis, followsRedirects, maxIdleConnections, asksForLeader, Credentials.NONE);
+  }
+
+  /** Returns a copy with other credentials. */
+  public ClientSettings withCredentials(Credentials other) {
+    return new ClientSettings(connectTimeoutMillis, tryTimeoutMillis, deadlineMillis, followsRedirects, maxIdleConnections, asksForLeader, other);
+  }
 
   /** Returns a copy with another deadline. */
   public ClientSettings withDeadlineMillis(int millis) {
@@ -27,7 +39,8 @@ public record ClientSettings(
         millis,
         followsRedirects,
         maxIdleConnections,
-        asksForLeader);
+        asksForLeader,
+        credentials);
   }
 
   /** Returns a copy with another timeout of the first attempt. */
@@ -38,13 +51,14 @@ public record ClientSettings(
         deadlineMillis,
         followsRedirects,
         maxIdleConnections,
-        asksForLeader);
+        asksForLeader,
+        credentials);
   }
 
   /** Returns a copy that only uses the given nodes. */
   public ClientSettings withoutRedirects() {
     return new ClientSettings(
-        connectTimeoutMillis, tryTimeoutMillis, deadlineMillis, false, maxIdleConnections, false);
+        connectTimeoutMillis, tryTimeoutMillis, deadlineMillis, false, maxIdleConnections, false, credentials);
   }
 
   /** Returns a copy that keeps more idle connections. */
@@ -55,7 +69,8 @@ public record ClientSettings(
         deadlineMillis,
         followsRedirects,
         connections,
-        asksForLeader);
+        asksForLeader,
+        credentials);
   }
 
   /** Returns a copy that finds the leader with {@code GET /status}. */
@@ -66,6 +81,7 @@ public record ClientSettings(
         deadlineMillis,
         followsRedirects,
         maxIdleConnections,
-        true);
+        true,
+        credentials);
   }
 }

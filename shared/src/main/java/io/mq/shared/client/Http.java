@@ -1,5 +1,7 @@
 package io.mq.shared.client;
 
+import io.mq.shared.tls.TlsErrors;
+import io.mq.shared.tls.TlsFileException;
 import io.mq.shared.wire.Headers;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +27,7 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * An HTTP client without TLS, redirects and automatic retries. Thread-safe. An interrupt ends
+ * An HTTP client without redirects and automatic retries. Thread-safe. An interrupt ends
  * requests that wait for messages, and all calls of virtual threads.
  */
 public final class Http implements AutoCloseable {
@@ -41,9 +43,17 @@ public final class Http implements AutoCloseable {
   private static final String HIDDEN_RETRY_AFTER = "Mq-Hidden-Retry-After";
 
   private final OkHttpClient client;
+  private final Credentials credentials;
+  private final HttpCalls calls;
+
+  /** A client without credentials. */
+  public Http(int connectTimeoutMillis, int maxIdleConnections) {
+    this(connectTimeoutMillis, maxIdleConnections, Credentials.NONE);
+  }
 
   /** A client that keeps up to {@code maxIdleConnections} idle connections. */
-  public Http(int connectTimeoutMillis, int maxIdleConnections) {
+  public Http(int connectTimeoutMillis, int maxIdleConnections, Credentials credentials) {
+    this.credentials = credentials;
     client =
         new OkHttpClient.Builder()
             .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
@@ -62,6 +72,7 @@ public final class Http implements AutoCloseable {
             .addInterceptor(chain -> rename(chain, HIDDEN_RETRY_AFTER, RETRY_AFTER))
             .eventListenerFactory(Http::sentFlag)
             .build();
+    calls = new HttpCalls(client, credentials);
   }
 
   private static Response rename(Interceptor.Chain chain, String from, String to)
@@ -154,15 +165,24 @@ public final class Http implements AutoCloseable {
   private <T> T call(
       Request request, long timeoutMillis, Execution execution, ResponseReader<T> reader)
       throws NoResponseException {
-    Call running = client.newCall(request);
-    running.timeout().timeout(Math.max(1, timeoutMillis), TimeUnit.MILLISECONDS);
-    try (Response response = execution.execute(running)) {
-      return reader.read(response);
+    try {
+      Call running = calls.newCall(request);
+      running.timeout().timeout(Math.max(1, timeoutMillis), TimeUnit.MILLISECONDS);
+      try (Response response = execution.execute(running)) {
+        return reader.read(response);
+      }
     } catch (IOException e) {
       boolean timeout =
           e instanceof InterruptedIOException && !Thread.currentThread().isInterrupted();
-      boolean sent = request.tag(SentFlag.class).sent;
-      throw new NoResponseException(describe(e, timeoutMillis), sent, timeout, e);
+      SentFlag flag = request.tag(SentFlag.class);
+      // In TLS 1.3, a client learns that its certificate was refused after it has sent a request.
+      Optional<String> refusal = TlsErrors.explain(e);
+      throw new NoResponseException(
+          refusal.orElseGet(() -> describe(e, timeoutMillis)),
+          flag.connected,
+          flag.sent && refusal.isEmpty(),
+          timeout,
+          e);
     }
   }
 
@@ -185,8 +205,8 @@ public final class Http implements AutoCloseable {
       BodyReader<T> reader,
       Function<HttpResponse, IOException> errors)
       throws IOException {
-    OkHttpClient patient =
-        client.newBuilder().readTimeout(idleMillis, TimeUnit.MILLISECONDS).build();
+    HttpCalls patient =
+        new HttpCalls(client.newBuilder().readTimeout(idleMillis, TimeUnit.MILLISECONDS).build(), credentials);
     try (Response response = patient.newCall(convert(baseUrl, request)).execute()) {
       if (!response.isSuccessful()) {
         throw errors.apply(read(response));
@@ -217,6 +237,7 @@ public final class Http implements AutoCloseable {
 
   private static String describe(IOException e, long timeoutMillis) {
     return switch (e) {
+      case TlsFileException unusable -> unusable.getMessage();
       case ConnectException refused -> "connection refused";
       case InterruptedIOException late ->
           Thread.currentThread().isInterrupted()
@@ -231,12 +252,19 @@ public final class Http implements AutoCloseable {
     return flag == null ? EventListener.NONE : flag;
   }
 
-  /** Records whether OkHttp has started to send the request. */
+  /** Records whether OkHttp has reached the node, and has started to send the request. */
   private static final class SentFlag extends EventListener {
+    private volatile boolean connected;
     private volatile boolean sent;
 
     @Override
+    public void secureConnectStart(Call call) {
+      connected = true;
+    }
+
+    @Override
     public void requestHeadersStart(Call call) {
+      connected = true;
       sent = true;
     }
   }

@@ -1,5 +1,6 @@
 package io.mq.shared.client;
 
+import io.mq.shared.tls.TlsFileException;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.util.Locale;
@@ -139,7 +140,10 @@ final class RetryingCall<T> {
         HttpRequest attempt = wait > 0 ? request.waiting(wait) : request;
         outcome = evaluate(target, request, client.http().send(target, attempt, timeout));
       } catch (NoResponseException e) {
-        if (e.isTimeout() && e.wasSent()) {
+        if (e.getCause() instanceof TlsFileException) {
+          return refused(ErrorCode.BAD_REQUEST, e.getMessage(), false);
+        }
+        if (e.isHanging()) {
           attemptMillis = Math.min(2 * attemptMillis, MAX_ATTEMPT_MILLIS);
           hangingNode = target;
           ignoredRedirects = 0;
@@ -208,6 +212,9 @@ final class RetryingCall<T> {
       return failed(target, "redirected to the invalid URL " + location, false);
     }
     String leader = url.scheme() + "://" + url.uri().getRawAuthority();
+    if (target.startsWith("https:") && !url.isHttps()) {
+      return failed(target, "redirected to " + leader + ", which is not encrypted", false);
+    }
     if (!client.settings().followsRedirects()) {
       return refused(ErrorCode.NOT_LEADER, target + " is not the leader; ask " + leader, false);
     }

@@ -2,6 +2,6 @@
  * Job: the client of a cluster. It finds the leader, retries requests within a session until they
  * time out, and reports each as done, refused or unknown.
  *
- * <p>Import rule: the JDK, OkHttp, {@code shared.json} and {@code shared.wire}.
+ * <p>Import rule: the JDK, OkHttp, {@code shared.json}, {@code shared.tls} and {@code shared.wire}.
  */
 package io.mq.shared.client;

@@ -1,5 +1,7 @@
 package io.mq.ctl.cli.base;
 
+import io.mq.shared.client.ClientSettings;
+import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
@@ -216,10 +218,22 @@ public final class Context implements AutoCloseable {
     List<String> urls = state.clientUrls();
     if (connection == null || !connection.urls().equals(urls)) {
       close();
-      MqClient client = new MqClient(urlsRunningFirst(state), state.clientSettings());
+      MqClient client = new MqClient(urlsRunningFirst(state), withToken(state.clientSettings()));
       connection = new Connection(urls, client, client.session());
     }
     return connection.session();
+  }
+
+  /** Returns the settings with the token in {@code $MQ_TOKEN}, if that is set. */
+  public ClientSettings withToken(ClientSettings settings) {
+    String token = environment.getOrDefault("MQ_TOKEN", "").strip();
+    try {
+      return token.isEmpty()
+          ? settings
+          : settings.withCredentials(settings.credentials().withToken(token));
+    } catch (IllegalArgumentException e) {
+      throw ClusterException.usage("MQ_TOKEN is invalid: " + e.getMessage() + ".");
+    }
   }
 
   /** Returns the client URLs, with those of nodes that are down or paused at the end. */

@@ -1,5 +1,7 @@
 package io.mq.ctl.cli.queue;
 
+import java.nio.file.Path;
+import io.mq.shared.client.Credentials;
 import io.mq.ctl.bench.BenchClient;
 import io.mq.ctl.bench.BenchPlan;
 import io.mq.ctl.bench.BenchResult;
@@ -73,6 +75,15 @@ abstract class BenchmarkCommand extends BaseCommand {
       description = "Client URLs of the nodes, if mqctl did not start the cluster")
   List<String> urls;
 
+  @Option(names = "--ca", paramLabel = "FILE", description = "With --url: CA to trust, in PEM")
+  Path ca;
+
+  @Option(names = "--cert", paramLabel = "FILE", description = "With --url: client certificate")
+  Path certificate;
+
+  @Option(names = "--key", paramLabel = "FILE", description = "Its key (default: in the same file)")
+  Path key;
+
   private final BenchPlan.Operation operation;
 
   BenchmarkCommand(BenchPlan.Operation operation) {
@@ -89,12 +100,13 @@ abstract class BenchmarkCommand extends BaseCommand {
       topic = "bench-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
     }
     BenchPlan plan = plan();
+    if (urls == null && (ca != null || certificate != null || key != null)) {
+      throw ClusterException.usage("--ca, --cert and --key only apply to --url.");
+    }
     Optional<ClusterState> cluster =
         urls != null ? Optional.empty() : Optional.of(cluster().state());
     ClientSettings settings =
-        cluster
-            .map(ClusterState::clientSettings)
-            .orElse(ClientSettings.DEFAULT)
+        context().withToken(cluster.map(ClusterState::clientSettings).orElseGet(this::settingsForUrls))
             .withMaxIdleConnections(plan.clients());
     BenchResult result;
     try (ShutdownGuard _ = new ShutdownGuard();
@@ -117,6 +129,16 @@ abstract class BenchmarkCommand extends BaseCommand {
       note("Some requests failed, the last one with: " + result.lastProblem() + ".");
     }
     return result.operations() == 0 ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  private ClientSettings settingsForUrls() {
+    if (key != null && certificate == null) {
+      throw ClusterException.usage("--key needs --cert.");
+    }
+    Optional<Path> own = Optional.ofNullable(certificate);
+    return ClientSettings.DEFAULT.withCredentials(
+        new Credentials(
+            Optional.ofNullable(ca), own, Optional.ofNullable(key).or(() -> own), Optional.empty()));
   }
 
   /** Returns a session for the steps before and after the measurement. */

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.admin;
 
+import io.mq.shared.client.Credentials;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -45,6 +46,9 @@ public final class AdminClient implements AutoCloseable {
   /** Ends a backup if no byte arrives for so long. */
   private static final int BACKUP_IDLE_MILLIS = 15_000;
 
+  /** The first TLS handshake of a process loads hundreds of classes, which is no node's fault. */
+  private static final int FIRST_HANDSHAKE_MILLIS = 4_000;
+
   private static final int MAX_IDLE_CONNECTIONS = 16;
 
   /** A node has answered a request with an error. */
@@ -79,17 +83,23 @@ public final class AdminClient implements AutoCloseable {
     }
   }
 
-  private final Http http = new Http(CONNECT_TIMEOUT_MILLIS, MAX_IDLE_CONNECTIONS);
+  private final Http http;
+  private volatile boolean hasHadAnswer;
   private final String token;
   private final Host host;
 
   /** Creates a client that authenticates with the cluster's admin token. */
   public AdminClient(ClusterState cluster) {
-    this(cluster.adminToken(), Host.of(cluster));
+    this(cluster.adminToken(), Host.of(cluster), cluster.credentials());
   }
 
   /** Creates a client with any token, which asks the host whether a node is paused. */
   public AdminClient(String token, Host host) {
+    this(token, host, Credentials.NONE);
+  }
+
+  private AdminClient(String token, Host host, Credentials credentials) {
+    this.http = new Http(CONNECT_TIMEOUT_MILLIS, MAX_IDLE_CONNECTIONS, credentials);
     this.token = token;
     this.host = host;
   }
@@ -199,8 +209,9 @@ public final class AdminClient implements AutoCloseable {
     for (NodeRecord node : nodes) {
       Map<String, Object> json = new LinkedHashMap<>();
       json.put("node", node.id().toString());
-      json.put("clientUrl", node.clientUrl());
-      json.put("peerUrl", node.adminUrl());
+      // Members are recorded without TLS, so that a cluster can turn it on and off.
+      json.put("clientUrl", node.withSecure(false).clientUrl());
+      json.put("peerUrl", node.withSecure(false).adminUrl());
       list.add(json);
     }
     changeMembers(leader, "add", list);
@@ -268,8 +279,10 @@ public final class AdminClient implements AutoCloseable {
 
   private JsonObject exchange(NodeRecord node, HttpRequest call, int timeoutMillis)
       throws IOException {
+    int extraMillis = node.secure() && !hasHadAnswer ? FIRST_HANDSHAKE_MILLIS : 0;
     HttpResponse answer =
-        http.send(node.adminUrl(), call.with("Authorization", "Bearer " + token), timeoutMillis);
+        http.send(node.adminUrl(), call.with("Authorization", "Bearer " + token), timeoutMillis + extraMillis);
+    hasHadAnswer = true;
     if (!answer.isSuccess()) {
       throw refusal(answer);
     }

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.state;
 
+import io.mq.shared.client.Credentials;
 import io.mq.ctl.config.DiskSettings;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.ClientSettings;
@@ -34,13 +35,24 @@ public record ClusterState(
     Optional<ProgramState> program,
     int sharedPort,
     List<NodeRecord> nodes,
-    int lastNumber) {
+    int lastNumber,
+    ClusterAccess access) {
 
-  /** Raises {@code lastNumber} to that of the nodes. */
+  /** Raises {@code lastNumber} to that of the nodes, and gives their URLs the cluster's scheme. */
   public ClusterState {
+    nodes = nodes.stream().map(node -> node.withSecure(access.tls().isUsed())).toList();
     for (NodeRecord node : nodes) {
       lastNumber = Math.max(lastNumber, node.id().number());
     }
+  }
+
+  /** Creates the state of a cluster in plain text. */
+  public ClusterState(String name, String clusterId, String secret, String adminToken, Optional<NodeTiming> timing, Optional<NodeSnapshots> snapshots, Optional<String> heap, List<String> jvmOptions, Optional<ProgramState> program, int sharedPort, List<NodeRecord> nodes, int lastNumber) {
+    this(name, clusterId, secret, adminToken, timing, snapshots, heap, jvmOptions, program, sharedPort, nodes, lastNumber, ClusterAccess.PLAIN);
+  }
+
+  public ClusterState with(ClusterAccess other) {
+    return new ClusterState(name, clusterId, secret, adminToken, timing, snapshots, heap, jvmOptions, program, sharedPort, nodes, lastNumber, other);
   }
 
   /**
@@ -81,7 +93,7 @@ public record ClusterState(
   public Optional<String> sharedUrl() {
     return sharedPort == 0
         ? Optional.empty()
-        : Optional.of("http://" + nodes.getFirst().ip() + ":" + sharedPort);
+        : Optional.of(nodes.getFirst().scheme() + nodes.getFirst().ip() + ":" + sharedPort);
   }
 
   /** Returns the client URLs of all nodes. */
@@ -125,7 +137,8 @@ public record ClusterState(
         program,
         sharedPort,
         nodes,
-        lastNumber);
+        lastNumber,
+        access);
   }
 
   /** Returns the position of a node in the configuration file. */
@@ -135,7 +148,15 @@ public record ClusterState(
 
   /** Returns the settings of clients: other programs need not redirect to their leader. */
   public ClientSettings clientSettings() {
-    return kind().isMqnode() ? ClientSettings.DEFAULT : ClientSettings.DEFAULT.askingForLeader();
+    return kind().isMqnode() ? ClientSettings.DEFAULT.withCredentials(credentials()) : ClientSettings.DEFAULT.askingForLeader();
+  }
+
+  /** Returns the credentials of all requests. Without another token, the admin token is used. */
+  public Credentials credentials() {
+    Credentials saved = access.credentials();
+    return saved.token().isPresent() || adminToken.isBlank() || !kind().isMqnode()
+        ? saved
+        : saved.withToken(adminToken);
   }
 
   /** Returns true if the process is a node, or runs the proxies between the nodes. */

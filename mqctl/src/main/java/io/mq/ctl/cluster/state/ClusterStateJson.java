@@ -22,11 +22,14 @@ final class ClusterStateJson {
 
   private static final long VERSION = 1;
 
+  /** Earlier releases must refuse a cluster with TLS: they would start its nodes in plain text. */
+  private static final long VERSION_WITH_TLS = 2;
+
   private ClusterStateJson() {}
 
   static String write(ClusterState state) {
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("version", VERSION);
+    json.put("version", state.access().tls() == ClusterAccess.Tls.OFF ? VERSION : VERSION_WITH_TLS);
     json.put("name", state.name());
     json.put("clusterId", state.clusterId());
     json.put("secret", state.secret());
@@ -37,6 +40,9 @@ final class ClusterStateJson {
     json.put("jvmOptions", state.jvmOptions());
     state.program().ifPresent(program -> json.put("program", program(program)));
     json.put("sharedPort", state.sharedPort());
+    if (!state.access().equals(ClusterAccess.PLAIN)) {
+      json.put("access", state.access().fields());
+    }
     json.put("lastNumber", state.lastNumber());
     json.put("nodes", state.nodes().stream().map(ClusterStateJson::node).toList());
     return Json.writePretty(json) + "\n";
@@ -44,8 +50,9 @@ final class ClusterStateJson {
 
   static ClusterState parse(String text) throws IOException {
     JsonObject json = Json.parse(text);
-    if (json.number("version") != VERSION) {
-      throw new IOException("expected version " + VERSION + ", got " + json.number("version"));
+    long version = json.number("version");
+    if (version != VERSION && version != VERSION_WITH_TLS) {
+      throw new IOException("expected version 1 or 2, got " + version);
     }
     Optional<ProgramState> program =
         json.has("program") ? Optional.of(program(json.object("program"))) : Optional.empty();
@@ -68,7 +75,8 @@ final class ClusterStateJson {
         program,
         (int) json.number("sharedPort", 0),
         nodes,
-        (int) json.number("lastNumber", 0));
+        (int) json.number("lastNumber", 0),
+        json.has("access") ? ClusterAccess.read(json.object("access")) : ClusterAccess.PLAIN);
   }
 
   private static <R extends Record> Optional<R> record(JsonObject json, String field, Class<R> type)
@@ -103,7 +111,8 @@ final class ClusterStateJson {
         record(json, "overrides", NodeOverrides.class).orElse(NodeOverrides.NONE),
         json.truth("joins", false),
         json.truth("hasData", false),
-        process(json));
+        process(json),
+        false);
   }
 
   private static NodeId nodeId(JsonObject json, String field) throws IOException {

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param hasData whether the node has run before, so that it must not start without its data
  *     (lesson 26)
  * @param process the process that was started last, unless it was stopped
+ * @param secure whether mqctl reaches the node with TLS; {@link ClusterState} sets it
  */
 public record NodeRecord(
     NodeId id,
@@ -24,7 +25,8 @@ public record NodeRecord(
     NodeOverrides overrides,
     boolean joins,
     boolean hasData,
-    Optional<ProcessIdentity> process) {
+    Optional<ProcessIdentity> process,
+    boolean secure) {
 
   /** Creates one of the first nodes of a cluster, which has not run yet. */
   public NodeRecord(
@@ -35,7 +37,7 @@ public record NodeRecord(
       Optional<String> proxiedAdminUrl,
       NodeOverrides overrides,
       Optional<ProcessIdentity> process) {
-    this(id, ip, port, internalPort, proxiedAdminUrl, overrides, false, false, process);
+    this(id, ip, port, internalPort, proxiedAdminUrl, overrides, false, false, process, false);
   }
 
   /** Creates an mqnode with the default settings. */
@@ -48,7 +50,7 @@ public record NodeRecord(
   public static NodeRecord joining(
       NodeId id, String ip, int port, int internalPort, NodeOverrides overrides) {
     return new NodeRecord(
-        id, ip, port, internalPort, Optional.empty(), overrides, true, false, Optional.empty());
+        id, ip, port, internalPort, Optional.empty(), overrides, true, false, Optional.empty(), false);
   }
 
   public Optional<Integer> chosenPort() {
@@ -61,12 +63,22 @@ public record NodeRecord(
 
   /** Returns the URL of the client API, without a trailing slash. */
   public String clientUrl() {
-    return "http://" + ip + ":" + port;
+    return scheme() + ip + ":" + port;
   }
 
   /** Returns the URL of the admin API, without a trailing slash. */
   public String adminUrl() {
-    return proxiedAdminUrl.orElse("http://" + ip + ":" + internalPort);
+    return proxiedAdminUrl.orElse(scheme() + ip + ":" + internalPort);
+  }
+
+  String scheme() {
+    return secure ? "https://" : "http://";
+  }
+
+  /** Returns a copy with other URLs. */
+  public NodeRecord withSecure(boolean other) {
+    return new NodeRecord(
+        id, ip, port, internalPort, proxiedAdminUrl, overrides, joins, hasData, process, other);
   }
 
   /** Returns true if the node serves the admin API itself, and not the proxies on its behalf. */
@@ -77,11 +89,11 @@ public record NodeRecord(
   /** Returns a copy with another process. */
   public NodeRecord with(Optional<ProcessIdentity> other) {
     return new NodeRecord(
-        id, ip, port, internalPort, proxiedAdminUrl, overrides, joins, hasData, other);
+        id, ip, port, internalPort, proxiedAdminUrl, overrides, joins, hasData, other, secure);
   }
 
   public NodeRecord withData() {
     return new NodeRecord(
-        id, ip, port, internalPort, proxiedAdminUrl, overrides, joins, true, process);
+        id, ip, port, internalPort, proxiedAdminUrl, overrides, joins, true, process, secure);
   }
 }

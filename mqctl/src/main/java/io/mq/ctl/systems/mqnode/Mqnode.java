@@ -6,7 +6,6 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.systems.base.ClusterSystem;
-import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
@@ -69,14 +68,14 @@ public class Mqnode extends ClusterSystem {
 
   @Override
   public Client connect(String name, int firstNode, boolean withSession) {
-    MqClient client = new MqClient(urls(firstNode), ClientSettings.DEFAULT);
+    MqClient client = new MqClient(urls(firstNode), cluster().state().clientSettings());
     clients.put(client, firstNode);
     return new QueueClient(client, withSession ? client.session() : client.withoutSession(), false);
   }
 
   @Override
   public Optional<Client> connectReader() {
-    MqClient client = new MqClient(urls(0), ClientSettings.DEFAULT);
+    MqClient client = new MqClient(urls(0), cluster().state().clientSettings());
     clients.put(client, 0);
     return Optional.of(new QueueClient(client, client.withoutSession(), true));
   }
@@ -193,7 +192,7 @@ public class Mqnode extends ClusterSystem {
   @Override
   public Optional<String> delete(List<String> topics) {
     try (MqClient client =
-        new MqClient(urls(0), ClientSettings.DEFAULT.withDeadlineMillis(DELETE_TIMEOUT_MILLIS))) {
+        new MqClient(urls(0), cluster().state().clientSettings().withDeadlineMillis(DELETE_TIMEOUT_MILLIS))) {
       MqSession session = client.session();
       for (String topic : topics) {
         Outcome<Boolean> outcome = session.deleteTopic(topic);

@@ -1,0 +1,77 @@
+package io.mq.ctl.cluster.state;
+
+import io.mq.shared.client.Credentials;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonException;
+import io.mq.shared.json.JsonObject;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * How mqctl reaches the nodes of a cluster, on both of their ports.
+ *
+ * @param credentials with absolute paths
+ */
+public record ClusterAccess(Tls tls, Credentials credentials) {
+
+  /** Plain text, and no credentials but the admin token. */
+  public static final ClusterAccess PLAIN = new ClusterAccess(Tls.OFF, Credentials.NONE);
+
+  /** How far a cluster uses TLS. Nodes that mqctl starts get the matching options. */
+  public enum Tls {
+    OFF,
+    /** Nodes start with optional TLS, but some may still run without, so mqctl uses plain text. */
+    STARTING,
+    /** All nodes accept both TLS and plain text. */
+    OPTIONAL,
+    REQUIRED,
+    /** TLS is required, and so is a client certificate. */
+    MUTUAL;
+
+    /** Returns true if mqctl uses {@code https}. */
+    public boolean isUsed() {
+      return this != OFF && this != STARTING;
+    }
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public ClusterAccess with(Tls other) {
+    return new ClusterAccess(other, credentials);
+  }
+
+  public ClusterAccess with(Credentials other) {
+    return new ClusterAccess(tls, other);
+  }
+
+  Map<String, Object> fields() {
+    Map<String, Object> fields = Json.object("tls", tls.word());
+    credentials.ca().ifPresent(file -> fields.put("ca", file.toString()));
+    credentials.certificate().ifPresent(file -> fields.put("certificate", file.toString()));
+    credentials.key().ifPresent(file -> fields.put("key", file.toString()));
+    credentials.token().ifPresent(token -> fields.put("token", token));
+    return fields;
+  }
+
+  static ClusterAccess read(JsonObject json) throws JsonException {
+    try {
+      return new ClusterAccess(
+          Tls.valueOf(json.text("tls").toUpperCase(Locale.ROOT)),
+          new Credentials(
+              text(json, "ca").map(Path::of),
+              text(json, "certificate").map(Path::of),
+              text(json, "key").map(Path::of),
+              text(json, "token")));
+    } catch (IllegalArgumentException e) {
+      throw json.wrong("tls", "a TLS mode with valid credentials");
+    }
+  }
+
+  private static Optional<String> text(JsonObject json, String field) {
+    return Optional.ofNullable(json.text(field, null));
+  }
+}
