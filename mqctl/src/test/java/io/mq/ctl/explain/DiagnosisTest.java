@@ -94,7 +94,7 @@ class DiagnosisTest {
             "",
             damage,
             damagedFiles,
-            repairedDamage);
+            repairedDamage, Optional.empty());
     put(number, Condition.UP, Optional.of(state), "");
   }
 

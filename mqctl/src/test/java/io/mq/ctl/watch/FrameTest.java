@@ -67,7 +67,7 @@ class FrameTest {
         "",
         null,
         List.of(),
-        null);
+        null, Optional.empty());
   }
 
   static NodeHealth view(NodeId node, Condition condition, Optional<AdminState> state) {

@@ -5,6 +5,7 @@ import static io.mq.node.http.Route.Method.GET;
 import static io.mq.node.http.Route.Method.POST;
 import static io.mq.node.http.Route.Method.PUT;
 
+import io.mq.shared.wire.AdminState;
 import io.mq.node.http.ApiException;
 import io.mq.node.http.ErrorResponses;
 import io.mq.node.http.HttpRequest;
@@ -81,6 +82,11 @@ public final class AdminApi implements Route.Api {
 
     /** Returns true if {@code peer} is connected to this node. */
     boolean incoming(NodeId peer);
+
+    /** Returns the certificates that they use, if any. */
+    default Optional<AdminState.Tls> tls() {
+      return Optional.empty();
+    }
   }
 
   private final boolean allowsFaults;
@@ -125,7 +131,7 @@ public final class AdminApi implements Route.Api {
   /** Returns the routes. */
   public List<Route> routes() {
     return List.of(
-        route(GET, "/admin/state", _ -> respond(200, Json.fields(state.get()))),
+        route(GET, "/admin/state", request -> respond(200, Json.fields(state.get(request::urlOf)))),
         route(GET, "/admin/log", this::log),
         route(GET, "/admin/events", events::handle),
         route(GET, "/admin/backup", this::backUp),

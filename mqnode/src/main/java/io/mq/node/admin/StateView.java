@@ -1,5 +1,6 @@
 package io.mq.node.admin;
 
+import java.util.function.UnaryOperator;
 import io.mq.node.link.AddressBook;
 import io.mq.node.link.MemberAddress;
 import io.mq.node.loop.ReplicaPort;
@@ -39,7 +40,8 @@ final class StateView {
     this.faults = faults;
   }
 
-  AdminState get() {
+  /** Returns the state, with the URLs of members as {@code urls} changes them. */
+  AdminState get(UnaryOperator<String> urls) {
     ReplicaStatus status = replica.status();
     RaftStatus raft = status.raft();
     Map<NodeId, MemberAddress> known = addresses.all();
@@ -72,7 +74,7 @@ final class StateView {
         status.refuses().map(ErrorCode::name).orElse(null),
         raft.membership(),
         !raft.settled(),
-        members(nodes, raft.configuration(), known),
+        members(nodes, raft.configuration(), known, urls),
         raft.followers().stream().map(StateView::follower).toList(),
         known.keySet().stream().filter(peer -> !peer.equals(info.node())).map(this::link).toList(),
         faults.list().size(),
@@ -83,7 +85,8 @@ final class StateView {
             .disk()
             .lastRepaired()
             .or(() -> info.lost().filter(_ -> !raft.repairing()))
-            .orElse(null));
+            .orElse(null),
+        links.tls());
   }
 
   private AdminState.Link link(NodeId peer) {
@@ -103,11 +106,11 @@ final class StateView {
   static List<AdminState.Member> members(Configuration configuration) {
     AddressBook addresses = new AddressBook();
     addresses.replace(configuration.addresses());
-    return members(configuration.members(), configuration, addresses.all());
+    return members(configuration.members(), configuration, addresses.all(), url -> url);
   }
 
   private static List<AdminState.Member> members(
-      Collection<NodeId> nodes, Configuration configuration, Map<NodeId, MemberAddress> addresses) {
+      Collection<NodeId> nodes, Configuration configuration, Map<NodeId, MemberAddress> addresses, UnaryOperator<String> urls) {
     return nodes.stream()
         .map(
             node -> {
@@ -115,8 +118,8 @@ final class StateView {
               String suffrage = configuration.learners().contains(node) ? "learner" : "none";
               return new AdminState.Member(
                   node.toString(),
-                  address.map(MemberAddress::clientUrl).orElse(null),
-                  address.map(MemberAddress::peerUrl).orElse(null),
+                  address.map(MemberAddress::clientUrl).map(urls).orElse(null),
+                  address.map(MemberAddress::peerUrl).map(urls).orElse(null),
                   configuration.isVoter(node) ? "voter" : suffrage);
             })
         .toList();

@@ -119,6 +119,7 @@ final class RrmqRoutes implements Route.Api {
     RaftStatus raft = status.raft();
     raft.leader()
         .flatMap(replica::clientUrl)
+        .map(request::urlOf)
         .ifPresent(leaderUrl -> request.setResponseHeader(Headers.LEADER, leaderUrl));
     String role =
         switch (raft.role()) {

@@ -1,5 +1,6 @@
 package io.mq.node.http;
 
+import java.util.Optional;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.ErrorCode.RetryRule;
@@ -44,9 +45,10 @@ public final class ErrorResponses {
     HttpResponse response =
         HttpResponse.of(code.httpStatus(), contentType, body.getBytes(StandardCharsets.UTF_8))
             .header(Headers.ERROR, code.name());
-    error.leaderUrl().ifPresent(leader -> response.header(Headers.LEADER, leader));
+    Optional<String> leaderUrl = error.leaderUrl().map(request::urlOf);
+    leaderUrl.ifPresent(leader -> response.header(Headers.LEADER, leader));
     if (code == ErrorCode.NOT_LEADER) {
-      response.header("Location", error.leaderUrl().orElseThrow() + request.target());
+      response.header("Location", leaderUrl.orElseThrow() + request.target());
     } else if (code.retryRule() == RetryRule.ALWAYS) {
       response.header("Retry-After", RETRY_AFTER_SECONDS);
     }
@@ -87,9 +89,21 @@ public final class ErrorResponses {
           case 413 -> ErrorCode.TOO_LARGE;
           default -> status < 500 ? ErrorCode.BAD_REQUEST : ErrorCode.INTERNAL;
         };
+    return write(response, code, "rejected with HTTP status " + status, callback);
+  }
+
+  /** Responds to a request in plain text at a port that requires TLS. */
+  static boolean plainText(Response response, Callback callback) {
+    String reason = "this port requires TLS; use https";
+    response.setStatus(ErrorCode.BAD_REQUEST.httpStatus());
+    response.getHeaders().put(Headers.REASON, reason).put(HttpHeader.CONNECTION, "close");
+    return write(response, ErrorCode.BAD_REQUEST, reason, callback);
+  }
+
+  private static boolean write(Response response, ErrorCode code, String detail, Callback callback) {
     response.getHeaders().put(HttpHeader.CONTENT_TYPE, PROBLEM_JSON);
     response.getHeaders().put(Headers.ERROR, code.name());
-    String problem = document(code, "rejected with HTTP status " + status);
+    String problem = document(code, detail);
     response.write(true, ByteBuffer.wrap(problem.getBytes(StandardCharsets.UTF_8)), callback);
     return true;
   }

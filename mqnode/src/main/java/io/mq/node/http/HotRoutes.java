@@ -15,14 +15,19 @@ final class HotRoutes extends Handler.Wrapper {
 
   private final RouteTable table;
   private final Exchange.Port port;
+  private final boolean requiresTls;
 
-  HotRoutes(RouteTable table, Exchange.Port port) {
+  HotRoutes(RouteTable table, Exchange.Port port, boolean requiresTls) {
     this.table = table;
     this.port = port;
+    this.requiresTls = requiresTls;
   }
 
   @Override
   public boolean handle(Request request, Response response, Callback done) {
+    if (requiresTls && !request.getConnectionMetaData().isSecure()) {
+      return ErrorResponses.plainText(response, done);
+    }
     Optional<RouteTable.Match> match =
         table.find(request.getMethod(), request.getHttpURI().getPath());
     if (match.isPresent() && match.get().route().serving() instanceof Route.Serving.Hot) {

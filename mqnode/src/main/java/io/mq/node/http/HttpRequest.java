@@ -1,5 +1,9 @@
 package io.mq.node.http;
 
+import io.mq.node.tls.Certificates;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import org.eclipse.jetty.io.EndPoint;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -32,7 +36,30 @@ public final class HttpRequest {
 
   /** Returns {@code http} or {@code https}. */
   public String scheme() {
-    return jetty.isSecure() ? "https" : "http";
+    return isSecure() ? "https" : "http";
+  }
+
+  /** Returns true if the connection uses TLS. */
+  public boolean isSecure() {
+    return jetty.getConnectionMetaData().isSecure();
+  }
+
+  /** Returns the URL of a node for this client: with TLS, if the client uses that here. */
+  public String urlOf(String nodeUrl) {
+    return isSecure() ? nodeUrl.replaceFirst("^http:", "https:") : nodeUrl;
+  }
+
+  /** Returns the certificate of the client, which the handshake has verified. */
+  public Optional<X509Certificate> clientCertificate() {
+    EndPoint.SslSessionData session =
+        jetty.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData();
+    X509Certificate[] chain = session == null ? null : session.peerCertificates();
+    return chain == null || chain.length == 0 ? Optional.empty() : Optional.of(chain[0]);
+  }
+
+  /** Returns the common name in the {@link #clientCertificate}. */
+  public Optional<String> clientCertificateName() {
+    return clientCertificate().flatMap(Certificates::commonName);
   }
 
   /** Returns the path as it was sent, percent-encoded. */

@@ -1,5 +1,7 @@
 package io.mq.node.http;
 
+import java.util.Optional;
+import org.eclipse.jetty.server.ConnectionFactory;
 import io.javalin.Javalin;
 import io.javalin.compression.CompressionStrategy;
 import io.javalin.config.JavalinConfig;
@@ -47,11 +49,13 @@ public final class HttpServer implements AutoCloseable {
   private final Javalin javalin;
   private final ExecutorService virtualThreads;
   private final int port;
+  private final Optional<PortTls> tls;
 
-  private HttpServer(Javalin javalin, ExecutorService virtualThreads, int port) {
+  private HttpServer(Javalin javalin, ExecutorService virtualThreads, ListeningPort port) {
     this.javalin = javalin;
     this.virtualThreads = virtualThreads;
-    this.port = port;
+    this.port = port.port();
+    this.tls = port.tls();
   }
 
   /**
@@ -74,22 +78,25 @@ public final class HttpServer implements AutoCloseable {
     RouteTable table = new RouteTable(routes);
     Exchange.Port shared =
         new Exchange.Port(hostNames, limits, virtualThreads, threads::onSelector, log);
+    boolean requiresTls = port.tls().filter(PortTls::isRequired).isPresent();
     Javalin javalin =
         Javalin.create(
             config -> {
               configure(config, threads);
-              config.jetty.addConnector((server, http) -> open(server, http, port));
+              config.jetty.addConnector((server, http) -> open(server, http, port, port.tls()));
               config.jetty.modifyServer(
                   server -> {
                     server.setDynamic(false); // Or Jetty assumes that handlers block.
-                    server.setHandler(new HotRoutes(table, shared));
+                    server.setHandler(new HotRoutes(table, shared, requiresTls));
                     server.setErrorHandler(ErrorResponses::jettyError);
                   });
               new JavalinRoutes(table, shared).install(routes, config);
             });
     javalin.start();
-    threads.useSelectorOf((ServerConnector) javalin.jettyServer().server().getConnectors()[0]);
-    return new HttpServer(javalin, virtualThreads, port.port());
+    Server server = javalin.jettyServer().server();
+    threads.useSelectorOf((ServerConnector) server.getConnectors()[0]);
+    port.tls().ifPresent(tls -> tls.node().afterGrace(() -> tls.closeUntrusted(server)));
+    return new HttpServer(javalin, virtualThreads, port);
   }
 
   private static void configure(JavalinConfig config, ServerThreads threads) {
@@ -116,8 +123,11 @@ public final class HttpServer implements AutoCloseable {
         });
   }
 
-  private static Connector open(Server server, HttpConfiguration http, ListeningPort port) {
-    ServerConnector connector = new ServerConnector(server, 1, 1, new HttpConnectionFactory(http));
+  private static Connector open(Server server, HttpConfiguration http, ListeningPort port, Optional<PortTls> tls) {
+    HttpConnectionFactory plain = new HttpConnectionFactory(http);
+    ConnectionFactory[] protocols =
+        tls.isPresent() ? tls.get().around(plain) : new ConnectionFactory[] {plain};
+    ServerConnector connector = new ServerConnector(server, 1, 1, protocols);
     connector.setIdleTimeout(IDLE_MILLIS);
     connector.setAcceptedSendBufferSize(SEND_BUFFER_BYTES);
     try {
@@ -129,7 +139,7 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /**
-   * Accepts connections at another port, too.
+   * Accepts connections at another port, too, with TLS if the first one has it.
    *
    * @return closes that port and its connections
    */
@@ -140,7 +150,7 @@ public final class HttpServer implements AutoCloseable {
             .getConnectors()[0]
             .getConnectionFactory(HttpConnectionFactory.class)
             .getHttpConfiguration();
-    Connector connector = open(server, http, more);
+    Connector connector = open(server, http, more, tls);
     server.addConnector(connector);
     try {
       connector.start();

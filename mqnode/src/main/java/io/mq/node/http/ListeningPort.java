@@ -1,5 +1,7 @@
 package io.mq.node.http;
 
+import io.mq.node.tls.NodeTls;
+import java.util.Optional;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -15,6 +17,7 @@ public final class ListeningPort implements AutoCloseable {
   private static final int BACKLOG = 1024;
 
   private final ServerSocketChannel channel;
+  private Optional<PortTls> tls = Optional.empty();
 
   private ListeningPort(ServerSocketChannel channel) {
     this.channel = channel;
@@ -63,6 +66,19 @@ public final class ListeningPort implements AutoCloseable {
       channel.close();
       throw e;
     }
+  }
+
+  /**
+   * Makes the server of this port use TLS.
+   *
+   * @param needsCertificate whether a handshake fails without a client certificate
+   */
+  public void secure(NodeTls node, boolean needsCertificate) {
+    tls = Optional.of(new PortTls(node, needsCertificate));
+  }
+
+  Optional<PortTls> tls() {
+    return tls;
   }
 
   /** Returns the port number. */

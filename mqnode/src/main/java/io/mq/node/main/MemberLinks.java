@@ -1,5 +1,6 @@
 package io.mq.node.main;
 
+import java.util.Optional;
 import io.mq.node.http.ApiException;
 import io.mq.node.link.AddressBook;
 import io.mq.node.link.MemberAddress;
@@ -149,6 +150,11 @@ final class MemberLinks implements PeerEndpoint.Authorizer {
       onDiskFailure.accept(e);
       throw new ApiException(ErrorCode.STOPPING, "the disk of this node has failed");
     }
+  }
+
+  @Override
+  public Optional<String> url(NodeId peer) {
+    return book.peerUrl(peer);
   }
 
   @Override

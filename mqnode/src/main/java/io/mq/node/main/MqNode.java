@@ -1,5 +1,6 @@
 package io.mq.node.main;
 
+import io.mq.node.tls.TlsSettings;
 import io.mq.node.convert.ConvertCommand;
 import io.mq.node.offline.BackupCommand;
 import io.mq.node.sim.command.SimulateCommand;
@@ -143,6 +144,7 @@ public final class MqNode implements Callable<Integer> {
     Path backup = given.matchedOptionValue(NodeUsage.RESTORE, null);
     boolean existing = given.hasMatchedOption(NodeUsage.EXISTING);
     boolean joins = given.hasMatchedOption(NodeUsage.JOIN);
+    Optional<TlsSettings> tls = NodeUsage.tls(given);
     NodeConfig config;
     try {
       config =
@@ -169,9 +171,11 @@ public final class MqNode implements Callable<Integer> {
             given.hasMatchedOption(NodeUsage.ALLOW_FAULTS),
             secret(SECRET_VARIABLE),
             secret(TOKEN_VARIABLE),
-            sqsCredentials());
+            sqsCredentials(),
+            tls);
     Node node = Node.start(options, log, parts);
-    log.accept("serves " + address.clientUrl() + ", peers at " + address.peerUrl());
+    String serves = "serves " + address.clientUrl() + ", peers at " + address.peerUrl();
+    log.accept(tls.isPresent() ? serves.replace("http:", "https:") : serves);
     return node;
   }
 

@@ -1,5 +1,7 @@
 package io.mq.node.main;
 
+import io.mq.node.tls.NodeTls;
+import io.mq.node.tls.TlsSettings;
 import io.mq.node.admin.AdminApi;
 import io.mq.node.admin.EventLog;
 import io.mq.node.api.ClientApi;
@@ -59,7 +61,8 @@ final class Node {
       boolean allowFaults,
       Optional<String> clusterSecret,
       Optional<String> adminToken,
-      Optional<String> sqsCredentials) {
+      Optional<String> sqsCredentials,
+      Optional<TlsSettings> tls) {
 
     /** Omits the secrets. */
     @Override
@@ -88,6 +91,7 @@ final class Node {
   private final SqsApi sqs;
   private final ClientApi clientApi;
   private final MemoryBudget memory;
+  private final Optional<NodeTls> tls;
 
   private Node(
       Options options,
@@ -105,12 +109,13 @@ final class Node {
     this.events = events;
     this.faults = faults;
     this.loop = loop(data, parts);
-    PeerLinks links = new PeerLinks();
+    this.tls = ports.tls();
+    PeerLinks links = new PeerLinks(tls);
     this.memberLinks =
         new MemberLinks(
             config, data.origin().initial(), data.peers(), links, book, this::onDiskFailure);
     this.connections =
-        new PeerConnections(identity(options), memberLinks, links, faults, loop, log);
+        new PeerConnections(identity(options), memberLinks, links, tls, faults, loop, log);
     loop.onThreadDeath(this::onThreadDeath);
     loop.start(parts.links(connections.messages()), connections.snapshots(), faults.clock());
     AdminApi admin =
@@ -152,6 +157,7 @@ final class Node {
             sqs::routes,
             log);
     config.sharedPort().ifPresent(this::listenAtShared);
+    tls.ifPresent(files -> files.watch(parts.tlsPoll()));
   }
 
   private PeerIdentity identity(Options options) {
@@ -207,7 +213,21 @@ final class Node {
         parts.rules());
   }
 
-  private record Ports(ListeningPort clients, ListeningPort peers) {}
+  private record Ports(ListeningPort clients, ListeningPort peers, Optional<NodeTls> tls) {}
+
+  private static Ports secure(
+      ListeningPort clients, ListeningPort peers, Options options, Consumer<String> log)
+      throws IOException {
+    if (options.tls().isEmpty()) {
+      return new Ports(clients, peers, Optional.empty());
+    }
+    NodeConfig config = options.config();
+    boolean hasPeers = options.joins() || config.addresses().size() > 1;
+    NodeTls tls = new NodeTls(options.tls().get(), config.selfAddress().peerUrl(), hasPeers, log);
+    clients.secure(tls, tls.mode() == TlsSettings.Mode.MUTUAL);
+    peers.secure(tls, false); // Administrators have a token, and peers are checked when they link.
+    return new Ports(clients, peers, Optional.of(tls));
+  }
 
   /**
    * Starts a node, which accepts requests when this returns.
@@ -228,6 +248,7 @@ final class Node {
     try {
       clients = ListeningPort.bind(address.ip(), address.port());
       peers = ListeningPort.bind(address.ip(), address.internalPort());
+      Ports ports = secure(clients, peers, options, log);
       if (options.clusterSecret().isEmpty()) {
         log.accept("started without a cluster secret: accepts peers from loopback addresses only");
       }
@@ -246,7 +267,7 @@ final class Node {
               });
       DataDirectory data = openData(options, faults, log, parts);
       data.opened().lost().ifPresent(what -> events.storage("under repair: " + what));
-      return new Node(options, new Ports(clients, peers), events, book, faults, data, log, parts);
+      return new Node(options, ports, events, book, faults, data, log, parts);
     } catch (IOException e) {
       closeQuietly(clients);
       closeQuietly(peers);
@@ -321,6 +342,7 @@ final class Node {
     if (!clientApi.awaitLongPolls(LAST_RESPONSES_MILLIS)) {
       log.accept("waiting clients still without a response after " + LAST_RESPONSES_MILLIS + " ms");
     }
+    tls.ifPresent(NodeTls::close);
     connections.close();
     clientApi.close();
     sqs.close();

@@ -1,5 +1,7 @@
 package io.mq.node.main;
 
+import io.mq.node.tls.NodeTls;
+import java.time.Duration;
 import io.mq.node.link.Links;
 import io.mq.node.loop.ReplicaPort;
 import io.mq.node.loop.WriteAheadLog;
@@ -18,6 +20,11 @@ class NodeParts {
   /** Returns what the node's version supports. */
   Build build() {
     return Build.CURRENT;
+  }
+
+  /** Returns how often the node reads its certificates. */
+  Duration tlsPoll() {
+    return NodeTls.POLL;
   }
 
   Rules rules() {

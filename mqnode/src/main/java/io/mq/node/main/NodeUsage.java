@@ -1,5 +1,12 @@
 package io.mq.node.main;
 
+import java.util.ArrayList;
+import io.mq.node.tls.TlsSettings.Mode;
+import io.mq.node.tls.TlsSettings;
+import java.util.Optional;
+import java.util.List;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import io.mq.shared.wire.Version;
 import java.nio.file.Path;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,6 +27,12 @@ final class NodeUsage {
   static final String ALLOW_FAULTS = "--allow-faults";
 
   static final String FORMATS = "--formats";
+
+  private static final String TLS_CERT = "--tls-cert";
+  private static final String TLS_KEY = "--tls-key";
+  private static final String TLS_CA = "--tls-ca";
+  private static final String TLS_OPTIONAL = "--tls-optional";
+  private static final String TLS_MUTUAL = "--tls-require-client-cert";
 
   private NodeUsage() {}
 
@@ -82,6 +95,7 @@ final class NodeUsage {
             "Restore a backup. All initial nodes of the new cluster need the same file. Ignored",
             "if the node has data."));
     spec.addOption(flag(ALLOW_FAULTS, "Allow fault injection through /admin (for tests)."));
+    addTlsOptions(spec);
     spec.addOption(formats());
     spec.addOption(
         OptionSpec.builder("-h", "--help")
@@ -93,6 +107,53 @@ final class NodeUsage {
             .versionHelp(true)
             .description("Print version information and exit.")
             .build());
+  }
+
+  private static void addTlsOptions(CommandSpec spec) {
+    spec.addOption(
+        path(TLS_CERT, "FILE", "Use TLS on both ports, with this certificate and its intermediates."));
+    spec.addOption(path(TLS_KEY, "FILE", "The private key of the certificate."));
+    spec.addOption(
+        path(
+            TLS_CA,
+            "FILE",
+            "The authorities of peers and of client certificates. All three files are PEM, and are reloaded when they change."));
+    spec.addOption(flag(TLS_OPTIONAL, "Also accept plain text, while a cluster moves to TLS."));
+    spec.addOption(flag(TLS_MUTUAL, "Reject clients without a certificate."));
+  }
+
+  /**
+   * Returns the TLS options, if there are any.
+   *
+   * @throws ParameterException if they are incomplete or contradict each other
+   */
+  static Optional<TlsSettings> tls(ParseResult given) {
+    boolean isOptional = given.hasMatchedOption(TLS_OPTIONAL);
+    boolean isMutual = given.hasMatchedOption(TLS_MUTUAL);
+    List<String> files = List.of(TLS_CERT, TLS_KEY, TLS_CA);
+    List<String> missing = new ArrayList<>();
+    for (String name : files) {
+      if (!given.hasMatchedOption(name)) {
+        missing.add(name);
+      }
+    }
+    if (missing.equals(files) && !isOptional && !isMutual) {
+      return Optional.empty();
+    }
+    if (!missing.isEmpty() || (isOptional && isMutual)) {
+      throw new ParameterException(
+          given.commandSpec().commandLine(),
+          missing.isEmpty()
+              ? TLS_MUTUAL + " cannot be combined with " + TLS_OPTIONAL
+              : "TLS also needs " + String.join(" and ", missing));
+    }
+    Mode mode = isMutual ? Mode.MUTUAL : Mode.REQUIRED;
+    return Optional.of(
+        new TlsSettings(
+            given.matchedOptionValue(TLS_CERT, null),
+            given.matchedOptionValue(TLS_KEY, null),
+            given.matchedOptionValue(TLS_CA, null),
+            isOptional ? Mode.OPTIONAL : mode));
   }
 
   @SuppressWarnings("deprecation") // Nothing else lets an option do without the parameters.

@@ -1,5 +1,8 @@
 package io.mq.node.main;
 
+import java.util.Optional;
+import io.mq.node.tls.NodeTls;
+import io.mq.shared.wire.AdminState;
 import io.mq.node.admin.AdminApi;
 import io.mq.node.fault.FaultyLinks;
 import io.mq.node.http.Route;
@@ -25,6 +28,7 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
 
   private final PeerIdentity identity;
   private final PeerLinks links;
+  private final Optional<NodeTls> tls;
   private final PeerEndpoint endpoint;
   private final Links messages;
   private final SnapshotLinks snapshots;
@@ -36,11 +40,13 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
       PeerIdentity identity,
       PeerEndpoint.Authorizer authorizer,
       PeerLinks links,
+      Optional<NodeTls> tls,
       NodeFaults faults,
       NodeLoop loop,
       Consumer<String> log) {
     this.identity = identity;
     this.links = links;
+    this.tls = tls;
     this.log = log;
     Receiver incomingPieces;
     if (faults.allowed()) {
@@ -95,6 +101,11 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
   @Override
   public boolean incoming(NodeId peer) {
     return endpoint.isConnected(peer);
+  }
+
+  @Override
+  public Optional<AdminState.Tls> tls() {
+    return tls.map(NodeTls::status);
   }
 
   private void answerPiece(NodeId to, ByteBuffer answer) {

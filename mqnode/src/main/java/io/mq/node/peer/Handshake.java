@@ -30,8 +30,8 @@ import javax.crypto.spec.SecretKeySpec;
  * <p>A dialer that has moved also sends its new URLs. They have an HMAC of their own, because
  * release 60fc8571 does not know them and must still accept the first one.
  *
- * <p>Links are not encrypted. An attacker who can modify the traffic between two nodes can take
- * over an established link. Thread-safe.
+ * <p>Without TLS, an attacker who can modify the traffic between two nodes can take over an
+ * established link. Thread-safe.
  */
 final class Handshake {
 

@@ -17,6 +17,9 @@ import okio.ByteString;
  * The link that this node opens to one peer. Reconnects whenever the connection ends. Drops
  * messages while the link is down or its queue is full.
  *
+ * <p>After a change of certificates, it opens a second connection before the first one ends, so
+ * that neither node sees the link go down, which would start an election.
+ *
  * <p>All state is guarded by {@code this}, which is never held while listeners are called or
  * messages sent.
  */
@@ -35,6 +38,16 @@ final class OutboundLink implements PeerConnector.Events {
   private final Backoff backoff = new Backoff(ThreadLocalRandom.current());
   private volatile WebSocket open;
   private WebSocket current;
+  private WebSocket replacement;
+
+  /** Replaced, and about to be closed by the peer. */
+  private WebSocket former;
+
+  /** Counts {@link #renew}; a connection is outdated if it was dialed at a lower count. */
+  private int renewals;
+
+  private int currentRenewals;
+  private int replacementRenewals;
   private boolean reported;
   private boolean closed;
 
@@ -52,12 +65,53 @@ final class OutboundLink implements PeerConnector.Events {
     this.log = log;
   }
 
-  /** Opens a connection unless there is one. */
+  /** Opens a connection unless there is one that is up to date. */
   synchronized void dial() {
-    if (closed || current != null) {
+    if (closed) {
       return;
     }
-    current = connector.dial(Channel.LINK, this);
+    if (current == null) {
+      currentRenewals = renewals;
+      current = connector.dial(Channel.LINK, this);
+    } else if (isOutdated() && current.equals(open) && replacement == null) {
+      replacementRenewals = renewals;
+      replacement = connector.dial(Channel.LINK, this);
+    }
+  }
+
+  /** Replaces the connection with a new one, and keeps using it until that works. */
+  synchronized void renew() {
+    renewals++;
+    dial();
+  }
+
+  /** Returns true if the connection is from before the last {@link #renew}. */
+  synchronized boolean isOutdated() {
+    return current != null && currentRenewals != renewals;
+  }
+
+  @Override
+  public synchronized void confirming(WebSocket socket) {
+    if (socket.equals(replacement)) {
+      cancel(former);
+      former = current;
+      current = replacement;
+      currentRenewals = replacementRenewals;
+      replacement = null;
+    }
+  }
+
+  private void cancelSpares() {
+    cancel(replacement);
+    cancel(former);
+    replacement = null;
+    former = null;
+  }
+
+  private static void cancel(WebSocket socket) {
+    if (socket != null) {
+      socket.cancel();
+    }
   }
 
   /** Sends a message without blocking, or drops it. */
@@ -73,10 +127,7 @@ final class OutboundLink implements PeerConnector.Events {
   }
 
   void reset() {
-    WebSocket socket = open;
-    if (socket != null) {
-      socket.cancel();
-    }
+    cancel(open);
   }
 
   void close() {
@@ -86,23 +137,25 @@ final class OutboundLink implements PeerConnector.Events {
       last = current;
       current = null;
       open = null;
+      cancelSpares();
     }
-    if (last != null) {
-      last.cancel();
-    }
+    cancel(last);
   }
 
   @Override
   public void up(WebSocket socket) {
+    boolean wasUp;
     synchronized (this) {
       if (!socket.equals(current)) {
         return;
       }
+      wasUp = open != null;
       open = socket;
       reported = true;
       backoff.reset();
+      dial(); // The certificates may have changed meanwhile.
     }
-    log.accept("link to " + peer + " up");
+    log.accept("link to " + peer + (wasUp ? " renewed" : " up"));
     events.linkUp(peer);
   }
 
@@ -118,9 +171,14 @@ final class OutboundLink implements PeerConnector.Events {
     boolean tell;
     boolean wasUp;
     synchronized (this) {
+      if (socket.equals(replacement)) {
+        replacement = null;
+        redialAfter(backoff.nextMillis());
+      }
       if (!socket.equals(current)) {
         return;
       }
+      cancelSpares();
       wasUp = open != null;
       tell = wasUp || !reported;
       reported = true;

@@ -1,5 +1,6 @@
 package io.mq.node.peer;
 
+import io.mq.shared.tls.TlsErrors;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
@@ -30,6 +31,9 @@ final class PeerConnector {
 
   /** Receives the events of a connection, in this order. */
   interface Events {
+
+    /** The peer is about to accept this connection, and then closes an earlier one. */
+    default void confirming(WebSocket socket) {}
 
     /** The connection is open and the peer is authenticated. */
     void up(WebSocket socket);
@@ -117,7 +121,7 @@ final class PeerConnector {
   }
 
   private static Optional<Refused> refusal(Response response) {
-    if (response == null || response.header(PeerEndpoint.REASON) == null) {
+    if (response == null || response.header(Headers.REASON) == null) {
       return Optional.empty();
     }
     String code = response.header(Headers.ERROR);
@@ -125,7 +129,7 @@ final class PeerConnector {
         Stream.of(ErrorCode.NODE_REMOVED, ErrorCode.DATA_LOST)
             .filter(known -> known.name().equals(code))
             .findFirst();
-    return Optional.of(new Refused(permanent, response.header(PeerEndpoint.REASON)));
+    return Optional.of(new Refused(permanent, response.header(Headers.REASON)));
   }
 
   /** A refusal needs an operator, but repeating it on every attempt would flood the log. */
@@ -162,6 +166,7 @@ final class PeerConnector {
       if (handshake.isAnswer(hello, challenge, response.header(Handshake.PROOF))) {
         wasUp = true;
         forgetRefusal();
+        events.confirming(socket);
         socket.send(ByteString.encodeUtf8(handshake.confirmation(hello, challenge)));
         events.up(socket);
       } else {
@@ -184,9 +189,10 @@ final class PeerConnector {
     @Override
     public void onFailure(WebSocket socket, Throwable failure, Response response) {
       Optional<Refused> refused = refusal(response);
-      refused.ifPresent(no -> reportOnce(channel, no.reason()));
+      Optional<String> reason = refused.map(Refused::reason).or(() -> TlsErrors.explain(failure));
+      reason.ifPresent(text -> reportOnce(channel, text));
       if (!wasUp && channel == Channel.LINK && refused.flatMap(Refused::permanent).isEmpty()) {
-        missed(Optional.of(String.valueOf(failure.getMessage())).filter(_ -> refused.isEmpty()));
+        missed(Optional.of(String.valueOf(failure.getMessage())).filter(_ -> reason.isEmpty()));
       }
       events.down(socket, refused);
     }

@@ -2,6 +2,8 @@ package io.mq.node.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mq.shared.wire.Headers;
+import io.mq.node.tls.Certificates;
 import io.javalin.websocket.WsBinaryMessageContext;
 import io.javalin.websocket.WsContext;
 import io.mq.node.http.ApiException;
@@ -40,9 +42,6 @@ public final class PeerEndpoint {
   /** The path that peers connect to. */
   public static final String PATH = "/raft";
 
-  /** Response header with the reason for a refusal. */
-  static final String REASON = "Mq-Reason";
-
   /** Decides which authenticated peers may connect. Thread-safe. */
   public interface Authorizer {
 
@@ -59,6 +58,11 @@ public final class PeerEndpoint {
 
     /** Receives the new addresses of all connected peers that have moved, after any change. */
     default void moved(SortedMap<NodeId, MemberAddress> addresses) {}
+
+    /** Returns the URL of a peer, if this node knows one. */
+    default Optional<String> url(NodeId peer) {
+      return Optional.empty();
+    }
   }
 
   /** Called when peers open and close their links to this node. */
@@ -226,15 +230,19 @@ public final class PeerEndpoint {
             : handshake.refuse(hello, request.isFromLoopback());
     if (refusal.isPresent()) {
       Handshake.Refusal no = refusal.get();
-      request.setResponseHeader(REASON, no.reason());
+      request.setResponseHeader(Headers.REASON, no.reason());
       throw new ApiException(
           no.unauthenticated() ? ErrorCode.UNAUTHORIZED : ErrorCode.BAD_REQUEST, no.reason());
     }
     NodeId peer = NodeId.parse(hello.node()).orElseThrow();
+    Optional<MemberAddress> moved = handshake.announced(hello, request.header(Handshake.MOVED));
     try {
+      if (request.isSecure()) {
+        requireCertificate(request, peer, moved.map(MemberAddress::peerUrl).or(() -> authorizer.url(peer)).orElse(hello.url()));
+      }
       authorizer.authorize(peer, hello.incarnation());
     } catch (ApiException no) {
-      request.setResponseHeader(REASON, no.getMessage());
+      request.setResponseHeader(Headers.REASON, no.getMessage());
       throw no;
     }
     if (request.header("Sec-WebSocket-Version") == null) {
@@ -242,9 +250,7 @@ public final class PeerEndpoint {
     }
     request.setAttribute(VERIFIED_PEER, peer);
     request.setAttribute(PEER_URL, hello.url());
-    handshake
-        .announced(hello, request.header(Handshake.MOVED))
-        .ifPresent(address -> request.setAttribute(MOVED_TO, address));
+    moved.ifPresent(address -> request.setAttribute(MOVED_TO, address));
     request.setAttribute(PEER_FORMAT, Formats.parse(hello.version()).orElseThrow().newest());
     request.setAttribute(CHANNEL, Channel.of(hello.channel()).orElseThrow());
     String challenge = Handshake.nonce();
@@ -252,6 +258,16 @@ public final class PeerEndpoint {
     return HttpResponse.empty(101)
         .header(Handshake.CHALLENGE, challenge)
         .header(Handshake.PROOF, handshake.answer(hello, challenge));
+  }
+
+  /** The handshake has verified the certificate, but cannot know whose name it must have. */
+  private static void requireCertificate(HttpRequest request, NodeId peer, String url)
+      throws ApiException {
+    if (request.clientCertificate().filter(own -> Certificates.isFor(own, url)).isEmpty()) {
+      throw new ApiException(
+          ErrorCode.UNAUTHORIZED,
+          peer + " needs a certificate from a CA that this node trusts, for the host of " + url);
+    }
   }
 
   private void opened(WsContext link) {

@@ -1,5 +1,11 @@
 package io.mq.node.peer;
 
+import io.mq.node.tls.NodeTls;
+import io.mq.node.tls.TlsSettings;
+import io.mq.shared.tls.TlsErrors;
+import io.mq.shared.tls.TlsSockets;
+import java.util.Optional;
+import okhttp3.Request;
 import io.mq.node.link.LinkEvents;
 import io.mq.node.link.Links;
 import io.mq.node.link.Receiver;
@@ -51,6 +57,10 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration UPGRADE_TIMEOUT = Duration.ofSeconds(2);
+
+  /** The first handshakes of a process are slow. */
+  private static final Duration TLS_UPGRADE_TIMEOUT = Duration.ofSeconds(5);
+
   private static final Duration PING_INTERVAL = Duration.ofSeconds(5);
 
   /** Much longer than the pauses while a snapshot is being sent. */
@@ -93,12 +103,12 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
   private BiFunction<NodeId, List<String>, Peer> opener;
 
   /** Creates links that drop every message until {@link #start} is called. */
-  public PeerLinks() {
-    this(SNAPSHOT_IDLE);
+  public PeerLinks(Optional<NodeTls> tls) {
+    this(SNAPSHOT_IDLE, tls);
   }
 
   /** Closes snapshot connections that have been idle for {@code snapshotIdle}. */
-  PeerLinks(Duration snapshotIdle) {
+  PeerLinks(Duration snapshotIdle, Optional<NodeTls> tls) {
     this.snapshotIdle = snapshotIdle;
     timer =
         Executors.newSingleThreadScheduledExecutor(
@@ -108,7 +118,7 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
     Dispatcher dispatcher = new Dispatcher();
     dispatcher.setMaxRequests(Integer.MAX_VALUE);
     dispatcher.setMaxRequestsPerHost(Integer.MAX_VALUE);
-    client =
+    OkHttpClient.Builder builder =
         new OkHttpClient.Builder()
             .dispatcher(dispatcher)
             .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
@@ -123,8 +133,45 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
             .pingInterval(PING_INTERVAL)
             .retryOnConnectionFailure(false)
             .followRedirects(false)
-            .addInterceptor(PeerLinks::uncompressed)
-            .build();
+            .addInterceptor(PeerLinks::uncompressed);
+    tls.ifPresent(certificates -> secure(builder, certificates));
+    client = builder.build();
+  }
+
+  private void secure(OkHttpClient.Builder builder, NodeTls tls) {
+    boolean isOptional = tls.mode() == TlsSettings.Mode.OPTIONAL;
+    TlsSockets.install(builder, tls::context)
+        .callTimeout(TLS_UPGRADE_TIMEOUT)
+        .addInterceptor(chain -> withTls(chain, isOptional));
+    tls.onChange(() -> peers.values().forEach(peer -> peer.link().renew()));
+    tls.afterGrace(this::closeOutdated);
+  }
+
+  /**
+   * The addresses of members do not say who has TLS, so this tries it. Optional TLS falls back for
+   * a peer that has none, but not for a bad certificate, which must show before TLS is required.
+   */
+  private static Response withTls(Interceptor.Chain chain, boolean isOptional) throws IOException {
+    Request plain = chain.request();
+    try {
+      return chain.proceed(
+          plain.newBuilder().url(plain.url().newBuilder().scheme("https").port(plain.url().port()).build()).build());
+    } catch (IOException e) {
+      if (isOptional && TlsErrors.isPlainServer(e)) {
+        return chain.proceed(plain);
+      }
+      throw e;
+    }
+  }
+
+  /** A link that could not be renewed may lead to a node that is no longer trusted. */
+  private void closeOutdated() {
+    for (Peer peer : peers.values()) {
+      if (peer.link().isOutdated()) {
+        peer.link().reset();
+        peer.snapshots().reset();
+      }
+    }
   }
 
   /** Disables compression, which costs more than it saves on a local network. */

@@ -123,7 +123,7 @@ final class AdminApiTest {
             + "\"links\":[{\"peer\":\"n2\",\"outgoing\":true,\"incoming\":false},"
             + "{\"peer\":\"n3\",\"outgoing\":false,\"incoming\":true}],"
             + "\"faults\":0,\"dataDirectory\":\"/data\",\"damage\":null,"
-            + "\"damagedFiles\":[],\"repairedDamage\":null}",
+            + "\"damagedFiles\":[],\"repairedDamage\":null,\"tls\":null}",
         http.answer("GET", "/admin/state", null, TOKEN));
   }
 

@@ -1,5 +1,6 @@
 package io.mq.node.api;
 
+import javax.net.ssl.SSLContext;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,12 +18,23 @@ import java.nio.charset.StandardCharsets;
 /** Calls a server on loopback; never follows redirects. */
 public final class HttpCaller implements AutoCloseable {
 
-  private final HttpClient client =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient client;
+  private final String url;
   private final int port;
 
   /** Calls the given port. */
   public HttpCaller(int port) {
+    this(port, "http", HttpClient.newBuilder());
+  }
+
+  /** Calls the given port with TLS. */
+  public HttpCaller(int port, SSLContext ssl) {
+    this(port, "https", HttpClient.newBuilder().sslContext(ssl));
+  }
+
+  private HttpCaller(int port, String scheme, HttpClient.Builder builder) {
+    this.client = builder.version(HttpClient.Version.HTTP_1_1).build();
+    this.url = scheme + "://127.0.0.1:" + port;
     this.port = port;
   }
 
@@ -30,7 +42,7 @@ public final class HttpCaller implements AutoCloseable {
   public HttpResponse<String> call(String method, String path, String body, String... headers)
       throws IOException, InterruptedException {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+        HttpRequest.newBuilder(URI.create(url + path))
             .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
     if (headers.length > 0) {
       request.headers(headers);
@@ -42,7 +54,7 @@ public final class HttpCaller implements AutoCloseable {
   public BufferedReader stream(String path, String... headers)
       throws IOException, InterruptedException {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+        HttpRequest.newBuilder(URI.create(url + path))
             .headers(headers)
             .header("Accept", "text/event-stream")
             .build();
@@ -55,7 +67,7 @@ public final class HttpCaller implements AutoCloseable {
       String method, String path, HttpRequest.BodyPublisher body, String... headers)
       throws IOException, InterruptedException {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).method(method, body);
+        HttpRequest.newBuilder(URI.create(url + path)).method(method, body);
     if (headers.length > 0) {
       request.headers(headers);
     }

@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.mq.node.tls.NodeTls;
+import io.mq.node.tls.TestCertificates;
+import io.mq.node.tls.TlsSettings;
+import okhttp3.tls.HeldCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -38,9 +42,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class WaitingClientsTest {
 
   private static final String REQUEST = "POST / HTTP/1.1\r\nHost: localhost\r\n\r\n";
-  private static final String PASSWORD = "password";
 
   @TempDir private static Path folder;
+  private static NodeTls tls;
 
   private record Call(HttpRequest request, CompletableFuture<HttpResponse> response) {}
 
@@ -56,26 +60,16 @@ final class WaitingClientsTest {
   }
 
   @BeforeAll
-  static void createKey() throws Exception {
-    String keytool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
-    ProcessBuilder command =
-        new ProcessBuilder(keytool, "-genkeypair", "-keyalg", "EC", "-dname", "CN=localhost");
-    command.command().addAll(List.of("-keystore", keyStore(), "-storepass", PASSWORD));
-    assertEquals(0, command.start().waitFor());
-  }
-
-  private static String keyStore() {
-    return folder.resolve("key.p12").toString();
+  static void createCertificate() throws Exception {
+    HeldCertificate ca = TestCertificates.authority("test");
+    TestCertificates files = new TestCertificates(folder, TestCertificates.issue(ca, "n1"), ca);
+    tls = new NodeTls(files.settings(TlsSettings.Mode.REQUIRED), "http://127.0.0.1:1", false, _ -> {});
   }
 
   @BeforeEach
   void start() throws Exception {
-    SslContextFactory.Server tls = new SslContextFactory.Server();
-    tls.setKeyStorePath(keyStore());
-    tls.setKeyStorePassword(PASSWORD);
     HttpConnectionFactory http = new HttpConnectionFactory();
-    http.getHttpConfiguration().addCustomizer(new SecureRequestCustomizer(false));
-    connector = new ServerConnector(server, usesTls ? tls : null, http);
+    connector = usesTls ? new ServerConnector(server, new PortTls(tls, false).around(http)) : new ServerConnector(server, http);
     connector.setHost("127.0.0.1");
     server.addConnector(connector);
     Route route =
@@ -95,13 +89,12 @@ final class WaitingClientsTest {
         new Exchange.Port(
             Set.of(), Limits.of(1, 1 << 20), Thread::startVirtualThread, Runnable::run, _ -> {});
     server.setDynamic(false);
-    server.setHandler(new HotRoutes(new RouteTable(List.of(route)), port));
+    server.setHandler(new HotRoutes(new RouteTable(List.of(route)), port, usesTls));
     server.start();
     InetAddress host = InetAddress.getLoopbackAddress();
-    // The server's key store is its trust store, too.
     socket =
         usesTls
-            ? tls.getSslContext().getSocketFactory().createSocket(host, connector.getLocalPort())
+            ? tls.context().ssl().getSocketFactory().createSocket(host, connector.getLocalPort())
             : new Socket(host, connector.getLocalPort());
     responses = HttpTester.from(socket.getInputStream());
     send(REQUEST);

@@ -3,6 +3,9 @@ package io.mq.node.main;
 import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.tls.TlsSettings;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import io.mq.node.api.HttpCaller;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;
@@ -53,6 +56,14 @@ final class TestCluster implements AutoCloseable {
 
   final List<String> log = new CopyOnWriteArrayList<>();
 
+  /** The TLS options of each node at its next start. */
+  final Map<Integer, TlsSettings> tls = new HashMap<>();
+
+  NodeParts parts = NodeParts.SOUND;
+
+  /** Calls the nodes that have TLS. */
+  Supplier<SSLContext> ssl;
+
   private final Path folder;
   private final NodeTiming timing;
   private final NodeSnapshots snapshots;
@@ -98,7 +109,7 @@ final class TestCluster implements AutoCloseable {
             true,
             plain.clusterSecret(),
             plain.adminToken(),
-            plain.sqsCredentials());
+            plain.sqsCredentials(), plain.tls());
     running.put(number, Node.start(joining, line -> log.add("n" + number + " " + line)));
   }
 
@@ -122,7 +133,8 @@ final class TestCluster implements AutoCloseable {
         true,
         Optional.of("secret"),
         Optional.of("token"),
-        Optional.empty());
+        Optional.empty(),
+        Optional.ofNullable(tls.get(number)));
   }
 
   Path data(int number) {
@@ -137,7 +149,20 @@ final class TestCluster implements AutoCloseable {
   }
 
   void start(int number) throws StartFailedException {
-    running.put(number, Node.start(options(number), line -> log.add("n" + number + " " + line)));
+    running.put(number, Node.start(options(number), line -> log.add("n" + number + " " + line), parts));
+    reconnect(number);
+  }
+
+  /** Uses a new connection, with the current certificates, for the next state of a node. */
+  void reconnect(int number) {
+    Optional.ofNullable(admins.remove(number)).ifPresent(HttpCaller::close);
+  }
+
+  /** Gives a node another host name in the configuration of nodes that start from now on. */
+  void rename(int number, String host) {
+    NodeAddress old = address(number);
+    addresses.set(
+        addresses.indexOf(old), new NodeAddress(old.node(), host, old.port(), old.internalPort()));
   }
 
   /** Gives a stopped node new ports, in the configuration of nodes that start from now on. */
@@ -171,11 +196,15 @@ final class TestCluster implements AutoCloseable {
   }
 
   HttpCaller client(int number) {
-    return new HttpCaller(address(number).port());
+    return caller(number, address(number).port());
   }
 
   HttpCaller admin(int number) {
-    return new HttpCaller(address(number).internalPort());
+    return caller(number, address(number).internalPort());
+  }
+
+  private HttpCaller caller(int number, int port) {
+    return tls.containsKey(number) ? new HttpCaller(port, ssl.get()) : new HttpCaller(port);
   }
 
   AdminState state(int number) throws Exception {

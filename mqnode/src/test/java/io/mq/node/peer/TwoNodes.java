@@ -116,12 +116,12 @@ final class TwoNodes {
 
   /** Creates links that {@link #closeAll} closes. */
   PeerLinks links() {
-    return closing(new PeerLinks());
+    return closing(new PeerLinks(Optional.empty()));
   }
 
   /** Like {@link #links()}, with another idle timeout for snapshot connections. */
   PeerLinks links(Duration snapshotIdle) {
-    return closing(new PeerLinks(snapshotIdle));
+    return closing(new PeerLinks(snapshotIdle, Optional.empty()));
   }
 
   private PeerLinks closing(PeerLinks links) {

@@ -1,5 +1,6 @@
 package io.mq.shared.wire;
 
+import java.util.Optional;
 import java.util.List;
 
 /**
@@ -24,6 +25,7 @@ import java.util.List;
  * @param damagedFiles damage that the running node is repairing, while it still votes; at most ten
  *     files
  * @param repairedDamage the last damage that the node has repaired since its start
+ * @param tls empty if the node runs in plain text
  */
 public record AdminState(
     String node,
@@ -59,7 +61,8 @@ public record AdminState(
     String dataDirectory,
     String damage,
     List<String> damagedFiles,
-    String repairedDamage) {
+    String repairedDamage,
+    Optional<Tls> tls) {
 
   /** Nodes of earlier releases list no damaged files. */
   public AdminState {
@@ -89,6 +92,24 @@ public record AdminState(
    */
   public record Follower(
       String node, long matchIndex, long nextIndex, boolean active, boolean repairing) {}
+
+  /**
+   * The certificate that a node uses, and the authorities that it trusts.
+   *
+   * @param mode optional, required or mutual
+   * @param serial of the certificate, in hexadecimal
+   * @param expiresAt the end of the certificate or of an intermediate; ISO 8601, UTC
+   * @param caExpiresAt the end of the CA that has signed it
+   * @param problem why the files that are there now are not in use; null if they are
+   */
+  public record Tls(
+      String mode,
+      String serial,
+      String issuer,
+      String expiresAt,
+      String caExpiresAt,
+      List<String> authorities,
+      String problem) {}
 
   /** The state of the connections to and from another node. */
   public record Link(String peer, boolean outgoing, boolean incoming) {}

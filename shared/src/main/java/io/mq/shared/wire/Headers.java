@@ -30,5 +30,8 @@ public final class Headers {
   /** The index of the last log entry that a stale response reflects. */
   public static final String APPLIED_INDEX = "Mq-Applied-Index";
 
+  /** Why a node refuses the connection of a peer. */
+  public static final String REASON = "Mq-Reason";
+
   private Headers() {}
 }

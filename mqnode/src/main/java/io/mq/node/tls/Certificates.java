@@ -1,0 +1,139 @@
+package io.mq.node.tls;
+
+import io.mq.shared.tls.TlsContext;
+import io.mq.shared.tls.TlsFileException;
+import java.net.URI;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import org.eclipse.jetty.util.ssl.X509;
+
+/** Reads names and dates from certificates, and checks that a node can work with its own. */
+public final class Certificates {
+
+  /** The key exchange of TLS 1.3, in the terms of the JDK's trust managers. */
+  static final String KEY_EXCHANGE = "UNKNOWN";
+
+  private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+  private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
+  private static final List<String> ALL_ADDRESSES = List.of("0.0.0.0", "[::]");
+
+  private Certificates() {}
+
+  /** Returns the common name of the subject, if it has exactly one. */
+  public static Optional<String> commonName(X509Certificate certificate) {
+    try {
+      List<Object> names =
+          new LdapName(certificate.getSubjectX500Principal().getName())
+              .getRdns().stream()
+                  .filter(part -> part.getType().equalsIgnoreCase("CN"))
+                  .map(part -> part.getValue())
+                  .toList();
+      return names.size() == 1 && names.getFirst() instanceof String name
+          ? Optional.of(name)
+          : Optional.empty();
+    } catch (InvalidNameException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns true if a certificate is for the host of a URL. A common name alone is not enough. */
+  public static boolean isFor(X509Certificate certificate, String url) {
+    try {
+      return certificate.getSubjectAlternativeNames() != null
+          && new X509("", certificate).matches(host(url));
+    } catch (CertificateException | IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  /** Unlike {@link URI}, accepts the underscores in the names of containers. */
+  private static String host(String url) {
+    return url.replaceFirst("^https?://", "").replaceFirst(":[0-9]+$", "");
+  }
+
+  /**
+   * Applies the checks to a node's own certificate that its clients and peers will apply.
+   *
+   * @param url at which peers reach the node
+   * @param hasPeers whether the certificate must also work as a client certificate
+   */
+  static void requireUsable(TlsContext context, TlsSettings files, String url, boolean hasPeers)
+      throws TlsFileException {
+    Optional<String> objection;
+    try {
+      objection = objection(context, url, hasPeers);
+    } catch (CertificateException e) {
+      objection = Optional.of("cannot be verified with the CA in " + files.ca() + cause(e));
+    }
+    if (objection.isPresent()) {
+      throw new TlsFileException("the certificate in " + files.certificate() + " " + objection.get());
+    }
+  }
+
+  private static Optional<String> objection(TlsContext context, String url, boolean hasPeers)
+      throws CertificateException {
+    X509Certificate own = context.chain().getFirst();
+    Instant now = Instant.now();
+    if (now.isAfter(expiry(context))) {
+      return Optional.of("expired at " + expiry(context));
+    }
+    if (now.isBefore(own.getNotBefore().toInstant())) {
+      return Optional.of("is not valid before " + own.getNotBefore().toInstant());
+    }
+    if (!ALL_ADDRESSES.contains(host(url)) && !isFor(own, url)) {
+      return Optional.of("is not for " + host(url) + "; add that to its subject alternative names");
+    }
+    List<String> usages = own.getExtendedKeyUsage();
+    if (usages != null && !usages.contains(SERVER_AUTH)) {
+      return Optional.of("lacks the extended key usage serverAuth");
+    }
+    if (usages != null && hasPeers && !usages.contains(CLIENT_AUTH)) {
+      return Optional.of("lacks the extended key usage clientAuth, which peers require");
+    }
+    context
+        .trust()
+        .checkServerTrusted(context.chain().toArray(X509Certificate[]::new), KEY_EXCHANGE);
+    // The JDK ignores the dates of a CA, but OpenSSL, and with it most clients, does not.
+    return caExpiry(context).filter(now::isAfter).map(end -> "is from a CA that expired at " + end);
+  }
+
+  private static String cause(Throwable e) {
+    return e.getCause() == null ? " (" + e.getMessage() + ")" : cause(e.getCause());
+  }
+
+  /** Returns when the own certificate or one of its intermediates expires. */
+  static Instant expiry(TlsContext context) {
+    return context.chain().stream()
+        .map(certificate -> certificate.getNotAfter().toInstant())
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
+  /** Returns when the CA of the own certificate expires. Others in the file do not count. */
+  static Optional<Instant> caExpiry(TlsContext context) {
+    return Stream.of(context.trust().getAcceptedIssuers())
+        .filter(ca -> context.chain().stream().anyMatch(each -> hasSigned(ca, each)))
+        .map(ca -> ca.getNotAfter().toInstant())
+        .max(Comparator.naturalOrder());
+  }
+
+  private static boolean hasSigned(X509Certificate ca, X509Certificate certificate) {
+    try {
+      if (!ca.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+        return false;
+      }
+      certificate.verify(ca.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+}
