@@ -4,6 +4,7 @@ A dequeue receives a message and deletes it. A topic is a FIFO queue with one gr
 overtakes another. `mqctl chaos run --workload sqs` runs this program, too.
 """
 
+import argparse
 import json
 import random
 import sys
@@ -17,6 +18,13 @@ VISIBILITY_SECONDS = 3
 clients = {}
 addresses = {}
 
+parser = argparse.ArgumentParser()
+parser.add_argument("--tls", action="store_true")
+for name in ("--ca", "--cert", "--key"):
+    parser.add_argument(name)
+options = parser.parse_args()
+scheme = "https" if options.tls else "http"
+
 
 class Refused(Exception):
     """The operation had no effect and never will."""
@@ -29,16 +37,20 @@ class Unknown(Exception):
 def connect(address):
     return boto3.client(
         "sqs",
-        endpoint_url=f"http://{address}",
+        endpoint_url=f"{scheme}://{address}",
+        verify=options.ca,
         region_name="us-east-1",
         aws_access_key_id="any",
         aws_secret_access_key="any",
-        config=Config(proxies={}),  # Ignores http_proxy.
+        config=Config(
+            proxies={},  # Ignores http_proxy.
+            client_cert=(options.cert, options.key) if options.cert else None,
+        ),
     )
 
 
 def url(node, key):
-    return f"http://{addresses[node]}/000000000000/{key}.fifo"
+    return f"{scheme}://{addresses[node]}/000000000000/{key}.fifo"
 
 
 def create(sqs, key):

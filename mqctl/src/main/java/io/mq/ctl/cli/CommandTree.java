@@ -10,6 +10,7 @@ import io.mq.ctl.cli.chaos.ChaosCommand;
 import io.mq.ctl.cli.chaos.MaelstromCommand;
 import io.mq.ctl.cli.cluster.ClusterCommand;
 import io.mq.ctl.cli.cluster.ProxiesCommand;
+import io.mq.ctl.cli.cluster.TlsCommand;
 import io.mq.ctl.cli.fault.FaultCommand;
 import io.mq.ctl.cli.fault.HealCommand;
 import io.mq.ctl.cli.fault.IsolateCommand;
@@ -77,8 +78,8 @@ public final class CommandTree implements Commands {
   /** All commands, in the order of the help. */
   private static final List<String> NAMES =
       List.of(
-          ("cluster start stop restart node topic put get consume peek status watch ui logs events"
-               + " explain doctor kill pause resume power-loss crash-loop wipe elect"
+          ("cluster start stop restart node tls topic put get consume peek status watch ui logs"
+               + " events explain doctor kill pause resume power-loss crash-loop wipe elect"
                + " transfer-leader kill-leader pause-leader isolate-leader isolate partition fault"
                + " heal chaos maelstrom bench playground run repl wait when select help man"
                + " completion complete values proxies version")
@@ -98,6 +99,7 @@ public final class CommandTree implements Commands {
   private static Object create(String name) {
     return switch (name) {
       case "cluster" -> ClusterCommand.create();
+      case "tls" -> TlsCommand.create();
       case "status" -> new StatusCommand();
       case "wait" -> new WaitCommand();
       case "logs" -> new LogsCommand();

@@ -1,6 +1,5 @@
 package io.mq.ctl.cluster;
 
-import io.mq.shared.client.Credentials;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
@@ -16,6 +15,7 @@ import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
+import io.mq.shared.client.Credentials;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package io.mq.ctl.events;
 
-import io.mq.shared.client.HttpCalls;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.CallThreads;
+import io.mq.shared.client.HttpCalls;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;

@@ -94,7 +94,8 @@ class DiagnosisTest {
             "",
             damage,
             damagedFiles,
-            repairedDamage, Optional.empty());
+            repairedDamage,
+            Optional.empty());
     put(number, Condition.UP, Optional.of(state), "");
   }
 

@@ -67,7 +67,8 @@ class FrameTest {
         "",
         null,
         List.of(),
-        null, Optional.empty());
+        null,
+        Optional.empty());
   }
 
   static NodeHealth view(NodeId node, Condition condition, Optional<AdminState> state) {

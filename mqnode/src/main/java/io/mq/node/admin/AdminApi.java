@@ -5,7 +5,6 @@ import static io.mq.node.http.Route.Method.GET;
 import static io.mq.node.http.Route.Method.POST;
 import static io.mq.node.http.Route.Method.PUT;
 
-import io.mq.shared.wire.AdminState;
 import io.mq.node.http.ApiException;
 import io.mq.node.http.ErrorResponses;
 import io.mq.node.http.HttpRequest;
@@ -27,6 +26,7 @@ import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonLimits;
 import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

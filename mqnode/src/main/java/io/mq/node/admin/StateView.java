@@ -1,6 +1,5 @@
 package io.mq.node.admin;
 
-import java.util.function.UnaryOperator;
 import io.mq.node.link.AddressBook;
 import io.mq.node.link.MemberAddress;
 import io.mq.node.loop.ReplicaPort;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /** Collects the state of this node for {@code GET /admin/state}. */
 final class StateView {
@@ -110,7 +110,10 @@ final class StateView {
   }
 
   private static List<AdminState.Member> members(
-      Collection<NodeId> nodes, Configuration configuration, Map<NodeId, MemberAddress> addresses, UnaryOperator<String> urls) {
+      Collection<NodeId> nodes,
+      Configuration configuration,
+      Map<NodeId, MemberAddress> addresses,
+      UnaryOperator<String> urls) {
     return nodes.stream()
         .map(
             node -> {

@@ -1,6 +1,5 @@
 package io.mq.node.http;
 
-import java.util.Optional;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.ErrorCode.RetryRule;
@@ -8,6 +7,7 @@ import io.mq.shared.wire.Headers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Optional;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -100,7 +100,8 @@ public final class ErrorResponses {
     return write(response, ErrorCode.BAD_REQUEST, reason, callback);
   }
 
-  private static boolean write(Response response, ErrorCode code, String detail, Callback callback) {
+  private static boolean write(
+      Response response, ErrorCode code, String detail, Callback callback) {
     response.getHeaders().put(HttpHeader.CONTENT_TYPE, PROBLEM_JSON);
     response.getHeaders().put(Headers.ERROR, code.name());
     String problem = document(code, detail);

@@ -1,16 +1,16 @@
 package io.mq.node.http;
 
 import io.mq.node.tls.Certificates;
-import java.security.cert.X509Certificate;
-import java.util.Optional;
-import org.eclipse.jetty.io.EndPoint;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.eclipse.jetty.http.HttpException;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 
 /**

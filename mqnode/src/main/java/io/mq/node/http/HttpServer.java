@@ -1,18 +1,18 @@
 package io.mq.node.http;
 
-import java.util.Optional;
-import org.eclipse.jetty.server.ConnectionFactory;
 import io.javalin.Javalin;
 import io.javalin.compression.CompressionStrategy;
 import io.javalin.config.JavalinConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.UriCompliance.Violation;
+import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -123,7 +123,8 @@ public final class HttpServer implements AutoCloseable {
         });
   }
 
-  private static Connector open(Server server, HttpConfiguration http, ListeningPort port, Optional<PortTls> tls) {
+  private static Connector open(
+      Server server, HttpConfiguration http, ListeningPort port, Optional<PortTls> tls) {
     HttpConnectionFactory plain = new HttpConnectionFactory(http);
     ConnectionFactory[] protocols =
         tls.isPresent() ? tls.get().around(plain) : new ConnectionFactory[] {plain};

@@ -1,12 +1,12 @@
 package io.mq.node.http;
 
 import io.mq.node.tls.NodeTls;
-import java.util.Optional;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
+import java.util.Optional;
 
 /**
  * A port opened before its server starts: connections wait in its backlog. Confined to one thread

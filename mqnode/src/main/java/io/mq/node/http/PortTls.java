@@ -1,14 +1,14 @@
 package io.mq.node.http;
 
-import java.util.stream.Stream;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import io.mq.node.tls.NodeTls;
 import io.mq.node.tls.TlsSettings;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.ConnectionFactory;

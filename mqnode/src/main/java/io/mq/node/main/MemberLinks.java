@@ -1,6 +1,5 @@
 package io.mq.node.main;
 
-import java.util.Optional;
 import io.mq.node.http.ApiException;
 import io.mq.node.link.AddressBook;
 import io.mq.node.link.MemberAddress;

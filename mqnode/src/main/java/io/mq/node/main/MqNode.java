@@ -1,10 +1,10 @@
 package io.mq.node.main;
 
-import io.mq.node.tls.TlsSettings;
 import io.mq.node.convert.ConvertCommand;
 import io.mq.node.offline.BackupCommand;
 import io.mq.node.sim.command.SimulateCommand;
 import io.mq.node.storage.Identity;
+import io.mq.node.tls.TlsSettings;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;

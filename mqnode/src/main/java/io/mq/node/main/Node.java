@@ -1,7 +1,5 @@
 package io.mq.node.main;
 
-import io.mq.node.tls.NodeTls;
-import io.mq.node.tls.TlsSettings;
 import io.mq.node.admin.AdminApi;
 import io.mq.node.admin.EventLog;
 import io.mq.node.api.ClientApi;
@@ -21,6 +19,8 @@ import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
 import io.mq.node.sqs.SqsApi;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
+import io.mq.node.tls.NodeTls;
+import io.mq.node.tls.TlsSettings;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.config.NodeSnapshots;

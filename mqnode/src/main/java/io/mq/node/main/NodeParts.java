@@ -1,12 +1,12 @@
 package io.mq.node.main;
 
-import io.mq.node.tls.NodeTls;
-import java.time.Duration;
 import io.mq.node.link.Links;
 import io.mq.node.loop.ReplicaPort;
 import io.mq.node.loop.WriteAheadLog;
 import io.mq.node.raft.Rules;
 import io.mq.node.replica.Build;
+import io.mq.node.tls.NodeTls;
+import java.time.Duration;
 
 /**
  * The parts of a node that tests can replace: with broken ones, to check that the tools detect the

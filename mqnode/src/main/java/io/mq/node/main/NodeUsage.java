@@ -1,17 +1,17 @@
 package io.mq.node.main;
 
-import java.util.ArrayList;
-import io.mq.node.tls.TlsSettings.Mode;
 import io.mq.node.tls.TlsSettings;
-import java.util.Optional;
-import java.util.List;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
+import io.mq.node.tls.TlsSettings.Mode;
 import io.mq.shared.wire.Version;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
 /**
  * The command line of {@code mqnode}. Defined without annotations, whose processing takes five
@@ -111,13 +111,17 @@ final class NodeUsage {
 
   private static void addTlsOptions(CommandSpec spec) {
     spec.addOption(
-        path(TLS_CERT, "FILE", "Use TLS on both ports, with this certificate and its intermediates."));
+        path(
+            TLS_CERT,
+            "FILE",
+            "Use TLS on both ports, with this certificate and its intermediates."));
     spec.addOption(path(TLS_KEY, "FILE", "The private key of the certificate."));
     spec.addOption(
         path(
             TLS_CA,
             "FILE",
-            "The authorities of peers and of client certificates. All three files are PEM, and are reloaded when they change."));
+            "The authorities of peers and of client certificates. All three files are PEM, and are"
+                + " reloaded when they change."));
     spec.addOption(flag(TLS_OPTIONAL, "Also accept plain text, while a cluster moves to TLS."));
     spec.addOption(flag(TLS_MUTUAL, "Reject clients without a certificate."));
   }

@@ -1,8 +1,5 @@
 package io.mq.node.main;
 
-import java.util.Optional;
-import io.mq.node.tls.NodeTls;
-import io.mq.shared.wire.AdminState;
 import io.mq.node.admin.AdminApi;
 import io.mq.node.fault.FaultyLinks;
 import io.mq.node.http.Route;
@@ -14,10 +11,13 @@ import io.mq.node.loop.NodeLoop;
 import io.mq.node.peer.PeerEndpoint;
 import io.mq.node.peer.PeerIdentity;
 import io.mq.node.peer.PeerLinks;
+import io.mq.node.tls.NodeTls;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.AdminState;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**

@@ -1,7 +1,7 @@
 package io.mq.node.peer;
 
-import io.mq.shared.tls.TlsErrors;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.tls.TlsErrors;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
 import java.nio.ByteBuffer;

@@ -2,8 +2,6 @@ package io.mq.node.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mq.shared.wire.Headers;
-import io.mq.node.tls.Certificates;
 import io.javalin.websocket.WsBinaryMessageContext;
 import io.javalin.websocket.WsContext;
 import io.mq.node.http.ApiException;
@@ -14,9 +12,11 @@ import io.mq.node.http.Route;
 import io.mq.node.link.LinkEvents;
 import io.mq.node.link.MemberAddress;
 import io.mq.node.link.Receiver;
+import io.mq.node.tls.Certificates;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Formats;
+import io.mq.shared.wire.Headers;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -238,7 +238,10 @@ public final class PeerEndpoint {
     Optional<MemberAddress> moved = handshake.announced(hello, request.header(Handshake.MOVED));
     try {
       if (request.isSecure()) {
-        requireCertificate(request, peer, moved.map(MemberAddress::peerUrl).or(() -> authorizer.url(peer)).orElse(hello.url()));
+        requireCertificate(
+            request,
+            peer,
+            moved.map(MemberAddress::peerUrl).or(() -> authorizer.url(peer)).orElse(hello.url()));
       }
       authorizer.authorize(peer, hello.incarnation());
     } catch (ApiException no) {

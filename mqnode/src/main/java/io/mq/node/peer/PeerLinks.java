@@ -1,16 +1,14 @@
 package io.mq.node.peer;
 
-import io.mq.node.tls.NodeTls;
-import io.mq.node.tls.TlsSettings;
-import io.mq.shared.tls.TlsErrors;
-import io.mq.shared.tls.TlsSockets;
-import java.util.Optional;
-import okhttp3.Request;
 import io.mq.node.link.LinkEvents;
 import io.mq.node.link.Links;
 import io.mq.node.link.Receiver;
+import io.mq.node.tls.NodeTls;
+import io.mq.node.tls.TlsSettings;
 import io.mq.shared.client.NoDelaySocketFactory;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.tls.TlsErrors;
+import io.mq.shared.tls.TlsSockets;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
@@ -33,6 +32,7 @@ import okhttp3.Dispatcher;
 import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
 import okhttp3.Protocol;
+import okhttp3.Request;
 import okhttp3.Response;
 
 /**
@@ -155,7 +155,10 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
     Request plain = chain.request();
     try {
       return chain.proceed(
-          plain.newBuilder().url(plain.url().newBuilder().scheme("https").port(plain.url().port()).build()).build());
+          plain
+              .newBuilder()
+              .url(plain.url().newBuilder().scheme("https").port(plain.url().port()).build())
+              .build());
     } catch (IOException e) {
       if (isOptional && TlsErrors.isPlainServer(e)) {
         return chain.proceed(plain);

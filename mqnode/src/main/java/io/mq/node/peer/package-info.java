@@ -7,7 +7,8 @@
  * state. These are authenticated in the same way, open on demand, drop what does not fit, and do
  * not report when they close.
  *
- * <p>Import rule: the JDK, {@code shared.id}, {@code shared.tls}, {@code shared.wire}, {@code node.http}, {@code node.tls}, OkHttp,
- * Javalin, and the link ports of {@code node.link}; no Raft, no files.
+ * <p>Import rule: the JDK, {@code shared.id}, {@code shared.tls}, {@code shared.wire}, {@code
+ * node.http}, {@code node.tls}, OkHttp, Javalin, and the link ports of {@code node.link}; no Raft,
+ * no files.
  */
 package io.mq.node.peer;

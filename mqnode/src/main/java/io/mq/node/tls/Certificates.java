@@ -74,7 +74,8 @@ public final class Certificates {
       objection = Optional.of("cannot be verified with the CA in " + files.ca() + cause(e));
     }
     if (objection.isPresent()) {
-      throw new TlsFileException("the certificate in " + files.certificate() + " " + objection.get());
+      throw new TlsFileException(
+          "the certificate in " + files.certificate() + " " + objection.get());
     }
   }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.mq.node.tls.NodeTls;
 import io.mq.node.tls.TestCertificates;
 import io.mq.node.tls.TlsSettings;
-import okhttp3.tls.HeldCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -18,13 +17,12 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import okhttp3.tls.HeldCertificate;
 import org.eclipse.jetty.http.HttpTester;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.HttpConnectionFactory;
-import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,13 +61,18 @@ final class WaitingClientsTest {
   static void createCertificate() throws Exception {
     HeldCertificate ca = TestCertificates.authority("test");
     TestCertificates files = new TestCertificates(folder, TestCertificates.issue(ca, "n1"), ca);
-    tls = new NodeTls(files.settings(TlsSettings.Mode.REQUIRED), "http://127.0.0.1:1", false, _ -> {});
+    tls =
+        new NodeTls(
+            files.settings(TlsSettings.Mode.REQUIRED), "http://127.0.0.1:1", false, _ -> {});
   }
 
   @BeforeEach
   void start() throws Exception {
     HttpConnectionFactory http = new HttpConnectionFactory();
-    connector = usesTls ? new ServerConnector(server, new PortTls(tls, false).around(http)) : new ServerConnector(server, http);
+    connector =
+        usesTls
+            ? new ServerConnector(server, new PortTls(tls, false).around(http))
+            : new ServerConnector(server, http);
     connector.setHost("127.0.0.1");
     server.addConnector(connector);
     Route route =

@@ -213,7 +213,8 @@ final class NodeTest {
                   false,
                   two.clusterSecret(),
                   two.adminToken(),
-                  two.sqsCredentials(), two.tls()));
+                  two.sqsCredentials(),
+                  two.tls()));
 
       assertTrue(otherCluster.contains("n1 of cluster test"), otherCluster);
       assertTrue(otherNode.contains("n1 of cluster test"), otherNode);

@@ -3,10 +3,8 @@ package io.mq.node.main;
 import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.tls.TlsSettings;
-import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
 import io.mq.node.api.HttpCaller;
+import io.mq.node.tls.TlsSettings;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.config.NodeLimits;
@@ -30,6 +28,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
@@ -109,7 +109,8 @@ final class TestCluster implements AutoCloseable {
             true,
             plain.clusterSecret(),
             plain.adminToken(),
-            plain.sqsCredentials(), plain.tls());
+            plain.sqsCredentials(),
+            plain.tls());
     running.put(number, Node.start(joining, line -> log.add("n" + number + " " + line)));
   }
 
@@ -149,7 +150,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   void start(int number) throws StartFailedException {
-    running.put(number, Node.start(options(number), line -> log.add("n" + number + " " + line), parts));
+    running.put(
+        number, Node.start(options(number), line -> log.add("n" + number + " " + line), parts));
     reconnect(number);
   }
 

@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import javax.net.ssl.SSLSocket;
 import io.mq.node.api.HttpCaller;
 import io.mq.node.tls.TestCertificates;
 import io.mq.node.tls.TlsSettings.Mode;
@@ -31,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLSocket;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -67,7 +67,8 @@ class TlsClusterTest {
     clientFiles = new TestCertificates(folder.resolve("client"), issue(ca, "shop"), ca);
     cluster.ssl = () -> clientFiles.context().ssl();
     for (int number = 1; number <= size; number++) {
-      files.put(number, new TestCertificates(folder.resolve("tls" + number), issue(ca, "node"), ca));
+      files.put(
+          number, new TestCertificates(folder.resolve("tls" + number), issue(ca, "node"), ca));
     }
   }
 
@@ -126,7 +127,8 @@ class TlsClusterTest {
         NoResponseException.class,
         () -> status(url(1), credentials().withCertificate(foreign.certificate, foreign.key)));
     assertEquals(
-        200, status(url(1), credentials().withCertificate(clientFiles.certificate, clientFiles.key)));
+        200,
+        status(url(1), credentials().withCertificate(clientFiles.certificate, clientFiles.key)));
   }
 
   @Test
@@ -181,7 +183,10 @@ class TlsClusterTest {
   void a_node_with_a_certificate_for_another_name_gets_no_link_in_either_direction()
       throws Exception {
     create(2);
-    files.get(2).replace(certificate("node").addSubjectAlternativeName("localhost").signedBy(ca).build(), ca);
+    files
+        .get(2)
+        .replace(
+            certificate("node").addSubjectAlternativeName("localhost").signedBy(ca).build(), ca);
     files.forEach((number, own) -> cluster.tls.put(number, own.settings(Mode.REQUIRED)));
     StartFailedException e = assertThrows(StartFailedException.class, () -> cluster.start(2));
     assertTrue(e.getMessage().contains("is not for 127.0.0.1"), e::getMessage);
@@ -209,7 +214,9 @@ class TlsClusterTest {
     List<String> put = new ArrayList<>();
 
     try (MqClient client =
-            client(url(leader), credentials().withCertificate(clientFiles.certificate, clientFiles.key));
+            client(
+                url(leader),
+                credentials().withCertificate(clientFiles.certificate, clientFiles.key));
         Socket old = connect(leader)) {
       MqSession session = client.session();
       done(session.createTopic("orders"));
@@ -250,13 +257,21 @@ class TlsClusterTest {
   private void awaitLinks() {
     for (int number : cluster.running()) {
       waitFor("all links")
-          .until(() -> cluster.state(number).links().stream().allMatch(link -> link.incoming() && link.outgoing()));
+          .until(
+              () ->
+                  cluster.state(number).links().stream()
+                      .allMatch(link -> link.incoming() && link.outgoing()));
     }
   }
 
   private Socket connect(int number) throws IOException {
     SSLSocket socket =
-        (SSLSocket) cluster.ssl.get().getSocketFactory().createSocket("127.0.0.1", cluster.address(number).port());
+        (SSLSocket)
+            cluster
+                .ssl
+                .get()
+                .getSocketFactory()
+                .createSocket("127.0.0.1", cluster.address(number).port());
     socket.startHandshake();
     return socket;
   }

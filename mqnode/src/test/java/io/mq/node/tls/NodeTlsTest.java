@@ -113,16 +113,19 @@ class NodeTlsTest {
     files.replace(certificate("127.0.0.1").signedBy(ca).build(), ca);
     assertKeptBecause("is not for 127.0.0.1");
 
-    files.replace(certificate("n1").validityInterval(now - 2 * DAY, now - DAY).signedBy(ca).build(), ca);
+    files.replace(
+        certificate("n1").validityInterval(now - 2 * DAY, now - DAY).signedBy(ca).build(), ca);
     assertKeptBecause("expired at");
 
-    files.replace(certificate("n1").validityInterval(now + DAY, now + 2 * DAY).signedBy(ca).build(), ca);
+    files.replace(
+        certificate("n1").validityInterval(now + DAY, now + 2 * DAY).signedBy(ca).build(), ca);
     assertKeptBecause("is not valid before");
   }
 
   @Test
   void a_wildcard_covers_one_label() throws IOException {
-    files.replace(certificate("pods").addSubjectAlternativeName("*.mq.test").signedBy(ca).build(), ca);
+    files.replace(
+        certificate("pods").addSubjectAlternativeName("*.mq.test").signedBy(ca).build(), ca);
 
     open("http://mq-0.mq.test:1").close();
     assertThrows(TlsFileException.class, () -> open("http://a.mq-0.mq.test:1"));
@@ -131,17 +134,24 @@ class NodeTlsTest {
   @Test
   void the_expiry_is_that_of_the_own_chain_and_its_ca() throws IOException {
     long now = System.currentTimeMillis();
-    HeldCertificate root = certificate("root").certificateAuthority(1).validityInterval(now, now + 9 * DAY).build();
+    HeldCertificate root =
+        certificate("root").certificateAuthority(1).validityInterval(now, now + 9 * DAY).build();
     HeldCertificate middle =
-        certificate("middle").certificateAuthority(0).validityInterval(now, now + DAY / 2).signedBy(root).build();
+        certificate("middle")
+            .certificateAuthority(0)
+            .validityInterval(now, now + DAY / 2)
+            .signedBy(root)
+            .build();
     HeldCertificate leaf = issue(middle, "n1");
     files.replace(leaf, ca, root);
     Files.writeString(files.certificate, leaf.certificatePem() + middle.certificatePem());
 
     tls.poll();
 
-    assertEquals(middle.certificate().getNotAfter().toInstant().toString(), tls.status().expiresAt());
-    assertEquals(root.certificate().getNotAfter().toInstant().toString(), tls.status().caExpiresAt());
+    assertEquals(
+        middle.certificate().getNotAfter().toInstant().toString(), tls.status().expiresAt());
+    assertEquals(
+        root.certificate().getNotAfter().toInstant().toString(), tls.status().caExpiresAt());
   }
 
   private void assertKeptBecause(String reason) {

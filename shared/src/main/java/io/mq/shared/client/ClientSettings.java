@@ -22,13 +22,33 @@ public record ClientSettings(
   public static final ClientSettings DEFAULT = new ClientSettings(300, 700, 10_000, true, 5, false);
 
   /** Creates settings without credentials. */
-  public ClientSettings(int connectTimeoutMillis, int tryTimeoutMillis, int deadlineMillis, boolean followsRedirects, int maxIdleConnections, boolean asksForLeader) {
-    this(connectTimeoutMillis, tryTimeoutMillis, deadlineMillis, followsRedirects, maxIdleConnections, asksForLeader, Credentials.NONE);
+  public ClientSettings(
+      int connectTimeoutMillis,
+      int tryTimeoutMillis,
+      int deadlineMillis,
+      boolean followsRedirects,
+      int maxIdleConnections,
+      boolean asksForLeader) {
+    this(
+        connectTimeoutMillis,
+        tryTimeoutMillis,
+        deadlineMillis,
+        followsRedirects,
+        maxIdleConnections,
+        asksForLeader,
+        Credentials.NONE);
   }
 
   /** Returns a copy with other credentials. */
   public ClientSettings withCredentials(Credentials other) {
-    return new ClientSettings(connectTimeoutMillis, tryTimeoutMillis, deadlineMillis, followsRedirects, maxIdleConnections, asksForLeader, other);
+    return new ClientSettings(
+        connectTimeoutMillis,
+        tryTimeoutMillis,
+        deadlineMillis,
+        followsRedirects,
+        maxIdleConnections,
+        asksForLeader,
+        other);
   }
 
   /** Returns a copy with another deadline. */
@@ -58,7 +78,13 @@ public record ClientSettings(
   /** Returns a copy that only uses the given nodes. */
   public ClientSettings withoutRedirects() {
     return new ClientSettings(
-        connectTimeoutMillis, tryTimeoutMillis, deadlineMillis, false, maxIdleConnections, false, credentials);
+        connectTimeoutMillis,
+        tryTimeoutMillis,
+        deadlineMillis,
+        false,
+        maxIdleConnections,
+        false,
+        credentials);
   }
 
   /** Returns a copy that keeps more idle connections. */

@@ -27,8 +27,8 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * An HTTP client without redirects and automatic retries. Thread-safe. An interrupt ends
- * requests that wait for messages, and all calls of virtual threads.
+ * An HTTP client without redirects and automatic retries. Thread-safe. An interrupt ends requests
+ * that wait for messages, and all calls of virtual threads.
  */
 public final class Http implements AutoCloseable {
 
@@ -206,7 +206,9 @@ public final class Http implements AutoCloseable {
       Function<HttpResponse, IOException> errors)
       throws IOException {
     HttpCalls patient =
-        new HttpCalls(client.newBuilder().readTimeout(idleMillis, TimeUnit.MILLISECONDS).build(), credentials);
+        new HttpCalls(
+            client.newBuilder().readTimeout(idleMillis, TimeUnit.MILLISECONDS).build(),
+            credentials);
     try (Response response = patient.newCall(convert(baseUrl, request)).execute()) {
       if (!response.isSuccessful()) {
         throw errors.apply(read(response));

@@ -38,7 +38,9 @@ public final class MqClient implements AutoCloseable {
    */
   public MqClient(List<String> urls, ClientSettings settings) {
     this.settings = settings;
-    this.http = new Http(settings.connectTimeoutMillis(), settings.maxIdleConnections(), settings.credentials());
+    this.http =
+        new Http(
+            settings.connectTimeoutMillis(), settings.maxIdleConnections(), settings.credentials());
     setUrls(urls);
   }
 

@@ -8,7 +8,8 @@ public final class NoResponseException extends IOException {
   private final boolean sent;
   private final boolean timeout;
 
-  NoResponseException(String message, boolean connected, boolean sent, boolean timeout, IOException cause) {
+  NoResponseException(
+      String message, boolean connected, boolean sent, boolean timeout, IOException cause) {
     super(message, cause);
     this.connected = connected;
     this.sent = sent;

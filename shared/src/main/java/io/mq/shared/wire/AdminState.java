@@ -1,7 +1,7 @@
 package io.mq.shared.wire;
 
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The state of a node, from {@code GET /admin/state}. Unknown values are null.

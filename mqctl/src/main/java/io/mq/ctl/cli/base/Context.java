@@ -1,7 +1,5 @@
 package io.mq.ctl.cli.base;
 
-import io.mq.shared.client.ClientSettings;
-import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
@@ -10,6 +8,8 @@ import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.shell.Tty;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.id.NodeId;

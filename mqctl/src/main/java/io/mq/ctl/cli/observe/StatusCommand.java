@@ -6,11 +6,14 @@ import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.admin.TlsWarnings;
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.state.ClusterAccess;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.shared.wire.AdminState;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
@@ -35,6 +38,10 @@ public final class StatusCommand extends BaseCommand {
     saved.program().ifPresent(program -> noteProxies(Host.of(saved), program));
     health.pendingUpgrade().ifPresent(this::note);
     health.nodes().forEach(node -> node.diskFindings().forEach(this::note));
+    if (saved.access().tls() != ClusterAccess.Tls.OFF) {
+      TlsWarnings.of(saved, cluster.folder().tls(), health, Instant.now())
+          .forEach(warning -> warn(warning.text() + "."));
+    }
     if (health.leader().isEmpty()) {
       note("There is no leader.");
       return ExitCode.UNREACHABLE;

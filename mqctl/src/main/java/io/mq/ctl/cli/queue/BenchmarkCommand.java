@@ -1,7 +1,5 @@
 package io.mq.ctl.cli.queue;
 
-import java.nio.file.Path;
-import io.mq.shared.client.Credentials;
 import io.mq.ctl.bench.BenchClient;
 import io.mq.ctl.bench.BenchPlan;
 import io.mq.ctl.bench.BenchResult;
@@ -16,11 +14,13 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.client.ClientSettings;
+import io.mq.shared.client.Credentials;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.ErrorCode;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -106,7 +106,8 @@ abstract class BenchmarkCommand extends BaseCommand {
     Optional<ClusterState> cluster =
         urls != null ? Optional.empty() : Optional.of(cluster().state());
     ClientSettings settings =
-        context().withToken(cluster.map(ClusterState::clientSettings).orElseGet(this::settingsForUrls))
+        context()
+            .withToken(cluster.map(ClusterState::clientSettings).orElseGet(this::settingsForUrls))
             .withMaxIdleConnections(plan.clients());
     BenchResult result;
     try (ShutdownGuard _ = new ShutdownGuard();
@@ -138,7 +139,10 @@ abstract class BenchmarkCommand extends BaseCommand {
     Optional<Path> own = Optional.ofNullable(certificate);
     return ClientSettings.DEFAULT.withCredentials(
         new Credentials(
-            Optional.ofNullable(ca), own, Optional.ofNullable(key).or(() -> own), Optional.empty()));
+            Optional.ofNullable(ca),
+            own,
+            Optional.ofNullable(key).or(() -> own),
+            Optional.empty()));
   }
 
   /** Returns a session for the steps before and after the measurement. */

@@ -43,7 +43,8 @@ abstract class ClientCommand extends BaseCommand {
     String url = cluster.state().node(selectOne(cluster, node)).clientUrl();
     // There is no other node to try before the deadline.
     ClientSettings settings =
-        context().withToken(cluster.state().clientSettings())
+        context()
+            .withToken(cluster.state().clientSettings())
             .withoutRedirects()
             .withTryTimeoutMillis(deadlineMillis)
             .withDeadlineMillis(deadlineMillis);

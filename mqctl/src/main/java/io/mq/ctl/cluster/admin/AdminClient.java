@@ -1,11 +1,11 @@
 package io.mq.ctl.cluster.admin;
 
-import io.mq.shared.client.Credentials;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.backup.BackupWriter;
+import io.mq.shared.client.Credentials;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
 import io.mq.shared.client.HttpResponse;
@@ -281,7 +281,10 @@ public final class AdminClient implements AutoCloseable {
       throws IOException {
     int extraMillis = node.secure() && !hasHadAnswer ? FIRST_HANDSHAKE_MILLIS : 0;
     HttpResponse answer =
-        http.send(node.adminUrl(), call.with("Authorization", "Bearer " + token), timeoutMillis + extraMillis);
+        http.send(
+            node.adminUrl(),
+            call.with("Authorization", "Bearer " + token),
+            timeoutMillis + extraMillis);
     hasHadAnswer = true;
     if (!answer.isSuccess()) {
       throw refusal(answer);

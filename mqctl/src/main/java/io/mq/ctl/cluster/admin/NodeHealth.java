@@ -49,6 +49,11 @@ public record NodeHealth(
     return state.map(AdminState::term).orElse(-1L);
   }
 
+  /** Returns the certificates of the node, if it answers and has TLS. */
+  public Optional<AdminState.Tls> tls() {
+    return state.flatMap(AdminState::tls);
+  }
+
   /** Returns true if the node has lost data, and does not vote until it is repaired. */
   public boolean isRepairing() {
     return state.filter(known -> known.damage() != null).isPresent();

@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.change;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.RunningNode;
+import io.mq.ctl.cluster.state.ClusterAccess.Tls;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Adds running mqnodes to the state of a cluster, for the deprecated {@code cluster adopt}. Without
@@ -152,8 +154,18 @@ public final class Adoption {
             config.sharedPort().orElse(0),
             records,
             0);
+    state = folder.tls().with(state, tls(nodes, byHand));
     requireAllMembers(state, nodes);
     return state;
+  }
+
+  /** Returns the strictest mode of the nodes, or the step before it if some have no TLS yet. */
+  private static Tls tls(List<RunningNode> nodes, boolean byHand) throws IOException {
+    TreeSet<Tls> modes = new TreeSet<>(nodes.stream().map(RunningNode::tls).toList());
+    if (byHand && modes.last() != Tls.OFF) {
+      throw new IOException("they use TLS with files that mqctl did not make");
+    }
+    return modes.size() > 1 && modes.contains(Tls.OFF) ? Tls.STARTING : modes.last();
   }
 
   /** A configuration file does not change when nodes are added by hand. */

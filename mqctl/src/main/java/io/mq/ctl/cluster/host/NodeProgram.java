@@ -123,8 +123,15 @@ public interface NodeProgram {
       if (node.joins()) {
         command.add("--join");
       }
+      command.addAll(folder.tls().options(state.access().tls(), node));
       command.addAll(restoreOptions);
       return command;
+    }
+
+    @Override
+    public ProcessIdentity start(ClusterFolder folder, ClusterState state, NodeRecord node) {
+      folder.tls().prepare(state, node);
+      return NodeProgram.super.start(folder, state, node);
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cluster.state.ClusterAccess.Tls;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.cluster.state.TlsFolder;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;
@@ -22,7 +24,7 @@ import java.util.stream.IntStream;
 public record RunningNode(ProcessIdentity process, List<String> arguments) {
 
   private static final List<String> OPTIONS_WITH_VALUE =
-      List.of("--data", "--initial", "--restore");
+      List.of("--data", "--initial", "--restore", "--tls-cert", "--tls-key", "--tls-ca");
 
   /** Returns the node with this pid; empty if the process is anything else. */
   static Optional<RunningNode> of(ProcessHandle handle) {
@@ -61,6 +63,17 @@ public record RunningNode(ProcessIdentity process, List<String> arguments) {
   /** Returns true if mqctl has started the node for this cluster. */
   public boolean belongsTo(ClusterFolder cluster) {
     return Path.of(parameters().getFirst()).startsWith(cluster.path());
+  }
+
+  /** Returns how the node uses TLS. */
+  public Tls tls() {
+    if (arguments.stream().noneMatch(word -> word.startsWith(TlsFolder.CERT_OPTION))) {
+      return Tls.OFF;
+    }
+    if (arguments.contains(TlsFolder.OPTIONAL_OPTION)) {
+      return Tls.OPTIONAL;
+    }
+    return arguments.contains(TlsFolder.MUTUAL_OPTION) ? Tls.MUTUAL : Tls.REQUIRED;
   }
 
   public NodeConfig config() throws IOException, ConfigException {

@@ -32,6 +32,7 @@ import java.util.Set;
  * proxies.log      their output
  * pid              their pid
  * setup.log        output of the setup command; setup.done exists once that has succeeded
+ * tls/             {@link TlsFolder}, if the cluster has TLS
  * n1/              working directory of node n1
  * n1/config.json   its configuration
  * n1/initial.json  the log with which it starts for the first time, if the cluster file has one
@@ -85,6 +86,10 @@ public final class ClusterFolder {
 
   public Path lockFile() {
     return folder.resolve("lock");
+  }
+
+  public TlsFolder tls() {
+    return new TlsFolder(folder.resolve("tls"));
   }
 
   public Path backupFile() {

@@ -1,9 +1,9 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.shared.client.Credentials;
 import io.mq.ctl.config.DiskSettings;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.ClientSettings;
+import io.mq.shared.client.Credentials;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
 import io.mq.shared.id.NodeId;
@@ -47,12 +47,50 @@ public record ClusterState(
   }
 
   /** Creates the state of a cluster in plain text. */
-  public ClusterState(String name, String clusterId, String secret, String adminToken, Optional<NodeTiming> timing, Optional<NodeSnapshots> snapshots, Optional<String> heap, List<String> jvmOptions, Optional<ProgramState> program, int sharedPort, List<NodeRecord> nodes, int lastNumber) {
-    this(name, clusterId, secret, adminToken, timing, snapshots, heap, jvmOptions, program, sharedPort, nodes, lastNumber, ClusterAccess.PLAIN);
+  public ClusterState(
+      String name,
+      String clusterId,
+      String secret,
+      String adminToken,
+      Optional<NodeTiming> timing,
+      Optional<NodeSnapshots> snapshots,
+      Optional<String> heap,
+      List<String> jvmOptions,
+      Optional<ProgramState> program,
+      int sharedPort,
+      List<NodeRecord> nodes,
+      int lastNumber) {
+    this(
+        name,
+        clusterId,
+        secret,
+        adminToken,
+        timing,
+        snapshots,
+        heap,
+        jvmOptions,
+        program,
+        sharedPort,
+        nodes,
+        lastNumber,
+        ClusterAccess.PLAIN);
   }
 
   public ClusterState with(ClusterAccess other) {
-    return new ClusterState(name, clusterId, secret, adminToken, timing, snapshots, heap, jvmOptions, program, sharedPort, nodes, lastNumber, other);
+    return new ClusterState(
+        name,
+        clusterId,
+        secret,
+        adminToken,
+        timing,
+        snapshots,
+        heap,
+        jvmOptions,
+        program,
+        sharedPort,
+        nodes,
+        lastNumber,
+        other);
   }
 
   /**
@@ -148,7 +186,9 @@ public record ClusterState(
 
   /** Returns the settings of clients: other programs need not redirect to their leader. */
   public ClientSettings clientSettings() {
-    return kind().isMqnode() ? ClientSettings.DEFAULT.withCredentials(credentials()) : ClientSettings.DEFAULT.askingForLeader();
+    return kind().isMqnode()
+        ? ClientSettings.DEFAULT.withCredentials(credentials())
+        : ClientSettings.DEFAULT.askingForLeader();
   }
 
   /** Returns the credentials of all requests. Without another token, the admin token is used. */

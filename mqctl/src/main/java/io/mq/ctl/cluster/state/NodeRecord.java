@@ -50,7 +50,16 @@ public record NodeRecord(
   public static NodeRecord joining(
       NodeId id, String ip, int port, int internalPort, NodeOverrides overrides) {
     return new NodeRecord(
-        id, ip, port, internalPort, Optional.empty(), overrides, true, false, Optional.empty(), false);
+        id,
+        ip,
+        port,
+        internalPort,
+        Optional.empty(),
+        overrides,
+        true,
+        false,
+        Optional.empty(),
+        false);
   }
 
   public Optional<Integer> chosenPort() {

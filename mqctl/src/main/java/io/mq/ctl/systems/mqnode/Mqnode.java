@@ -192,7 +192,9 @@ public class Mqnode extends ClusterSystem {
   @Override
   public Optional<String> delete(List<String> topics) {
     try (MqClient client =
-        new MqClient(urls(0), cluster().state().clientSettings().withDeadlineMillis(DELETE_TIMEOUT_MILLIS))) {
+        new MqClient(
+            urls(0),
+            cluster().state().clientSettings().withDeadlineMillis(DELETE_TIMEOUT_MILLIS))) {
       MqSession session = client.session();
       for (String topic : topics) {
         Outcome<Boolean> outcome = session.deleteTopic(topic);

@@ -2,15 +2,18 @@ package io.mq.ctl.systems.mqnode;
 
 import io.mq.ctl.chaos.nemesis.FaultKind;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.proxy.ClientProgram;
 import io.mq.ctl.proxy.ProxyConfig;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.systems.base.ProgramClient;
+import io.mq.shared.client.Credentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,7 +38,8 @@ public final class MqnodeSqs extends Mqnode {
   public static MqnodeSqs open(Cluster cluster) {
     try (InputStream script = MqnodeSqs.class.getResourceAsStream("/io/mq/ctl/systems/client.py")) {
       String text = new String(script.readAllBytes(), StandardCharsets.UTF_8);
-      List<String> command = List.of("python3", "-c", text);
+      List<String> command = new ArrayList<>(List.of("python3", "-c", text));
+      command.addAll(tlsArguments(cluster.state()));
       try (ClientProgram program = ClientProgram.of("setup", command, address(cluster), _ -> {})) {
         program.start();
       } catch (IOException e) {
@@ -47,6 +51,18 @@ public final class MqnodeSqs extends Mqnode {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static List<String> tlsArguments(ClusterState state) {
+    if (!state.access().tls().isUsed()) {
+      return List.of();
+    }
+    Credentials files = state.credentials();
+    List<String> arguments = new ArrayList<>(List.of("--tls"));
+    files.ca().ifPresent(file -> arguments.add("--ca=" + file));
+    files.certificate().ifPresent(file -> arguments.add("--cert=" + file));
+    files.key().ifPresent(file -> arguments.add("--key=" + file));
+    return arguments;
   }
 
   /** Leaves out the faults of clocks: a message may come twice if they run fast. */
