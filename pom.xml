@@ -34,6 +34,8 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
     <javalin.version>7.2.3</javalin.version>
+    <!-- The version that Javalin brings. -->
+    <jetty.version>12.1.12</jetty.version>
     <jline.version>4.5.0</jline.version>
     <jol.version>0.17</jol.version>
     <junit.version>5.14.4</junit.version>
@@ -131,6 +133,11 @@
         <groupId>us.bpsm</groupId>
         <artifactId>edn-java</artifactId>
         <version>${edn.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.jetty</groupId>
+        <artifactId>jetty-client</artifactId>
+        <version>${jetty.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -8,8 +8,10 @@ import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.DataFolder;
 import io.mq.ctl.cluster.state.NodeKind;
+import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.config.ClientSetup;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
@@ -62,13 +64,20 @@ public final class Clusters {
     try (ClusterLock _ = ClusterLock.take(folder)) {
       Optional<ClusterState> existing = Host.load(folder);
       check(name, existing, file, backup.isPresent());
+      if (existing.isPresent() && file.isPresent() && !has(existing.get(), file.get().clients())) {
+        progress.note(
+            "Cluster %s exists, and keeps its shared_port, host_names and sqs_credentials. Run mqctl cluster down --purge first to apply those of the file."
+                .formatted(name));
+      }
       if (existing.isEmpty()) {
         requireNoLeftovers(folder);
         // Fails before anything is written if the program is missing.
         NodeProgram.find(environment, file.flatMap(ClusterFile::program));
         file.flatMap(ClusterFile::program).ifPresent(Needs::requireModules);
+        ClusterFile settings = file.orElse(ClusterFile.ofSize(DEFAULT_SIZE));
         ClusterState state =
-            new NewCluster(home).create(name, file.orElse(ClusterFile.ofSize(DEFAULT_SIZE)));
+            new NewCluster(home).create(name, settings).with(NodeSetup.of(settings, environment));
+        NodeProcesses.requireOwnSharedPort(state);
         DataFolder.requireUnused(state, home.folders());
         file.ifPresent(folder::writeInitial);
         backup.ifPresent(folder::keepBackup);
@@ -78,6 +87,8 @@ public final class Clusters {
       new NodeProcesses(cluster, progress).startWithLeader(cluster.state().nodes(), timeoutMillis);
       folder.dropBackup();
       OldData.deleteKeptFiles(cluster, progress);
+      file.ifPresent(
+          settings -> DeclaredTopics.apply(cluster, settings.clients().topics(), timeoutMillis));
       return cluster;
     }
   }
@@ -101,7 +112,9 @@ public final class Clusters {
     Optional<ClusterState> existing = Host.load(folder);
     check(name, existing, file, fromBackup);
     ClusterFile settings = file.orElse(ClusterFile.ofSize(DEFAULT_SIZE));
-    ClusterState state = existing.orElseGet(() -> NewCluster.draft(name, settings));
+    ClusterState state =
+        existing.orElseGet(
+            () -> NewCluster.draft(name, settings).with(NodeSetup.of(settings, environment)));
     if (existing.isEmpty()) {
       DataFolder.requireUnused(state, home.folders());
     }
@@ -139,6 +152,13 @@ public final class Clusters {
       case NodeKind.Mqnode _ -> file.nodes().stream().allMatch(node -> node.initial().isEmpty());
       case NodeKind.Other _ -> false;
     };
+  }
+
+  /** Returns true if a cluster has the port, names and credentials that a file asks for. */
+  private static boolean has(ClusterState state, ClientSetup wanted) {
+    return wanted.sharedPort().orElse(state.sharedPort()) == state.sharedPort()
+        && wanted.hostNames().equals(state.setup().hostNames())
+        && wanted.sqsCredentials().equals(state.setup().sqsCredentials());
   }
 
   private static void requireNoLeftovers(ClusterFolder folder) {

@@ -43,6 +43,7 @@ public final class NewCluster {
 
   public ClusterState create(String name, ClusterFile file) {
     Set<Integer> taken = pinned(home);
+    file.clients().sharedPort().ifPresent(taken::add);
     Set<String> ips = new TreeSet<>(Set.of(ProgramState.CONTROL_IP));
     for (ClusterFile.Node node : file.nodes()) {
       node.port().ifPresent(taken::add);
@@ -75,7 +76,7 @@ public final class NewCluster {
         file.heap(),
         file.jvmOptions(),
         program,
-        sharesPort(file) ? freePorts.get() : 0,
+        file.clients().sharedPort().orElseGet(() -> sharesPort(file) ? freePorts.get() : 0),
         nodes(file, program, freePorts),
         0);
   }

@@ -80,6 +80,7 @@ public final class NodeProcesses {
   List<NodeRecord> launch(List<NodeRecord> nodes) {
     OldData.convertFor(cluster, nodes, progress);
     ClusterState state = cluster.state();
+    requireOwnSharedPort(state);
     Map<NodeId, RunState> states = host.states(nodes);
     List<NodeRecord> running = new ArrayList<>();
     int found = 0;
@@ -107,6 +108,21 @@ public final class NodeProcesses {
       progress.note(found == 1 ? "It is already running." : "All nodes are already running.");
     }
     return running;
+  }
+
+  /**
+   * The system would let the nodes of two clusters share a port, and split the clients among them.
+   */
+  static void requireOwnSharedPort(ClusterState state) {
+    if (state.setup().hasFixedPort()
+        && !Host.isRunning(state)
+        && state.nodes().stream()
+            .anyMatch(node -> Host.of(state).mayListen(node, state.sharedPort()))) {
+      throw ClusterException.failed(
+          "shared_port "
+              + state.sharedPort()
+              + " is in use by another cluster or program; stop that, or choose another port.");
+    }
   }
 
   private void await(List<NodeRecord> nodes, boolean withLeader, long timeoutMillis) {

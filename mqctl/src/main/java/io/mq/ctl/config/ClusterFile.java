@@ -28,7 +28,8 @@ public record ClusterFile(
     Optional<String> heap,
     List<String> jvmOptions,
     Optional<String> data,
-    Optional<OtherProgram> program) {
+    Optional<OtherProgram> program,
+    ClientSetup clients) {
 
   /**
    * The settings of a node that differ from its cluster's.
@@ -102,6 +103,19 @@ public record ClusterFile(
     jvmOptions = List.copyOf(jvmOptions);
   }
 
+  /** Creates a file that prepares nothing for clients. */
+  public ClusterFile(
+      Optional<String> name,
+      List<Node> nodes,
+      Optional<NodeTiming> timing,
+      Optional<NodeSnapshots> snapshots,
+      Optional<String> heap,
+      List<String> jvmOptions,
+      Optional<String> data,
+      Optional<OtherProgram> program) {
+    this(name, nodes, timing, snapshots, heap, jvmOptions, data, program, ClientSetup.NONE);
+  }
+
   /** Returns a cluster with default settings. */
   public static ClusterFile ofSize(int nodes) {
     return new ClusterFile(
@@ -125,7 +139,8 @@ public record ClusterFile(
         heap,
         jvmOptions,
         data.map(each -> folder.resolve(each).normalize().toString()),
-        program.map(each -> each.at(folder)));
+        program.map(each -> each.at(folder)),
+        clients);
   }
 
   /**
@@ -141,13 +156,14 @@ public record ClusterFile(
         heap,
         jvmOptions,
         Optional.empty(),
-        program);
+        program,
+        clients.temporary());
   }
 
   /** Returns a copy with another program. */
   public ClusterFile with(OtherProgram other) {
     return new ClusterFile(
-        name, nodes, timing, snapshots, heap, jvmOptions, data, Optional.of(other));
+        name, nodes, timing, snapshots, heap, jvmOptions, data, Optional.of(other), clients);
   }
 
   /** Returns the file as YAML, without empty settings. */
@@ -160,6 +176,7 @@ public record ClusterFile(
     snapshots.ifPresent(snapshots -> fields.put("snapshots", snapshots.fields()));
     putJvm(heap, jvmOptions, fields);
     data.ifPresent(data -> fields.put("data", data));
+    fields.putAll(clients.fields());
     program.ifPresent(program -> fields.putAll(program.fields()));
     return Yaml.write(fields);
   }

@@ -42,6 +42,10 @@ public final class ClusterFileReader {
           "heap",
           "jvm_options",
           "data",
+          "shared_port",
+          "host_names",
+          "sqs_credentials",
+          "topics",
           "command",
           "peers_dial",
           "ip_prefix",
@@ -75,8 +79,7 @@ public final class ClusterFileReader {
           "ip", "port", "internal_port", "timing", "heap", "jvm_options", "data", "term", "log");
 
   /** Fields of node configuration files that do not apply to a cluster. */
-  private static final Set<String> NODE_CONFIG_FIELDS =
-      Set.of("cluster_id", "host_names", "limits", "node");
+  private static final Set<String> NODE_CONFIG_FIELDS = Set.of("cluster_id", "limits", "node");
 
   private final Consumer<String> warnings;
 
@@ -109,22 +112,35 @@ public final class ClusterFileReader {
     if (name.isPresent() && !name.get().scalar().matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
       throw name.get().wrong("expected letters, digits, dots, dashes and underscores");
     }
+    List<Node> nodes = nodes(root);
     ClusterFile file =
         new ClusterFile(
             name.map(ConfigValue::written),
-            nodes(root),
+            nodes,
             timing(root),
             snapshots(root),
             heap(root),
             jvmOptions(root),
             data(root),
-            program(root));
+            program(root),
+            clients(root, nodes));
     boolean hasLogs = file.nodes().stream().anyMatch(node -> node.initial().isPresent());
     if (hasLogs && file.program().isPresent()) {
       throw new ConfigException(
           root.place() + "command and log exclude each other: only mqnode can start with a log");
     }
     return file;
+  }
+
+  private ClientSetup clients(ConfigValue root, List<Node> nodes) throws ConfigException {
+    if (root.field("command").isEmpty()) {
+      return ClientSetup.read(root, nodes);
+    }
+    for (String field : FIELDS.subList(FIELDS.indexOf("shared_port"), FIELDS.indexOf("command"))) {
+      root.field(field)
+          .ifPresent(found -> warnings.accept(found.place() + "applies to mqnode only, ignored."));
+    }
+    return ClientSetup.NONE;
   }
 
   private List<Node> nodes(ConfigValue root) throws ConfigException {

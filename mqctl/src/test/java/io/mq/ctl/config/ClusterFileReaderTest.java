@@ -69,6 +69,42 @@ class ClusterFileReaderTest {
   }
 
   @Test
+  void the_set_up_for_clients_is_read_and_written_again() throws ConfigException {
+    ClusterFile file =
+        yaml(
+            "nodes: 1",
+            "shared_port: 4566",
+            "host_names: [sqs.example.com]",
+            "sqs_credentials: key:se:cret",
+            "topics:",
+            "  orders: {leaseMillis: '500', ordered: true, deadLetterTopic: 1.10}",
+            "  1.10:");
+
+    assertEquals(
+        new ClientSetup(
+            Optional.of(4566),
+            List.of("sqs.example.com"),
+            Optional.of("key:se:cret"),
+            Map.of(
+                "orders",
+                Map.of("leaseMillis", 500L, "ordered", true, "deadLetterTopic", "1.10"),
+                "1.10",
+                Map.of())),
+        file.clients());
+    assertEquals(file, yaml(file.toYaml()));
+  }
+
+  @Test
+  void a_wrong_set_up_for_clients_is_refused_without_showing_a_secret() {
+    assertEquals(
+        "line 2, field sqs_credentials: expected ACCESS_KEY:SECRET_KEY",
+        error("nodes: 1", "sqs_credentials: only-the-secret"));
+    assertTrue(error("nodes: 1", "host_names: ['sqs:4566']").contains("without scheme and port"));
+    assertTrue(error("nodes: [{port: 4566}]", "shared_port: 4566").contains("the same port"));
+    assertTrue(error("nodes: 1", "topics: ['..']").contains("must not be empty, . or .."));
+  }
+
+  @Test
   void the_rrmq_form_is_accepted() throws ConfigException {
     ClusterFile file =
         new ClusterFileReader(warnings::add)

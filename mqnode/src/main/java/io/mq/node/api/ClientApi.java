@@ -52,6 +52,7 @@ public final class ClientApi implements AutoCloseable {
     List<Route> routes = new ArrayList<>();
     routes.addAll(new RrmqRoutes(client, limits.maxBodyBytes()).routes());
     routes.addAll(new V1Routes(client, polling, subscriptions, limits.maxBodyBytes()).routes());
+    routes.add(OpenApi.route(routes));
     routes.addAll(others.routes(client, polling));
     this.server = HttpServer.start("client", port, hostNames, routes, portLimits, log);
   }

@@ -233,6 +233,16 @@ public final class ReplicaClient {
       case SEQUENCE_TOO_OLD ->
           new ApiException(
               ErrorCode.SEQUENCE_TOO_OLD, "the session no longer has the response to this request");
+      case SEQUENCE_REUSED ->
+          new ApiException(
+              ErrorCode.SEQUENCE_REUSED,
+              "the session has used this "
+                  + Headers.SEQUENCE
+                  + " for another request; give each new request a higher one");
+      case TOO_SOON ->
+          new ApiException(
+              ErrorCode.TOO_SOON,
+              "the topic has a faithfulSeed and was purged or deleted less than 60 seconds ago");
       case SESSIONS_FULL ->
           new ApiException(
               ErrorCode.SESSIONS_FULL,

@@ -27,18 +27,18 @@ import java.util.regex.Pattern;
 /** Parses and validates the paths, parameters, headers and bodies of requests. */
 final class Requests {
 
-  private static final int MAX_TOPIC_BYTES = 249;
+  static final int MAX_TOPIC_BYTES = 249;
 
   /** The maximum number of messages in one put. */
-  private static final int MAX_PUT_MESSAGES = 1000;
+  static final int MAX_PUT_MESSAGES = 1000;
 
   /** The maximum number of messages in one response. */
-  private static final int MAX_TAKEN_MESSAGES = 256;
+  static final int MAX_TAKEN_MESSAGES = 256;
 
-  private static final int MAX_RECEIPTS = 1000;
+  static final int MAX_RECEIPTS = 1000;
 
   /** Enough for the most messages of a put, each with all options and 40 attributes. */
-  private static final int MAX_JSON_VALUES = 50_000;
+  static final int MAX_JSON_VALUES = 50_000;
 
   private static final Pattern RECEIPT = Pattern.compile("([1-9][0-9]{0,17})-([1-9][0-9]{0,8})");
 
@@ -101,7 +101,8 @@ final class Requests {
           List.of(Message.of(Body.of(request.body())));
       case "application/json" -> batch(request, json(request));
       default ->
-          throw ApiException.badRequest(
+          throw new ApiException(
+              ErrorCode.UNSUPPORTED_MEDIA_TYPE,
               "Content-Type must be application/octet-stream, text/plain or application/json; got "
                   + contentType);
     };
@@ -112,6 +113,13 @@ final class Requests {
     if (json.has("messages") == json.has("messagesBase64")) {
       throw ApiException.badRequest("specify either messages or messagesBase64");
     }
+    for (String option : MESSAGE_FIELDS) {
+      if (json.has(option)) {
+        throw ApiException.badRequest(
+            option + " is a field of each message: {\"messages\":[{\"" + option + "\":..}]}");
+      }
+    }
+    UnknownFields.checkBody(request, json, List.of("messages", "messagesBase64"), "field");
     boolean isText = json.has("messages");
     if (json.fields().get("messages") instanceof List<?> list
         && !list.isEmpty()
@@ -145,6 +153,9 @@ final class Requests {
     UnknownFields unknown = new UnknownFields();
     for (JsonObject json : objects) {
       unknown.check(json, MESSAGE_FIELDS, "message option");
+      if (json.has("message") && json.has("messageBase64")) {
+        throw ApiException.badRequest("specify either message or messageBase64");
+      }
       TreeMap<String, String> attributes = new TreeMap<>();
       if (json.has("attributes")) {
         JsonObject texts = json.object("attributes");
@@ -183,7 +194,9 @@ final class Requests {
 
   /** Returns the receipts in {@code {"receipts":["5-1"]}}. */
   static List<Receipt> receipts(HttpRequest request) throws ApiException, JsonException {
-    List<String> texts = json(request).texts("receipts");
+    JsonObject json = json(request);
+    UnknownFields.checkBody(request, json, List.of("receipts"), "field");
+    List<String> texts = json.texts("receipts");
     if (texts.isEmpty() || texts.size() > MAX_RECEIPTS) {
       throw ApiException.badRequest(
           "receipts must contain 1 to " + MAX_RECEIPTS + " receipts; got " + texts.size());

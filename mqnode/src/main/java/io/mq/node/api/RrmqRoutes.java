@@ -9,6 +9,7 @@ import static io.mq.node.http.Route.Serving.HOT;
 import static io.mq.node.http.Route.Serving.JAVALIN;
 
 import io.mq.node.http.ApiException;
+import io.mq.node.http.Description;
 import io.mq.node.http.ErrorResponses;
 import io.mq.node.http.HttpRequest;
 import io.mq.node.http.HttpResponse;
@@ -25,6 +26,7 @@ import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The RRMQ API. */
@@ -42,11 +44,34 @@ final class RrmqRoutes implements Route.Api {
 
   List<Route> routes() {
     return List.of(
-        new Route(PUT, "/topic", this, maxBytes, COUNTED, JAVALIN, blocking(this::createTopic)),
-        new Route(GET, "/topic", this, maxBytes, COUNTED, JAVALIN, blocking(this::listTopics)),
-        new Route(PUT, "/message", this, maxBytes, COUNTED, HOT, this::put),
-        new Route(GET, "/message/{topic}", this, maxBytes, COUNTED, HOT, this::take),
-        new Route(GET, "/status", this, maxBytes, EXEMPT, JAVALIN, blocking(this::status)));
+        route(
+            PUT,
+            "/topic",
+            COUNTED,
+            JAVALIN,
+            blocking(this::createTopic),
+            RrmqDescriptions.CREATE_TOPIC),
+        route(
+            GET,
+            "/topic",
+            COUNTED,
+            JAVALIN,
+            blocking(this::listTopics),
+            RrmqDescriptions.LIST_TOPICS),
+        route(PUT, "/message", COUNTED, HOT, this::put, RrmqDescriptions.PUT),
+        route(GET, "/message/{topic}", COUNTED, HOT, this::take, RrmqDescriptions.TAKE),
+        route(GET, "/status", EXEMPT, JAVALIN, blocking(this::status), RrmqDescriptions.STATUS));
+  }
+
+  private Route route(
+      Route.Method method,
+      String path,
+      Route.Admission admission,
+      Route.Serving serving,
+      Route.Handler handler,
+      Description description) {
+    return new Route(
+        method, path, this, maxBytes, admission, serving, handler, Optional.of(description));
   }
 
   @Override

@@ -33,6 +33,8 @@ final class SettingsJson {
   private static final String ACCEPTS_EXPIRED = "acceptsExpired";
   private static final String SOURCE = "source";
   private static final String PUBLISHES_ONLY = "publishesOnly";
+  private static final String KEEP_AGE = "deadLettersKeepAge";
+  private static final String FAITHFUL_SEED = "faithfulSeed";
   private static final String ATTRIBUTES = "attributes";
 
   private static final List<String> NAMES =
@@ -50,12 +52,15 @@ final class SettingsJson {
           ACCEPTS_EXPIRED,
           SOURCE,
           PUBLISHES_ONLY,
+          KEEP_AGE,
+          FAITHFUL_SEED,
           ATTRIBUTES);
 
   static final long MAX_DELAY_MILLIS = 86_400_000;
+  static final long MAX_TIME_TO_LIVE_MILLIS = Long.MAX_VALUE / 2;
 
   private static final int DEFAULT_DELIVERIES = 5;
-  private static final int MAX_MAX_DELIVERIES = 1_000;
+  static final int MAX_MAX_DELIVERIES = 1_000;
 
   private SettingsJson() {}
 
@@ -64,9 +69,7 @@ final class SettingsJson {
    */
   static TopicSettings create(HttpRequest request) throws ApiException, JsonException {
     JsonObject json = Requests.json(request);
-    UnknownFields unknown = new UnknownFields();
-    unknown.check(json, NAMES, "setting");
-    unknown.warn(request);
+    UnknownFields.checkBody(request, json, NAMES, "setting");
     return apply(json, TopicSettings.DEFAULT);
   }
 
@@ -87,7 +90,7 @@ final class SettingsJson {
     Limits limits = before.limits();
     return new TopicSettings(
         number(json, DELAY, 0, MAX_DELAY_MILLIS, before.delayMillis()),
-        number(json, TIME_TO_LIVE, 0, Long.MAX_VALUE / 2, before.timeToLiveMillis()),
+        number(json, TIME_TO_LIVE, 0, MAX_TIME_TO_LIVE_MILLIS, before.timeToLiveMillis()),
         number(
             json,
             LEASE,
@@ -104,6 +107,8 @@ final class SettingsJson {
         truth(json, ACCEPTS_EXPIRED, before.acceptsExpired()),
         source(json, before.source()),
         truth(json, PUBLISHES_ONLY, before.publishesOnly()),
+        truth(json, KEEP_AGE, before.deadLettersKeepAge()),
+        number(json, FAITHFUL_SEED, 0, Long.MAX_VALUE, before.faithfulSeed()),
         attributes(json, before.attributes()));
   }
 
@@ -205,6 +210,8 @@ final class SettingsJson {
       out.writeStringField(SOURCE, settings.source().get());
     }
     write(out, PUBLISHES_ONLY, settings.publishesOnly());
+    write(out, KEEP_AGE, settings.deadLettersKeepAge());
+    write(out, FAITHFUL_SEED, settings.faithfulSeed(), 0);
     writeTexts(out, ATTRIBUTES, settings.attributes());
     out.writeEndObject();
   }

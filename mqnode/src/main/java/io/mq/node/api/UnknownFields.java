@@ -6,6 +6,7 @@ import io.mq.shared.json.JsonObject;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -38,7 +39,28 @@ final class UnknownFields {
    * @throws ApiException if one looks like a misspelling
    */
   void check(JsonObject json, List<String> known, String what) throws ApiException {
-    for (String name : json.fields().keySet()) {
+    check(json.fields().keySet(), known, what);
+  }
+
+  /** Checks the top-level fields of a body, and warns of those that are ignored. */
+  static void checkBody(HttpRequest request, JsonObject json, List<String> known, String what)
+      throws ApiException {
+    UnknownFields unknown = new UnknownFields();
+    unknown.check(json, known, what);
+    unknown.warn(request);
+  }
+
+  /** Checks the names in the query string, and warns of those that are ignored. */
+  static void checkQuery(HttpRequest request, List<String> known) throws ApiException {
+    if (request.query() != null) {
+      UnknownFields unknown = new UnknownFields();
+      unknown.check(request.queryNames(), known, "parameter");
+      unknown.warn(request);
+    }
+  }
+
+  private void check(Set<String> names, List<String> known, String what) throws ApiException {
+    for (String name : names) {
       if (!known.contains(name)) {
         Optional<String> meant = meant(name, known);
         if (meant.isPresent()) {
@@ -55,12 +77,17 @@ final class UnknownFields {
   /** Adds the header if a field was ignored. Names are percent-encoded. */
   void warn(HttpRequest request) {
     if (!ignored.isEmpty()) {
-      String names =
-          ignored.stream()
-              .map(name -> URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"))
-              .collect(Collectors.joining(", "));
-      request.setResponseHeader("Warning", "299 - \"ignored unknown fields: " + names + "\"");
+      warn(request, "ignored unknown fields", ignored);
     }
+  }
+
+  /** Adds a {@code Warning} header about some names. */
+  static void warn(HttpRequest request, String text, Collection<String> names) {
+    String encoded =
+        names.stream()
+            .map(name -> URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"))
+            .collect(Collectors.joining(", "));
+    request.addResponseHeader("Warning", "299 - \"" + text + ": " + encoded + "\"");
   }
 
   /** Returns the known name that differs only in case, separators, its unit, or typos. */

@@ -10,6 +10,7 @@ import static io.mq.node.http.Route.Serving.HOT;
 import static io.mq.node.http.Route.Serving.JAVALIN;
 
 import io.mq.node.http.ApiException;
+import io.mq.node.http.Description;
 import io.mq.node.http.ErrorResponses;
 import io.mq.node.http.HttpRequest;
 import io.mq.node.http.HttpResponse;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The {@code /v1} API, documented in {@code docs/http-api.md}. */
 final class V1Routes {
@@ -34,10 +36,10 @@ final class V1Routes {
   static final long MIN_LEASE_MILLIS = 100;
   static final long MAX_LEASE_MILLIS = 43_200_000;
 
-  private static final int MAX_REDRIVEN_MESSAGES = 10_000;
-  private static final long DEFAULT_IDLE_MILLIS = 300_000;
-  private static final long MIN_IDLE_MILLIS = 1_000;
-  private static final long MAX_IDLE_MILLIS = 86_400_000;
+  static final int MAX_REDRIVEN_MESSAGES = 10_000;
+  static final long DEFAULT_IDLE_MILLIS = 300_000;
+  static final long MIN_IDLE_MILLIS = 1_000;
+  static final long MAX_IDLE_MILLIS = 86_400_000;
 
   private final ReplicaClient replica;
   private final LongPolling polling;
@@ -56,27 +58,48 @@ final class V1Routes {
     String topic = "/v1/topics/{topic}";
     String messages = topic + "/messages";
     return List.of(
-        route(POST, "/v1/sessions", JAVALIN, blocking(this::openSession)),
-        route(DELETE, "/v1/sessions/{session}", JAVALIN, blocking(this::closeSession)),
-        route(GET, "/v1/topics", JAVALIN, blocking(this::listTopics)),
-        route(GET, topic, JAVALIN, blocking(this::showTopic)),
-        route(PUT, topic, JAVALIN, blocking(this::createTopic)),
-        route(PATCH, topic, JAVALIN, blocking(this::changeTopic)),
-        route(DELETE, topic, JAVALIN, blocking(this::deleteTopic)),
-        route(GET, topic + "/subscribe", HOT, blocking(subscriptions::subscribe)),
-        route(GET, messages, JAVALIN, blocking(this::peek)),
-        route(POST, messages, HOT, this::put),
-        route(DELETE, messages, JAVALIN, this::purge),
-        route(POST, messages + "/take", HOT, this::take),
-        route(POST, messages + "/lease", HOT, this::lease),
-        route(POST, messages + "/acknowledge", HOT, this::acknowledge),
-        route(POST, messages + "/return", JAVALIN, this::giveBack),
-        route(POST, messages + "/extend", JAVALIN, this::extend),
-        route(POST, messages + "/redrive", JAVALIN, this::redrive));
+        route(
+            POST,
+            "/v1/sessions",
+            JAVALIN,
+            blocking(this::openSession),
+            V1Descriptions.OPEN_SESSION),
+        route(
+            DELETE,
+            "/v1/sessions/{session}",
+            JAVALIN,
+            blocking(this::closeSession),
+            V1Descriptions.CLOSE_SESSION),
+        route(GET, "/v1/topics", JAVALIN, blocking(this::listTopics), V1Descriptions.LIST_TOPICS),
+        route(GET, topic, JAVALIN, blocking(this::showTopic), V1Descriptions.SHOW_TOPIC),
+        route(PUT, topic, JAVALIN, blocking(this::createTopic), V1Descriptions.CREATE_TOPIC),
+        route(PATCH, topic, JAVALIN, blocking(this::changeTopic), V1Descriptions.CHANGE_TOPIC),
+        route(DELETE, topic, JAVALIN, blocking(this::deleteTopic), V1Descriptions.DELETE_TOPIC),
+        route(
+            GET,
+            topic + "/subscribe",
+            HOT,
+            blocking(subscriptions::subscribe),
+            V1Descriptions.SUBSCRIBE),
+        route(GET, messages, JAVALIN, blocking(this::peek), V1Descriptions.PEEK),
+        route(POST, messages, HOT, this::put, V1Descriptions.PUT),
+        route(DELETE, messages, JAVALIN, this::purge, V1Descriptions.PURGE),
+        route(POST, messages + "/take", HOT, this::take, V1Descriptions.TAKE),
+        route(POST, messages + "/lease", HOT, this::lease, V1Descriptions.LEASE),
+        route(POST, messages + "/acknowledge", HOT, this::acknowledge, V1Descriptions.ACKNOWLEDGE),
+        route(POST, messages + "/return", JAVALIN, this::giveBack, V1Descriptions.RETURN),
+        route(POST, messages + "/extend", JAVALIN, this::extend, V1Descriptions.EXTEND),
+        route(
+            POST, messages + "/redrive", JAVALIN, blocking(this::redrive), V1Descriptions.REDRIVE));
   }
 
   private Route route(
-      Route.Method method, String path, Route.Serving serving, Route.Handler handler) {
+      Route.Method method,
+      String path,
+      Route.Serving serving,
+      Route.Handler handler,
+      Description description) {
+    List<String> parameters = description.queryParameters();
     return new Route(
         method,
         path,
@@ -84,13 +107,18 @@ final class V1Routes {
         maxBodyBytes,
         Route.Admission.COUNTED,
         serving,
-        handler);
+        request -> {
+          UnknownFields.checkQuery(request, parameters);
+          return handler.handle(request);
+        },
+        Optional.of(description));
   }
 
   private HttpResponse openSession(HttpRequest request) throws ApiException, JsonException {
     long idleMillis = DEFAULT_IDLE_MILLIS;
     if (request.body().length > 0) {
       JsonObject json = Requests.json(request);
+      UnknownFields.checkBody(request, json, List.of("idleMillis"), "field");
       if (json.has("idleMillis")) {
         idleMillis = json.number("idleMillis", MIN_IDLE_MILLIS, MAX_IDLE_MILLIS);
       }
@@ -133,7 +161,9 @@ final class V1Routes {
     String topic = Requests.topic(request);
     TopicSettings settings =
         request.body().length == 0 ? TopicSettings.DEFAULT : SettingsJson.create(request);
+    requireOtherTopics(topic, TopicSettings.DEFAULT, settings);
     replica.execute(request, new Command.CreateTopic(topic, settings), Result.TopicChanged.class);
+    warnOfMissingTopics(request, settings);
     return json(201, "topic", topic);
   }
 
@@ -143,9 +173,44 @@ final class V1Routes {
     TopicSettings before =
         replica.query(new Query.ShowTopic(topic), Result.TopicInfo.class).settings();
     TopicSettings after = SettingsJson.read(changes, before);
+    requireOtherTopics(topic, before, after);
     replica.execute(
         request, new Command.ChangeSettings(topic, before, after), Result.TopicChanged.class);
+    warnOfMissingTopics(request, after);
     return json(200, "topic", topic);
+  }
+
+  /** Returns the topics that settings refer to. */
+  private static List<String> namedTopics(TopicSettings settings) {
+    return Stream.concat(
+            settings.source().stream(),
+            settings.deadLetters().map(TopicSettings.DeadLetters::topic).stream())
+        .toList();
+  }
+
+  /** A topic that has named itself since an older release can still change other settings. */
+  private static void requireOtherTopics(String topic, TopicSettings before, TopicSettings after)
+      throws ApiException {
+    if (namedTopics(after).contains(topic) && !namedTopics(before).contains(topic)) {
+      throw ApiException.badRequest(
+          "deadLetterTopic and source must name another topic than " + topic);
+    }
+  }
+
+  /** Programs may create topics in any order, so settings may name one that comes later. */
+  private void warnOfMissingTopics(HttpRequest request, TopicSettings settings) {
+    namedTopics(settings).stream()
+        .filter(this::isMissing)
+        .forEach(name -> UnknownFields.warn(request, "no such topic yet", List.of(name)));
+  }
+
+  private boolean isMissing(String topic) {
+    try {
+      replica.queryLocally(new Query.ShowTopic(topic), Result.TopicInfo.class);
+      return false;
+    } catch (ApiException e) {
+      return e.code() == ErrorCode.TOPIC_UNKNOWN;
+    }
   }
 
   private HttpResponse deleteTopic(HttpRequest request) throws ApiException {
@@ -169,22 +234,29 @@ final class V1Routes {
   }
 
   private CompletableFuture<HttpResponse> purge(HttpRequest request) throws ApiException {
-    return count(request, new Command.Purge(Requests.topic(request)));
+    return replica
+        .start(request, new Command.Purge(Requests.topic(request)), Result.Counted.class)
+        .thenApply(counted -> json(200, "count", counted.messages()));
   }
 
-  private CompletableFuture<HttpResponse> redrive(HttpRequest request) throws ApiException {
+  private HttpResponse redrive(HttpRequest request) throws ApiException {
     String to = request.queryParam("to");
     Optional<String> target = to == null ? Optional.empty() : Optional.of(Requests.topic(to));
     int max =
         (int) Requests.number(request, "max", 1, MAX_REDRIVEN_MESSAGES, MAX_REDRIVEN_MESSAGES);
-    return count(request, new Command.Redrive(Requests.topic(request), target, max));
-  }
-
-  private CompletableFuture<HttpResponse> count(HttpRequest request, Command.TopicCommand command)
-      throws ApiException {
-    return replica
-        .start(request, command, Result.Counted.class)
-        .thenApply(counted -> json(200, "count", counted.messages()));
+    String topic = Requests.topic(request);
+    if (topic.equals(to)) {
+      throw ApiException.badRequest("to must name another topic than " + topic);
+    }
+    long moved =
+        replica
+            .execute(request, new Command.Redrive(topic, target, max), Result.Counted.class)
+            .messages();
+    // Asked afterwards, so that a retry in a session gets its first answer.
+    if (moved == 0 && target.filter(this::isMissing).isPresent()) {
+      throw new ApiException(ErrorCode.TOPIC_UNKNOWN, "the target topic " + to + " does not exist");
+    }
+    return json(200, "count", moved);
   }
 
   private HttpResponse peek(HttpRequest request) throws ApiException {

@@ -35,6 +35,12 @@ public final class ApiException extends CompletionException {
     return new ApiException(ErrorCode.BAD_REQUEST, detail);
   }
 
+  /** Returns the error of a request whose path means nothing. */
+  public static ApiException noRoute(HttpRequest request) {
+    return new ApiException(
+        ErrorCode.NOT_FOUND, "no route " + request.method() + " " + request.path());
+  }
+
   @Override
   public synchronized Throwable fillInStackTrace() {
     return this;

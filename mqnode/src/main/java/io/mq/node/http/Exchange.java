@@ -60,6 +60,7 @@ final class Exchange {
     try {
       CrossSiteGuard.check(request, port.hostNames());
       route.api().authenticate(request);
+      requireNoEncoding();
     } catch (RuntimeException e) {
       respond(null, e);
       return;
@@ -68,6 +69,20 @@ final class Exchange {
       handle();
     } else {
       var _ = RequestBody.read(jetty, route.maxBodyBytes(), transfer).handle(this::received);
+    }
+  }
+
+  /** No route decompresses, and a handler would take the compressed bytes for the content. */
+  private void requireNoEncoding() throws ApiException {
+    String encoding = request.header("Content-Encoding");
+    if (encoding != null
+        && !encoding.isBlank()
+        && !encoding.equalsIgnoreCase("identity")
+        && !RouteTable.isStandIn(route)) {
+      setResponseHeader("Accept-Encoding", "identity");
+      throw new ApiException(
+          ErrorCode.UNSUPPORTED_MEDIA_TYPE,
+          "Content-Encoding " + encoding + " is not supported; send the body without this header");
     }
   }
 
@@ -191,7 +206,13 @@ final class Exchange {
     leaveFlight();
     body = EMPTY;
     transfer.releaseAll();
-    watch = DisconnectWatch.start(jetty.getConnectionMetaData().getConnection());
+    return watchForDisconnect();
+  }
+
+  CompletableFuture<Void> watchForDisconnect() {
+    if (watch == null) {
+      watch = DisconnectWatch.start(jetty.getConnectionMetaData().getConnection());
+    }
     return watch.disconnected();
   }
 
@@ -218,6 +239,10 @@ final class Exchange {
 
   void setResponseHeader(String name, String value) {
     out.getHeaders().put(name, value);
+  }
+
+  void addResponseHeader(String name, String value) {
+    out.getHeaders().add(name, value);
   }
 
   byte[] body() {

@@ -6,12 +6,17 @@ import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.util.Fields;
+import org.eclipse.jetty.util.HostPort;
 
 /**
  * A request as its handler sees it. Valid until the response is sent, and used by one thread at a
@@ -19,9 +24,13 @@ import org.eclipse.jetty.server.Request;
  */
 public final class HttpRequest {
 
+  private static final Pattern WILDCARD_HOST =
+      Pattern.compile("(?<=//)(0\\.0\\.0\\.0|\\[[0:]+])(?=:)");
+
   private final Exchange exchange;
   private final Request jetty;
   private final RouteTable.Match match;
+  private Fields queryFields;
 
   HttpRequest(Exchange exchange, Request jetty, RouteTable.Match match) {
     this.exchange = exchange;
@@ -44,9 +53,15 @@ public final class HttpRequest {
     return jetty.getConnectionMetaData().isSecure();
   }
 
-  /** Returns the URL of a node for this client: with TLS, if the client uses that here. */
+  /**
+   * Returns the URL of a node for this client: with TLS, if the client uses that here. Nodes that
+   * know each other by a wildcard address run on one machine, so the client reaches all of them at
+   * the host that it has called.
+   */
   public String urlOf(String nodeUrl) {
-    return isSecure() ? nodeUrl.replaceFirst("^http:", "https:") : nodeUrl;
+    String host = HostPort.normalizeHost(Request.getServerName(jetty));
+    String url = WILDCARD_HOST.matcher(nodeUrl).replaceFirst(Matcher.quoteReplacement(host));
+    return isSecure() ? url.replaceFirst("^http:", "https:") : url;
   }
 
   /** Returns the certificate of the client, which the handshake has verified. */
@@ -84,8 +99,20 @@ public final class HttpRequest {
 
   /** Returns the first value of a parameter in the query string, or null. */
   public String queryParam(String name) throws ApiException {
+    return queryFields().getValue(name);
+  }
+
+  /** Returns the names of all parameters in the query string. */
+  public Set<String> queryNames() throws ApiException {
+    return queryFields().getNames();
+  }
+
+  private Fields queryFields() throws ApiException {
     try {
-      return Request.extractQueryParameters(jetty).getValue(name);
+      if (queryFields == null) {
+        queryFields = Request.extractQueryParameters(jetty);
+      }
+      return queryFields;
     } catch (HttpException.RuntimeException | IllegalArgumentException | IllegalStateException e) {
       throw ApiException.badRequest("invalid percent-encoding in the query string " + query());
     }
@@ -124,6 +151,11 @@ public final class HttpRequest {
     exchange.setResponseHeader(name, value);
   }
 
+  /** Like {@link #setResponseHeader}, but keeps earlier values. */
+  public void addResponseHeader(String name, String value) {
+    exchange.addResponseHeader(name, value);
+  }
+
   /** Returns the memory of this request, in which to reserve that of the response. */
   public Transfer memory() {
     return exchange.transfer();
@@ -159,6 +191,11 @@ public final class HttpRequest {
    */
   public CompletableFuture<Void> startWaiting() {
     return exchange.startWaiting();
+  }
+
+  /** Like {@link #startWaiting}, but the request keeps its body and may be repeated. */
+  public CompletableFuture<Void> watchForDisconnect() {
+    return exchange.watchForDisconnect();
   }
 
   /** Runs a task when the response has been sent or has failed. The task must not block. */

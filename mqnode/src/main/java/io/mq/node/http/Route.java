@@ -3,6 +3,7 @@ package io.mq.node.http;
 import io.javalin.websocket.WsConfig;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -13,6 +14,8 @@ import java.util.function.Consumer;
  * @param path with parameters in braces, such as {@code /v1/topics/{topic}}
  * @param api decides who may call the route, and writes its errors
  * @param maxBodyBytes the largest request body
+ * @param description for OpenAPI; empty for routes that are not meant for programs of users, or
+ *     that another specification defines
  */
 public record Route(
     Method method,
@@ -21,7 +24,22 @@ public record Route(
     int maxBodyBytes,
     Admission admission,
     Serving serving,
-    Handler handler) {
+    Handler handler,
+    Optional<Description> description) {
+  /** The path of a hot route that gets all requests outside the paths of other APIs. */
+  public static final String OTHER_PATHS = "/*";
+
+  /** Creates a route that OpenAPI does not describe. */
+  public Route(
+      Method method,
+      String path,
+      Api api,
+      int maxBodyBytes,
+      Admission admission,
+      Serving serving,
+      Handler handler) {
+    this(method, path, api, maxBodyBytes, admission, serving, handler, Optional.empty());
+  }
 
   /** The HTTP methods that routes have. */
   public enum Method {

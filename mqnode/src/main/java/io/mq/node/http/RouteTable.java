@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** All routes of a port, and the rules by which a request finds one. Immutable. */
 final class RouteTable {
@@ -54,7 +55,22 @@ final class RouteTable {
         return Optional.of(new Match(row.route(), parameters));
       }
     }
-    return Optional.empty();
+    return rows.stream()
+        .map(Row::route)
+        .filter(
+            route -> route.path().equals(Route.OTHER_PATHS) && route.method().name().equals(method))
+        .filter(route -> apiOf(path).orElse(route.api()).equals(route.api()))
+        .findFirst()
+        .map(route -> new Match(route, Map.of()));
+  }
+
+  /** Returns the API whose paths begin with the same segment. */
+  private Optional<Route.Api> apiOf(String path) {
+    String first = segments(path).getFirst();
+    return rows.stream()
+        .filter(row -> row.pattern().getFirst().equals(first))
+        .map(row -> row.route().api())
+        .findFirst();
   }
 
   /**
@@ -62,13 +78,7 @@ final class RouteTable {
    * the same segment, so that the caller is authenticated first and gets that API's kind of error.
    */
   Match missing(String method, String path) {
-    String first = segments(path).getFirst();
-    Route.Api api =
-        rows.stream()
-            .filter(row -> row.pattern().getFirst().equals(first))
-            .map(row -> row.route().api())
-            .findFirst()
-            .orElse(ErrorResponses.OPEN_API);
+    Route.Api api = apiOf(path).orElse(ErrorResponses.OPEN_API);
     // HEAD never calls a handler. For most routes it says that they exist, which probes use.
     boolean exists =
         method.equals("HEAD")
@@ -76,15 +86,32 @@ final class RouteTable {
                 .filter(get -> !get.route().serving().equals(Route.Serving.HOT))
                 .isPresent();
     Route.Handler handler =
-        _ ->
+        request ->
             exists
                 ? CompletableFuture.completedFuture(HttpResponse.empty(200))
-                : CompletableFuture.failedFuture(
-                    new ApiException(ErrorCode.NOT_FOUND, "no route " + method + " " + path));
+                : CompletableFuture.failedFuture(noRoute(request));
     return new Match(
         new Route(
             Route.Method.GET, "", api, 0, Route.Admission.EXEMPT, Route.Serving.JAVALIN, handler),
         Map.of());
+  }
+
+  private ApiException noRoute(HttpRequest request) {
+    List<String> segments = segments(request.path());
+    String allowed =
+        rows.stream()
+            .filter(row -> matches(row.pattern(), segments))
+            .map(row -> row.route().method().name())
+            .distinct()
+            .collect(Collectors.joining(", "));
+    // With a slash at the end, the method may be right and a name may be missing.
+    if (allowed.isEmpty() || request.path().endsWith("/")) {
+      return ApiException.noRoute(request);
+    }
+    request.setResponseHeader("Allow", allowed);
+    return new ApiException(
+        ErrorCode.METHOD_NOT_ALLOWED,
+        request.path() + " does not support " + request.method() + "; use " + allowed);
   }
 
   /** Returns true for the result of {@link #missing}, which has no use for a body. */

@@ -36,7 +36,7 @@ record MemoryBudget(
   /** Used by the program itself, with its libraries, threads and connections. */
   private static final long PROGRAM_BYTES = 24 << 20;
 
-  /** A forwarded receive needs a second connection, a thread and their buffers. */
+  /** A forwarded receive needs a second connection and its buffers. */
   private static final int WAITING_PER_FORWARDED = 30;
 
   private static final int WAITING_PARTS = 5;

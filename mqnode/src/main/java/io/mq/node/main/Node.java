@@ -13,6 +13,7 @@ import io.mq.node.loop.StorageLog;
 import io.mq.node.peer.PeerIdentity;
 import io.mq.node.peer.PeerLinks;
 import io.mq.node.raft.Configuration;
+import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
@@ -108,6 +109,12 @@ final class Node {
     this.data = data;
     this.events = events;
     this.faults = faults;
+    this.sqs =
+        new SqsApi(
+            config.limits().requestTimeoutMillis(),
+            memory.forwardedReceives(),
+            options.sqsCredentials(),
+            ports.clients().isLoopback());
     this.loop = loop(data, parts);
     this.tls = ports.tls();
     PeerLinks links = new PeerLinks(tls);
@@ -139,13 +146,6 @@ final class Node {
             log);
     connections.start(this::onLinkRefused);
     memberLinks.recordMoves(loop, log);
-    this.sqs =
-        new SqsApi(
-            config.limits().requestTimeoutMillis(),
-            memory.forwardedReceives(),
-            config.sharedPort(),
-            options.sqsCredentials(),
-            ports.clients().isLoopback());
     this.clientApi =
         new ClientApi(
             ports.clients(),
@@ -357,6 +357,9 @@ final class Node {
       log.accept(event.describe());
     }
     events.replica(event);
+    if (event instanceof ReplicaEvent.RoleChanged changed) {
+      sqs.onLeaderChange(changed.role() == RoleName.LEADER);
+    }
     if (event instanceof ReplicaEvent.MembersChanged members) {
       memberLinks.follow(members);
       connections.dismissLater();

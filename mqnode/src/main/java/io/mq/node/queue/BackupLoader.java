@@ -8,6 +8,7 @@ import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.TopicSettings;
@@ -89,7 +90,8 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
             receipt.attempt(),
             0,
             Fingerprint.NONE,
-            Optional.empty());
+            Optional.empty(),
+            MessageTimes.NONE);
     topic.messages().lease(new Timed(message, untilMillis));
   }
 
@@ -115,7 +117,8 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
       long id, long idleMillis, long expiresMillis, long lastSequence, Map<Long, Result> answers) {
     List<Sessions.Remembered> remembered = new ArrayList<>();
     answers.forEach(
-        (sequence, answer) -> remembered.add(new Sessions.Remembered(sequence, answer)));
+        (sequence, answer) ->
+            remembered.add(new Sessions.Remembered(sequence, Sessions.ANY_REQUEST, answer)));
     state.restore(new Sessions.Snapshot(id, idleMillis, expiresMillis, lastSequence, remembered));
   }
 
@@ -132,7 +135,10 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
             settings.ordered() || deadLetter.isPresent()
                 ? QueuedMessage.groupOf(message, state.format())
                 : Fingerprint.NONE,
-            deadLetter);
+            deadLetter,
+            state.format() >= Formats.MESSAGE_TIMES
+                ? SavedMessage.times(saved)
+                : MessageTimes.NONE);
     Optional<Long> dueMillis = SavedMessage.dueMillis(saved);
     if (dueMillis.isPresent()) {
       topic.messages().delay(new Timed(queued, dueMillis.get()));
@@ -153,6 +159,7 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
     QueuedMessage last = appended.get(message.group());
     return message.attempts() == 0
         && message.deadLetter().isEmpty()
+        && message.times().equals(MessageTimes.NONE)
         && (last == null
             || (message.id() > last.id() && message.sinceMillis() >= last.sinceMillis()));
   }

@@ -28,7 +28,7 @@ final class Delivery {
 
   void add(QueuedMessage message, int attempt) {
     Receipt receipt = new Receipt(message.id(), attempt);
-    messages.add(new Reference(receipt, message.body(), message.deadLetter()));
+    messages.add(new Reference(receipt, message.body(), message.deadLetter(), message.times()));
     bytes += message.body().size();
   }
 

@@ -30,6 +30,7 @@ public final class FrozenState {
   private final List<TopicQueue.Snapshot> topics;
   private final List<Sessions.Snapshot> sessions;
   private final RecentIds.Snapshot retriablePuts;
+  private final DeletedTopics.Snapshot deleted;
 
   FrozenState(
       int format,
@@ -37,13 +38,15 @@ public final class FrozenState {
       long stateHash,
       List<TopicQueue.Snapshot> topics,
       List<Sessions.Snapshot> sessions,
-      RecentIds.Snapshot retriablePuts) {
+      RecentIds.Snapshot retriablePuts,
+      DeletedTopics.Snapshot deleted) {
     this.format = format;
     this.timeMillis = timeMillis;
     this.stateHash = stateHash;
     this.topics = topics;
     this.sessions = sessions;
     this.retriablePuts = retriablePuts;
+    this.deleted = deleted;
   }
 
   /** Returns the {@link QueueState#stateHash} of that moment. */
@@ -164,5 +167,9 @@ public final class FrozenState {
 
   RecentIds.Snapshot retriablePuts() {
     return retriablePuts;
+  }
+
+  DeletedTopics.Snapshot deleted() {
+    return deleted;
   }
 }

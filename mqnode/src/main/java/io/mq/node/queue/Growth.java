@@ -36,12 +36,19 @@ final class Growth {
       case Command.OpenSession _ -> Sessions.SESSION_BYTES;
       case Command.RetriablePut(_, Put put) -> ofPut(put, false, pending);
       case InSession in -> Sessions.maxBytes(in.command()) + of(in.command(), pending);
+      case Command.Once once -> of(once.command(), pending);
       case Put put -> ofPut(put, true, pending);
       case Command.CreateTopic(String name, TopicSettings settings) ->
           HeapSizes.topic(name, settings);
       case Command.ChangeSettings change -> ofChange(change);
-      case Command.Lease lease -> lease.max() * HeapSizes.lease(lease.topic());
-      case Command.Redrive redrive -> redrive.max() * (long) (HeapSizes.ID_CHUNK + HeapSizes.GROUP);
+      case Command.Lease lease ->
+          lease.max() * HeapSizes.lease(lease.topic()) + ofReordering(lease, pending);
+      case Command.Redrive redrive ->
+          redrive.max()
+              * (long)
+                  (HeapSizes.ID_CHUNK
+                      + HeapSizes.GROUP
+                      + (redrive.takesAll() ? HeapSizes.ADDED : 0));
       case Command.Extend extend -> ofExtend(extend);
       case Command.Get _,
           Command.Acknowledge _,
@@ -63,6 +70,16 @@ final class Growth {
       bytes += size.in(settings);
     }
     return bytes;
+  }
+
+  /** The messages that a faithful topic passes over leave their compact form. */
+  private long ofReordering(
+      Command.Lease lease, Function<String, Collection<TopicSettings>> pending) {
+    boolean reorders =
+        topic(lease).filter(topic -> topic.settings().faithfulSeed() != 0).isPresent()
+            || pending.apply(lease.topic()).stream()
+                .anyMatch(settings -> settings.faithfulSeed() != 0);
+    return reorders ? Faithful.WINDOW * (long) (HeapSizes.ADDED + HeapSizes.ID_CHUNK) : 0;
   }
 
   private long ofChange(Command.ChangeSettings change) {

@@ -14,10 +14,10 @@ import java.util.Map;
 final class HeapSizes {
 
   /** A topic without its name, its settings and all that it holds. */
-  private static final int TOPIC = 1_100;
+  private static final int TOPIC = 1_120;
 
   /** Settings without their texts and what the next two constants count. */
-  private static final int SETTINGS = 260;
+  private static final int SETTINGS = 270;
 
   /** The entries of a topic with a source in {@link Subscribers}. */
   private static final int SUBSCRIPTION = 160;
@@ -34,10 +34,10 @@ final class HeapSizes {
   static final int ID_CHUNK = 232;
 
   /** A ready message that is not in {@link MessageChunks}. */
-  static final int ADDED = 120;
+  static final int ADDED = 160;
 
   /** A leased or delayed message. More than {@link #ADDED} and {@link #ID_CHUNK} together. */
-  static final int TIMED = 400;
+  static final int TIMED = 440;
 
   /** The origin of a dead letter, without the name of its topic. */
   private static final int DEAD_LETTER = 48;

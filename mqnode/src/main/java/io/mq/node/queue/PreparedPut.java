@@ -4,6 +4,7 @@ import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.TopicSettings;
 import io.mq.node.queue.command.TopicSettings.Deduplication;
+import io.mq.shared.wire.Formats;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,6 +42,11 @@ final class PreparedPut {
   /** Returns the delay of a message in a topic with these settings. */
   long delayMillis(int position, TopicSettings settings) {
     return messages.get(position).delayMillis().orElse(settings.delayMillis());
+  }
+
+  /** Returns true if a later change of the topic's delay may apply to a message. */
+  boolean followsDelayOfTopic(int position) {
+    return format >= Formats.MESSAGE_TIMES && messages.get(position).delayMillis().isEmpty();
   }
 
   Fingerprint group(int position) {

@@ -119,6 +119,7 @@ public class QueueState {
       }
       case InSession wrapped -> applyOnce(wrapped, index);
       case RetriablePut retriable -> putOnce(retriable, index);
+      case Command.Once once -> applyOnce(once, index);
       case TopicCommand topicCommand -> topics.apply(topicCommand, index, format);
     };
   }
@@ -140,7 +141,7 @@ public class QueueState {
                   || topics.all().stream().anyMatch(topic -> topic.hasExpired(atMillis))
               ? Optional.empty()
               : Optional.of(new Result.TopicChanged());
-      case ChangeFormat _, RetriablePut _ -> Optional.empty();
+      case ChangeFormat _, RetriablePut _, Command.Once _ -> Optional.empty();
       case OpenSession _ ->
           sessions.isFull(atMillis) ? refused(Refusal.SESSIONS_FULL) : Optional.empty();
       case CloseSession(long session) ->
@@ -187,6 +188,7 @@ public class QueueState {
           DeleteTopic _,
           Put _,
           RetriablePut _,
+          Command.Once _,
           Acknowledge _,
           Return _,
           Extend _,
@@ -247,6 +249,7 @@ public class QueueState {
     return switch (query) {
       case ListTopics _ ->
           new Result.Topics(topics.all().stream().map(t -> t.info(atMillis)).toList());
+      case Query.ShowTime _ -> new Result.Counted(atMillis);
       case ShowTopic(String name) -> withTopic(name, topic -> topic.info(atMillis));
       case Peek(String name, int max) -> withTopic(name, topic -> topic.peek(max, atMillis));
       case FindDelivered(String name, long id) ->
@@ -272,7 +275,7 @@ public class QueueState {
   }
 
   private long ownHash() {
-    return Hashes.of(timeMillis) + format - Formats.FIRST;
+    return Hashes.of(timeMillis) + topics.deleted().hash() + format - Formats.FIRST;
   }
 
   /**
@@ -328,7 +331,8 @@ public class QueueState {
         stateHash(),
         topics.all().stream().map(TopicQueue::snapshot).toList(),
         sessions.snapshot(),
-        retriablePuts.snapshot());
+        retriablePuts.snapshot(),
+        topics.deleted().snapshot());
   }
 
   /**
@@ -363,6 +367,11 @@ public class QueueState {
     sessions.restore(session);
   }
 
+  /** Adds the deleted topics to a state being restored. */
+  void restore(DeletedTopics.Snapshot deleted) {
+    topics.deleted().restore(deleted);
+  }
+
   /** Returns the recent retriable puts, to restore them. */
   RecentIds retriablePuts() {
     return retriablePuts;
@@ -389,8 +398,11 @@ public class QueueState {
     long heldBytes = session.answerBytes();
     sessions.use(session, in.confirmed(), timeMillis);
     Optional<Result> answer = session.answer(in.sequence());
+    long request = format >= Formats.MESSAGE_TIMES ? Hashes.of(in.command()) : Sessions.ANY_REQUEST;
     if (answer.isPresent()) {
-      return answer.get();
+      return session.isOf(in.sequence(), request) || changesNothing(in.command())
+          ? answer.get()
+          : new Result.Refused(Refusal.SEQUENCE_REUSED);
     }
     if (session.isConfirmed(in.sequence())) {
       return new Result.Refused(Refusal.SEQUENCE_TOO_OLD);
@@ -399,11 +411,56 @@ public class QueueState {
     if (!in.addsContent() && !sessions.hasRoom(heldBytes, in.maxAnswerBytes())) {
       return new Result.Refused(Refusal.SESSIONS_FULL);
     }
-    Result result = topics.apply(in.command(), index, format);
+    Result result = withoutTimes(topics.apply(in.command(), index, format));
     if (isFinal(in, result)) {
-      sessions.remember(session, in.sequence(), result);
+      sessions.remember(session, new Sessions.Remembered(in.sequence(), request, result));
     }
     return result;
+  }
+
+  /**
+   * The retry of a change is based on the settings of its own time, so it differs from the first
+   * attempt if someone has changed another setting in between. It then asks for nothing new.
+   */
+  private static boolean changesNothing(TopicCommand command) {
+    return command instanceof ChangeSettings change && change.settings().equals(change.expected());
+  }
+
+  private Result applyOnce(Command.Once once, long index) {
+    OptionalLong earlier = retriablePuts.find(once.requestKey());
+    if (earlier.isPresent()) {
+      return switch (once.command()) {
+        case Purge _ -> new Result.Counted(earlier.getAsLong());
+        case Extend extend -> new Result.ReceiptsChecked(extend.receipts(), List.of());
+        case TopicCommand _ -> new Result.TopicChanged();
+      };
+    }
+    Result result = topics.apply(once.command(), index, format);
+    boolean failed =
+        result instanceof Result.Refused
+            || (result instanceof Result.ReceiptsChecked checked && !checked.stale().isEmpty());
+    if (!failed) {
+      remember(
+          once.requestKey(),
+          result instanceof Result.Counted(long count) ? count : 0,
+          once.maxBytes());
+    }
+    return result;
+  }
+
+  private void remember(Fingerprint request, long answer, long maxBytes) {
+    retriablePuts.add(request, answer, timeMillis);
+    retriablePuts.limitTo((maxBytes - RecentIds.BASE_BYTES) / RecentIds.ID_BYTES);
+  }
+
+  /** No API with sessions shows the times of messages, so their answers do not store them. */
+  private static Result withoutTimes(Result result) {
+    return result instanceof Result.References(List<Result.Reference> messages)
+        ? new Result.References(
+            messages.stream()
+                .map(each -> new Result.Reference(each.receipt(), each.body(), each.deadLetter()))
+                .toList())
+        : result;
   }
 
   /** Returns false if the same request will come again, and may then take effect. */
@@ -435,8 +492,7 @@ public class QueueState {
     // With duplicates, an attempt from before the upgrade was an ordinary put: the topic has its
     // ids.
     if (result instanceof Result.Appended appended && appended.duplicates().isEmpty()) {
-      retriablePuts.add(request, appended.firstMessageId(), timeMillis);
-      retriablePuts.limitTo((retriable.maxBytes() - RecentIds.BASE_BYTES) / RecentIds.ID_BYTES);
+      remember(request, appended.firstMessageId(), retriable.maxBytes());
     }
     return result;
   }

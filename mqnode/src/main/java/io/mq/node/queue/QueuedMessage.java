@@ -5,6 +5,7 @@ import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Hashes;
 import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.MessageTimes;
 import java.util.Optional;
 
 /**
@@ -22,11 +23,12 @@ record QueuedMessage(
     int attempts,
     long sinceMillis,
     Fingerprint group,
-    Optional<DeadLetter> deadLetter) {
+    Optional<DeadLetter> deadLetter,
+    MessageTimes times) {
 
   /** Creates a message that was never delivered. */
   QueuedMessage(long id, BodyRef body, long sinceMillis, Fingerprint group) {
-    this(id, body, 0, sinceMillis, group, Optional.empty());
+    this(id, body, 0, sinceMillis, group, Optional.empty(), MessageTimes.NONE);
   }
 
   /** Returns the {@link #group} that a message names. */
@@ -36,18 +38,27 @@ record QueuedMessage(
 
   /** Returns the message with another fingerprint of its group. */
   QueuedMessage in(Fingerprint sameGroup) {
-    return new QueuedMessage(id, body, attempts, sinceMillis, sameGroup, deadLetter);
+    return new QueuedMessage(id, body, attempts, sinceMillis, sameGroup, deadLetter, times);
   }
 
   /** Returns the message with one more attempt. */
   QueuedMessage delivered() {
-    return new QueuedMessage(id, body, attempts + 1, sinceMillis, group, deadLetter);
+    return new QueuedMessage(id, body, attempts + 1, sinceMillis, group, deadLetter, times);
+  }
+
+  QueuedMessage with(MessageTimes others) {
+    return new QueuedMessage(id, body, attempts, sinceMillis, group, deadLetter, others);
   }
 
   /** Returns a hash of everything that can affect a later command. */
   long hash(long seed, long untilMillis) {
     long hash =
         Hashes.of(seed, id, Hashes.of(body), attempts, untilMillis, sinceMillis, group.stateHash());
+    if (!times.equals(MessageTimes.NONE)) {
+      hash =
+          Hashes.of(
+              hash, times.enqueuedMillis(), times.firstLeaseMillis(), times.lastLeaseMillis());
+    }
     return deadLetter.isEmpty() ? hash : Hashes.of(hash, Hashes.of(deadLetter.get()));
   }
 }

@@ -3,8 +3,10 @@ package io.mq.node.queue;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.StoredMessage;
 import io.mq.shared.backup.BackupMessage;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -21,6 +23,8 @@ final class SavedMessage {
   private static final String DEAD_LETTER_OF = "deadLetterOf";
   private static final String DEAD_LETTER_ID = "deadLetterId";
   private static final String DELIVERIES = "deliveries";
+  private static final String ENQUEUED = "enqueuedMillis";
+  private static final String FIRST_LEASE = "firstLeaseMillis";
   private static final String ATTRIBUTE = "attribute.";
 
   private SavedMessage() {}
@@ -40,6 +44,8 @@ final class SavedMessage {
     message.delayMillis().ifPresent(millis -> options.put(DELAY, Long.toString(millis)));
     message.attributes().forEach((name, value) -> options.put(ATTRIBUTE + name, value));
     dueMillis.ifPresent(millis -> options.put(DUE, Long.toString(millis)));
+    putTime(options, ENQUEUED, queued.times().enqueuedMillis());
+    putTime(options, FIRST_LEASE, queued.times().firstLeaseMillis());
     if (sinceMillis > stored.putMillis()) {
       options.put(SINCE, Long.toString(sinceMillis));
     }
@@ -94,5 +100,21 @@ final class SavedMessage {
                     topic,
                     Long.parseLong(options.get(DEAD_LETTER_ID)),
                     Integer.parseInt(options.get(DELIVERIES))));
+  }
+
+  private static void putTime(Map<String, String> options, String name, long millis) {
+    if (millis != MessageTimes.NEVER) {
+      options.put(name, Long.toString(millis));
+    }
+  }
+
+  /** Returns the times of a message, whose leases are over. */
+  static MessageTimes times(BackupMessage saved) {
+    return MessageTimes.of(time(saved, ENQUEUED), time(saved, FIRST_LEASE), MessageTimes.NEVER);
+  }
+
+  private static long time(BackupMessage saved, String name) {
+    String millis = saved.options().get(name);
+    return millis == null ? MessageTimes.NEVER : Long.parseLong(millis);
   }
 }

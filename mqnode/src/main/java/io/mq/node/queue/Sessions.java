@@ -41,8 +41,15 @@ final class Sessions {
   /** Heap size of the table of duplicates in the answer to a put, and of each entry. */
   private static final int DUPLICATE_BYTES = 100;
 
-  /** A remembered answer. */
-  record Remembered(long sequence, Result answer) {}
+  /** Stands for the request of an answer that an older format has remembered. */
+  static final long ANY_REQUEST = 0;
+
+  /**
+   * A remembered answer.
+   *
+   * @param request the hash of the command, or {@link #ANY_REQUEST}
+   */
+  record Remembered(long sequence, long request, Result answer) {}
 
   /** An immutable snapshot of a session. */
   record Snapshot(
@@ -75,6 +82,16 @@ final class Sessions {
         }
       }
       return Optional.empty();
+    }
+
+    /** Returns false if the answer to a sequence number is that to another request. */
+    boolean isOf(long sequence, long request) {
+      return answers.stream()
+          .noneMatch(
+              each ->
+                  each.sequence() == sequence
+                      && each.request() != ANY_REQUEST
+                      && each.request() != request);
     }
 
     boolean isConfirmed(long sequence) {
@@ -189,8 +206,7 @@ final class Sessions {
     session.answers = kept;
   }
 
-  void remember(Session session, long sequence, Result answer) {
-    Remembered remembered = new Remembered(sequence, answer);
+  void remember(Session session, Remembered remembered) {
     List<Remembered> more = new ArrayList<>(session.answers.size() + 1);
     more.addAll(session.answers);
     more.add(remembered);
@@ -300,6 +316,7 @@ final class Sessions {
   }
 
   private static long answerHash(Session session, Remembered remembered) {
-    return Hashes.of(session.id, remembered.sequence(), Hashes.of(remembered.answer()));
+    return Hashes.of(session.id, remembered.sequence(), Hashes.of(remembered.answer()))
+        + remembered.request();
   }
 }

@@ -18,9 +18,9 @@ import java.util.SortedMap;
 
 /**
  * The byte form of a whole state: format, log time, state hash, topics in order of creation,
- * sessions in order of their ids, recent retriable puts. Numbers are big-endian; texts follow their
- * length. Of messages, it has references to log entries. {@link Writer} and {@link StateReader}
- * mirror each other method by method.
+ * sessions in order of their ids, recent retriable puts, deleted topics. Numbers are big-endian;
+ * texts follow their length. Of messages, it has references to log entries. {@link Writer} and
+ * {@link StateReader} mirror each other method by method.
  */
 final class StateCodec {
 
@@ -63,7 +63,20 @@ final class StateCodec {
       if (format >= Formats.STRONG_HASHES) {
         recent(state.retriablePuts());
       }
+      if (format >= Formats.MESSAGE_TIMES) {
+        deleted(state.deleted());
+      }
       flush();
+    }
+
+    private void deleted(DeletedTopics.Snapshot deleted) throws E {
+      putLong(deleted.minFirstId());
+      putInt(deleted.topics().size());
+      for (DeletedTopics.Deleted topic : deleted.topics()) {
+        putLong(topic.name());
+        putLong(topic.nextId());
+        putLong(topic.blockedUntilMillis());
+      }
     }
 
     private void topic(TopicQueue.Snapshot topic) throws E {
@@ -73,6 +86,10 @@ final class StateCodec {
       putLong(topic.nextId());
       putLong(topic.clock().nowMillis());
       putLong(topic.clock().setMillis());
+      if (format >= Formats.MESSAGE_TIMES) {
+        putLong(topic.firstId());
+        putLong(topic.nextPurgeMillis());
+      }
       putInt(topic.messages().ready().size());
       for (MessageQueue.Snapshot queue : topic.messages().ready()) {
         fresh(queue.fresh());
@@ -139,6 +156,11 @@ final class StateCodec {
       freshMessage(message);
       putInt(message.attempts());
       deadLetter(message.deadLetter());
+      if (format >= Formats.MESSAGE_TIMES) {
+        putLong(message.times().enqueuedMillis());
+        putLong(message.times().firstLeaseMillis());
+        putLong(message.times().lastLeaseMillis());
+      }
     }
 
     private void freshMessage(QueuedMessage message) throws E {
@@ -162,6 +184,9 @@ final class StateCodec {
       putInt(session.answers().size());
       for (Sessions.Remembered remembered : session.answers()) {
         putLong(remembered.sequence());
+        if (format >= Formats.MESSAGE_TIMES) {
+          putLong(remembered.request());
+        }
         answer(remembered.answer());
       }
     }

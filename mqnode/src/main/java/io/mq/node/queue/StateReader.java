@@ -7,6 +7,7 @@ import io.mq.node.queue.TopicQueue.Clock;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Reference;
@@ -79,15 +80,30 @@ final class StateReader<E extends Exception> {
     if (format >= Formats.STRONG_HASHES) {
       recent(state.retriablePuts());
     }
+    if (format >= Formats.MESSAGE_TIMES) {
+      state.restore(deleted());
+    }
     if (!isAtEnd()) {
       throw new DamagedException("unexpected bytes after the end of the state");
     }
+  }
+
+  private DeletedTopics.Snapshot deleted() throws E, DamagedException {
+    long minFirstId = getLong();
+    List<DeletedTopics.Deleted> topics = new ArrayList<>();
+    for (int left = getCount(); left > 0; left--) {
+      topics.add(new DeletedTopics.Deleted(getLong(), getLong(), getLong()));
+    }
+    return new DeletedTopics.Snapshot(minFirstId, topics);
   }
 
   private TopicQueue topic(String name, long created, TopicSettings settings)
       throws E, DamagedException {
     TopicQueue topic =
         new TopicQueue(name, created, settings, getLong(), new Clock(getLong(), getLong()));
+    if (format >= Formats.MESSAGE_TIMES) {
+      topic.resume(getLong(), getLong());
+    }
     TopicMessages messages = topic.messages();
     for (int left = getCount(); left > 0; left--) {
       fresh(messages);
@@ -156,7 +172,15 @@ final class StateReader<E extends Exception> {
   private QueuedMessage message() throws E, DamagedException {
     QueuedMessage fresh = freshMessage();
     return new QueuedMessage(
-        fresh.id(), fresh.body(), getInt(), fresh.sinceMillis(), fresh.group(), deadLetter());
+        fresh.id(),
+        fresh.body(),
+        getInt(),
+        fresh.sinceMillis(),
+        fresh.group(),
+        deadLetter(),
+        format >= Formats.MESSAGE_TIMES
+            ? MessageTimes.of(getLong(), getLong(), getLong())
+            : MessageTimes.NONE);
   }
 
   private QueuedMessage freshMessage() throws E, DamagedException {
@@ -171,7 +195,8 @@ final class StateReader<E extends Exception> {
     List<Sessions.Remembered> answers = new ArrayList<>();
     for (int left = getCount(); left > 0; left--) {
       long sequence = getLong();
-      answers.add(new Sessions.Remembered(sequence, answer()));
+      long request = format >= Formats.MESSAGE_TIMES ? getLong() : Sessions.ANY_REQUEST;
+      answers.add(new Sessions.Remembered(sequence, request, answer()));
     }
     return new Sessions.Snapshot(id, idleMillis, expiresMillis, windowEnd, answers);
   }

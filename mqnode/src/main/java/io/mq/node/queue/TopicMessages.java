@@ -3,6 +3,7 @@ package io.mq.node.queue;
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Fingerprint;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Receipt;
 import java.util.List;
 import java.util.Optional;
@@ -233,6 +234,19 @@ final class TopicMessages {
     Timed due = delayed.remove(id);
     count(due.message(), due.hash(seed), -1);
     return due.message();
+  }
+
+  /** Gives another delay to the messages that wait for that of their topic. */
+  void changeDelay(long delayMillis) {
+    delayed
+        .snapshot()
+        .forEach(
+            (id, timed) -> {
+              long enqueuedMillis = timed.message().times().enqueuedMillis();
+              if (enqueuedMillis != MessageTimes.NEVER) {
+                delay(new Timed(endDelay(id), enqueuedMillis + delayMillis));
+              }
+            });
   }
 
   /** Removes the oldest message that is not on lease. Returns false if there is none. */

@@ -3,11 +3,12 @@ package io.mq.node.queue;
 import io.mq.node.queue.TimedMessages.Request;
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.Lease;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Hashes;
-import io.mq.node.queue.command.Receipt;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Refusal;
 import io.mq.node.queue.command.TopicSettings;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -58,7 +58,9 @@ final class TopicQueue {
       String name,
       long createdIndex,
       TopicSettings settings,
+      long firstId,
       long nextId,
+      long nextPurgeMillis,
       Clock clock,
       TopicMessages.Snapshot messages,
       RecentIds.Snapshot recent) {}
@@ -69,7 +71,15 @@ final class TopicQueue {
   private TopicSettings settings;
   private long settingsHash;
   private long emptyBytes;
+
+  /** More than 1 if the topic continues the ids of a {@linkplain DeletedTopics deleted one}. */
+  private long firstId = 1;
+
   private long nextId;
+
+  /** Log time before which a faithful topic refuses another purge. */
+  private long nextPurgeMillis;
+
   private Clock clock;
   private TopicMessages messages;
   private RecentIds recent = new RecentIds();
@@ -91,6 +101,16 @@ final class TopicQueue {
     this.messages = new TopicMessages(seed, settings.ordered());
   }
 
+  /** Takes over from a snapshot or a deleted topic. Call it before the topic is used. */
+  void resume(long firstId, long nextPurgeMillis) {
+    this.firstId = firstId;
+    this.nextPurgeMillis = nextPurgeMillis;
+  }
+
+  long nextId() {
+    return nextId;
+  }
+
   String name() {
     return name;
   }
@@ -109,7 +129,8 @@ final class TopicQueue {
   }
 
   private long ownHash() {
-    return Hashes.of(seed, settingsHash, nextId, clock.nowMillis(), clock.setMillis());
+    long hash = Hashes.of(seed, settingsHash, nextId, clock.nowMillis(), clock.setMillis());
+    return firstId == 1 && nextPurgeMillis == 0 ? hash : Hashes.of(hash, firstId, nextPurgeMillis);
   }
 
   /** Computes {@link #hash} from the messages, for checks. */
@@ -146,7 +167,7 @@ final class TopicQueue {
 
   /** Returns the number of messages ever put into the topic. */
   long putCount() {
-    return nextId - 1;
+    return nextId - firstId;
   }
 
   /** See {@link QueueState#nextReadyMillis}. */
@@ -179,6 +200,10 @@ final class TopicQueue {
     }
     if (changed.deduplication() == Deduplication.OFF) {
       recent = new RecentIds();
+    }
+    if (changed.ordered() && changed.delayMillis() != settings.delayMillis()) {
+      // Or a shorter delay would let new messages overtake the others of their group.
+      messages.changeDelay(Math.min(changed.delayMillis(), MAX_WAIT_MILLIS));
     }
     settings = changed;
     settingsHash = Hashes.of(changed.toTexts());
@@ -219,6 +244,9 @@ final class TopicQueue {
     QueuedMessage queued = new QueuedMessage(nextId, body, clock.nowMillis(), group);
     long delayMillis = put.delayMillis(body.position(), settings);
     if (delayMillis > 0) {
+      if (settings.ordered() && put.followsDelayOfTopic(body.position())) {
+        queued = queued.with(MessageTimes.NONE.enqueuedAt(timeMillis));
+      }
       messages.delay(new Timed(queued, timeMillis + Math.min(delayMillis, MAX_WAIT_MILLIS)));
     } else {
       messages.append(queued);
@@ -332,7 +360,10 @@ final class TopicQueue {
     }
     List<QueuedMessage> taken = new ArrayList<>();
     while (hasNext(transfer) && delivery.hasRoomFor(messages.first())) {
-      QueuedMessage next = messages.take().delivered();
+      QueuedMessage next = takeForLease(delivery).delivered();
+      if (format >= Formats.MESSAGE_TIMES) {
+        next = next.with(next.times().leasedAt(timeMillis));
+      }
       taken.add(next);
       delivery.add(next, next.attempts());
       if (format >= Formats.LIKE_SQS) {
@@ -349,31 +380,61 @@ final class TopicQueue {
     return delivery.result();
   }
 
+  private Faithful faithful() {
+    return new Faithful(settings.faithfulSeed(), firstId);
+  }
+
+  /** Removes the message to lease next. The first one must be fit for delivery. */
+  private QueuedMessage takeForLease(Delivery delivery) {
+    Predicate<QueuedMessage> isFit =
+        next -> delivery.hasRoomFor(next) && !isSpent(next) && !isExpired(next, clock.nowMillis());
+    return Faithful.appliesTo(settings) ? faithful().take(messages, isFit) : messages.take();
+  }
+
   /** Returns true if a message is ready, after moving those that were delivered too often. */
   private boolean hasNext(Transfer transfer) {
-    while (messages.first() != null && moves(messages.first(), transfer)) {
+    while (messages.first() != null
+        && (hasExpiredOutOfOrder(messages.first()) || moves(messages.first(), transfer))) {
       messages.take();
     }
     return messages.first() != null;
   }
 
+  /** Dead letters that keep their age can expire behind a younger one, where pass() stops. */
+  private boolean hasExpiredOutOfOrder(QueuedMessage message) {
+    return settings.deadLettersKeepAge() && isExpired(message, clock.nowMillis());
+  }
+
   private boolean moves(QueuedMessage message, Transfer transfer) {
-    if (settings.deadLetters().isEmpty()) {
-      return false;
-    }
-    DeadLetters rule = settings.deadLetters().get();
-    return message.attempts() >= rule.afterDeliveries()
+    return isSpent(message)
         && transfer.move(
             message,
             Optional.of(new DeadLetter(name, message.id(), message.attempts())),
-            rule.topic());
+            settings.deadLetters().orElseThrow().topic());
+  }
+
+  /** Returns true if a message has had all deliveries that the rule for dead letters allows. */
+  private boolean isSpent(QueuedMessage message) {
+    Optional<DeadLetters> rule = settings.deadLetters();
+    return rule.isPresent() && message.attempts() >= rule.get().afterDeliveries();
   }
 
   /** See {@link Command.Redrive}. */
-  Result redrive(Optional<String> target, int max, Transfer transfer) {
+  Result redrive(Command.Redrive redrive, Transfer transfer) {
+    Optional<String> target = redrive.target();
+    if (redrive.takesAll() && target.isPresent()) {
+      int moved = 0;
+      while (moved < redrive.max()
+          && messages.first() != null
+          && transfer.move(messages.first(), Optional.empty(), target.get())) {
+        messages.take();
+        moved++;
+      }
+      return new Result.Counted(moved);
+    }
     return new Result.Counted(
         messages.removeAdded(
-            max,
+            redrive.max(),
             message ->
                 message.deadLetter().isPresent()
                     && transfer.move(
@@ -383,15 +444,36 @@ final class TopicQueue {
   }
 
   /** Adds a message from another topic. */
-  void receive(QueuedMessage message, Optional<DeadLetter> deadLetter) {
+  void receive(
+      TopicQueue source,
+      QueuedMessage message,
+      Optional<DeadLetter> deadLetter,
+      long timeMillis,
+      int format) {
+    boolean keepsAge = deadLetter.isPresent() && settings.deadLettersKeepAge();
+    // Without a time to live, the stamps of the source stand still.
+    long sinceMillis =
+        keepsAge && source.settings.timeToLiveMillis() > 0 && settings.timeToLiveMillis() > 0
+            ? Math.max(message.sinceMillis(), source.clock.setMillis())
+            : clock.nowMillis();
+    MessageTimes times = deadLetter.isPresent() ? message.times() : MessageTimes.NONE;
+    if (format >= Formats.MESSAGE_TIMES && (deadLetter.isEmpty() || settings.ordered())) {
+      times = times.enqueuedAt(timeMillis);
+    }
     messages.add(
         new QueuedMessage(
-            nextId, message.body(), 0, clock.nowMillis(), message.group(), deadLetter));
+            nextId, message.body(), 0, sinceMillis, message.group(), deadLetter, times));
     nextId++;
     dropOldest();
   }
 
-  Result purge(int format) {
+  Result purge(long timeMillis, int format) {
+    if (settings.faithfulSeed() != 0) {
+      if (timeMillis < nextPurgeMillis) {
+        return new Result.Refused(Refusal.TOO_SOON);
+      }
+      nextPurgeMillis = timeMillis + Faithful.WAIT_MILLIS;
+    }
     long count = size();
     if (format >= Formats.LIKE_SQS) {
       recent = new RecentIds();
@@ -400,69 +482,16 @@ final class TopicQueue {
     return new Result.Counted(count);
   }
 
-  Result acknowledge(List<Receipt> receipts) {
-    return check(receipts, receipt -> take(receipt, settings.acceptsExpired()).isPresent());
+  /** Returns what acknowledges, returns and extends the leases of this topic. */
+  Receipts receipts(int format) {
+    return new Receipts(messages, settings.acceptsExpired(), format, this::comesBack);
   }
 
-  Result giveBack(List<Receipt> receipts, int format) {
-    return check(receipts, receipt -> change(receipt, format, messages::add));
-  }
-
-  /** Lets leases end at another time. */
-  Result extend(List<Receipt> receipts, long timeMillis, long leaseMillis, int format) {
-    if (leaseMillis <= 0) {
-      return giveBack(receipts, format);
-    }
-    long untilMillis = timeMillis + Math.min(leaseMillis, MAX_WAIT_MILLIS);
-    return check(
-        receipts,
-        receipt ->
-            change(receipt, format, message -> messages.lease(new Timed(message, untilMillis))));
-  }
-
-  private boolean change(Receipt receipt, int format, Consumer<QueuedMessage> change) {
-    Optional<QueuedMessage> taken = take(receipt, changesExpired(format));
-    taken.ifPresent(change);
-    return taken.isPresent();
-  }
-
-  private boolean changesExpired(int format) {
-    return settings.acceptsExpired() && format >= Formats.LIKE_SQS;
-  }
-
-  private Optional<QueuedMessage> take(Receipt receipt, boolean orExpired) {
-    Optional<QueuedMessage> leased = messages.takeLeased(receipt);
-    return leased.isEmpty() && orExpired ? messages.takeExpired(receipt) : leased;
-  }
-
-  private static Result check(List<Receipt> receipts, Predicate<Receipt> honours) {
-    List<Receipt> honoured = new ArrayList<>();
-    List<Receipt> stale = new ArrayList<>();
-    for (Receipt receipt : receipts) {
-      (honours.test(receipt) ? honoured : stale).add(receipt);
-    }
-    return new Result.ReceiptsChecked(honoured, stale);
-  }
-
-  /** Returns true if {@link #giveBack} and {@link #extend} would honour no receipt. */
-  boolean allStale(List<Receipt> receipts, long timeMillis, int format) {
-    return allStale(receipts, timeMillis, changesExpired(format));
-  }
-
-  /** Returns true if {@link #acknowledge} would honour no receipt. */
-  boolean nothingToAcknowledge(List<Receipt> receipts, long timeMillis) {
-    return allStale(receipts, timeMillis, settings.acceptsExpired());
-  }
-
-  private boolean allStale(List<Receipt> receipts, long timeMillis, boolean acceptsExpired) {
-    return receipts.stream()
-        .noneMatch(
-            receipt ->
-                messages
-                        .findLease(receipt)
-                        .filter(lease -> acceptsExpired || lease.untilMillis() > timeMillis)
-                        .isPresent()
-                    || (acceptsExpired && messages.findExpired(receipt).isPresent()));
+  /** A duplicate must not become a dead letter: its consumer has done nothing wrong. */
+  private boolean comesBack(QueuedMessage acknowledged) {
+    return Faithful.appliesTo(settings)
+        && faithful().repeats(acknowledged)
+        && !isSpent(acknowledged);
   }
 
   /** Returns the first messages ready at a log time, with the attempts made so far. */
@@ -521,7 +550,15 @@ final class TopicQueue {
   /** Takes a snapshot, which shares the chunks. */
   Snapshot snapshot() {
     return new Snapshot(
-        name, createdIndex, settings, nextId, clock, messages.snapshot(), recent.snapshot());
+        name,
+        createdIndex,
+        settings,
+        firstId,
+        nextId,
+        nextPurgeMillis,
+        clock,
+        messages.snapshot(),
+        recent.snapshot());
   }
 
   /** Returns the messages, to query or restore them. */

@@ -18,6 +18,7 @@ import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Refusal;
 import io.mq.node.queue.command.TopicSettings;
+import io.mq.shared.wire.Formats;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -37,6 +38,7 @@ final class Topics {
 
   private final Map<String, TopicQueue> topics = new LinkedHashMap<>();
   private final Subscribers subscribers = new Subscribers();
+  private final DeletedTopics deleted = new DeletedTopics();
 
   /** Log time of the command that is being applied. */
   private long timeMillis;
@@ -60,6 +62,10 @@ final class Topics {
   /** Returns all topics in order of creation. */
   Collection<TopicQueue> all() {
     return topics.values();
+  }
+
+  DeletedTopics deleted() {
+    return deleted;
   }
 
   Collection<TopicQueue> subscribersOf(String source) {
@@ -141,7 +147,13 @@ final class Topics {
       if (topic != null) {
         return new Result.Refused(Refusal.TOPIC_EXISTS);
       }
-      add(new TopicQueue(name, index, settings, 1, new Clock(timeMillis, 0)));
+      if (deleted.isBlocked(name, timeMillis)) {
+        return new Result.Refused(Refusal.TOO_SOON);
+      }
+      long firstId = deleted.firstId(name);
+      TopicQueue created = new TopicQueue(name, index, settings, firstId, new Clock(timeMillis, 0));
+      created.resume(firstId, 0);
+      add(created);
       return new Result.TopicChanged();
     }
     if (topic == null) {
@@ -151,6 +163,10 @@ final class Topics {
     topic.pass(timeMillis);
     if (command instanceof DeleteTopic(String name)) {
       topics.remove(name);
+      boolean isFaithful = topic.settings().faithfulSeed() != 0;
+      if (format >= Formats.MESSAGE_TIMES && (isFaithful || topic.nextId() > 1)) {
+        deleted.add(name, topic.nextId(), isFaithful ? timeMillis + Faithful.WAIT_MILLIS : 0);
+      }
       subscribers.remove(topic);
       return new Result.TopicChanged();
     }
@@ -173,21 +189,20 @@ final class Topics {
       case CreateTopic _, DeleteTopic _ -> throw new IllegalStateException("handled by the caller");
       case Put(_, List<Message> messages) ->
           put(topic, new PreparedPut(messages, format), true, index);
-      case Get(_, int max) -> topic.get(max, transferFrom(topic));
-      case Lease lease -> topic.lease(lease, timeMillis, format, transferFrom(topic));
-      case Acknowledge(_, List<Receipt> receipts) -> topic.acknowledge(receipts);
-      case Return(_, List<Receipt> receipts) -> topic.giveBack(receipts, format);
+      case Get(_, int max) -> topic.get(max, transferFrom(topic, format));
+      case Lease lease -> topic.lease(lease, timeMillis, format, transferFrom(topic, format));
+      case Acknowledge(_, List<Receipt> receipts) -> topic.receipts(format).acknowledge(receipts);
+      case Return(_, List<Receipt> receipts) -> topic.receipts(format).giveBack(receipts);
       case Extend(_, List<Receipt> receipts, long leaseMillis) ->
-          topic.extend(receipts, timeMillis, leaseMillis, format);
+          topic.receipts(format).extend(receipts, timeMillis, leaseMillis);
       case ChangeSettings(_, TopicSettings expected, TopicSettings settings) -> {
         subscribers.remove(topic);
         Result changed = topic.change(expected, settings, timeMillis);
         subscribers.add(topic);
         yield changed;
       }
-      case Purge _ -> topic.purge(format);
-      case Redrive(_, Optional<String> target, int max) ->
-          topic.redrive(target, max, transferFrom(topic));
+      case Purge _ -> topic.purge(timeMillis, format);
+      case Redrive redrive -> topic.redrive(redrive, transferFrom(topic, format));
     };
   }
 
@@ -214,13 +229,13 @@ final class Topics {
     return Stream.concat(Stream.of(topic), subscribers.of(topic.name()).stream());
   }
 
-  private TopicQueue.Transfer transferFrom(TopicQueue source) {
+  private TopicQueue.Transfer transferFrom(TopicQueue source, int format) {
     return (message, deadLetter, name) -> {
       TopicQueue target = topics.get(name);
       if (target == null || target == source) {
         return false;
       }
-      update(target, () -> target.receive(message, deadLetter));
+      update(target, () -> target.receive(source, message, deadLetter, timeMillis, format));
       filled(name);
       return true;
     };
@@ -272,11 +287,11 @@ final class Topics {
           Optional.empty();
       case Get _, Lease _ -> emptyAt(topic, atMillis);
       case Acknowledge(_, List<Receipt> receipts) ->
-          stale(topic.nothingToAcknowledge(receipts, atMillis), receipts);
+          stale(topic.receipts(format).nothingToAcknowledge(receipts, atMillis), receipts);
       case Return(_, List<Receipt> receipts) ->
-          stale(topic.allStale(receipts, atMillis, format), receipts);
+          stale(topic.receipts(format).nothingToChange(receipts, atMillis), receipts);
       case Extend(_, List<Receipt> receipts, _) ->
-          stale(topic.allStale(receipts, atMillis, format), receipts);
+          stale(topic.receipts(format).nothingToChange(receipts, atMillis), receipts);
     };
   }
 

@@ -153,7 +153,8 @@ final class AdmissionControl {
       case Command.InSession in -> in.with((Command.TopicCommand) upTo(max, in.command()));
       case Command.Lease lease ->
           new Command.Lease(lease.topic(), max, lease.leaseMillis(), lease.requestKey());
-      case Command.Redrive redrive -> new Command.Redrive(redrive.topic(), redrive.target(), max);
+      case Command.Redrive redrive ->
+          new Command.Redrive(redrive.topic(), redrive.target(), max, redrive.takesAll());
       case Command _ -> command;
     };
   }
@@ -191,6 +192,8 @@ final class AdmissionControl {
               .withMaxAnswerBytes(limits.maxAnswerBytes(maxAnswerBytes, queues));
       case Command.RetriablePut(_, Command.Put put) ->
           new Command.RetriablePut(limits.maxRetriablePutBytes(), put);
+      case Command.Once once ->
+          new Command.Once(limits.maxRetriablePutBytes(), once.requestKey(), once.command());
       case Command.Lease lease -> lease.inFormat(queues.format());
       case Command _ -> command;
     };

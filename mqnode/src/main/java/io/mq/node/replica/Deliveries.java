@@ -104,7 +104,8 @@ final class Deliveries {
           new Delivered(
               message.receipt(),
               stored[i] == null ? others.next() : stored[i],
-              message.deadLetter()));
+              message.deadLetter(),
+              message.times()));
     }
     return new Answer.Done(new Result.Messages(delivered));
   }

@@ -71,6 +71,8 @@ final class JobWork implements LeaseClient.Plan {
         false,
         Optional.empty(),
         false,
+        false,
+        0,
         Collections.emptySortedMap());
   }
 

@@ -256,6 +256,8 @@ final class QueueClient extends SimClient {
           SETTINGS_CHANGED,
           SESSION_UNKNOWN,
           SEQUENCE_TOO_OLD,
+          SEQUENCE_REUSED,
+          TOO_SOON,
           SESSIONS_FULL ->
           throw new IllegalStateException("unexpected refusal: " + reason);
     }

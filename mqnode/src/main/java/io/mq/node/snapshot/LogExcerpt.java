@@ -48,7 +48,8 @@ public record LogExcerpt(LogIndex after, List<Entry> entries) {
   /** Returns how a command is drawn. */
   public static Cell cell(long term, Command command) {
     return switch (command) {
-      case Command.InSession _, Command.RetriablePut _ -> cell(term, command.bare());
+      case Command.InSession _, Command.RetriablePut _, Command.Once _ ->
+          cell(term, command.bare());
       case Command.Put put -> new Cell(term, "put", put.messages().getFirst().body().text());
       case Command.Get _, Command.Lease _ -> new Cell(term, "get", "");
       case Command.CreateTopic _,

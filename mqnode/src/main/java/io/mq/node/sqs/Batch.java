@@ -1,5 +1,6 @@
 package io.mq.node.sqs;
 
+import io.mq.shared.json.Json;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -97,13 +98,6 @@ final class Batch {
 
   /** Returns the results of all entries. */
   Map<String, Object> result() {
-    Map<String, Object> result = new LinkedHashMap<>();
-    if (!successful.isEmpty()) {
-      result.put("Successful", successful);
-    }
-    if (!failed.isEmpty()) {
-      result.put("Failed", failed);
-    }
-    return result;
+    return Json.object("Successful", successful, "Failed", failed);
   }
 }

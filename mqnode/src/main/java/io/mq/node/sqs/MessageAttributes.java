@@ -36,7 +36,12 @@ record MessageAttributes(SortedMap<String, Attribute> all) {
   /** No colon. AWS accepts accents, too, although its documentation does not say so. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.\\u00C0-\\u017F-]{1,256}");
 
-  private static final Pattern RESERVED = Pattern.compile("(?i)(aws|amazon)?\\..*|.*\\.");
+  private static final Pattern RESERVED =
+      Pattern.compile("(?i)(aws|amazon)?\\..*|.*\\.|.*\\.\\..*");
+
+  private static final int MAX_DIGITS = 38;
+  private static final BigDecimal MIN_NUMBER = new BigDecimal("1e-128");
+  private static final BigDecimal MAX_NUMBER = new BigDecimal("1e126");
 
   /** An attribute with its type, such as {@code Number} or {@code String.color}. */
   record Attribute(String type, String value) {
@@ -111,7 +116,15 @@ record MessageAttributes(SortedMap<String, Attribute> all) {
           throw wrong(
               name, "is a number of more than " + JsonLimits.MAX_NUMBER_LENGTH + " characters");
         }
-        var _ = new BigDecimal(attribute.value);
+        BigDecimal size = new BigDecimal(attribute.value).abs();
+        if (size.signum() != 0
+            && (size.compareTo(MIN_NUMBER) < 0
+                || size.compareTo(MAX_NUMBER) > 0
+                || size.stripTrailingZeros().precision() > MAX_DIGITS)) {
+          throw wrong(
+              name,
+              "must be a number from 10^-128 to 10^126 with at most " + MAX_DIGITS + " digits");
+        }
       }
       if (!XmlText.isValid(attribute.value)) {
         throw wrong(name, "contains characters that XML does not allow");
@@ -136,10 +149,20 @@ record MessageAttributes(SortedMap<String, Attribute> all) {
     texts.forEach(
         (name, value) -> {
           if (NAME.matcher(name).matches()) {
-            all.put(name, new Attribute(texts.getOrDefault(name + TYPE, STRING), value));
+            all.put(name, readable(new Attribute(texts.getOrDefault(name + TYPE, STRING), value)));
           }
         });
     return new MessageAttributes(all);
+  }
+
+  /** Other APIs can store any text, also one that is not the base64 that its type announces. */
+  private static Attribute readable(Attribute stored) {
+    try {
+      var _ = stored.bytes();
+      return new Attribute(XmlText.valid(stored.type), XmlText.valid(stored.value));
+    } catch (IllegalArgumentException e) {
+      return new Attribute(STRING, XmlText.valid(stored.value));
+    }
   }
 
   /** Returns the attributes as a topic stores them. */

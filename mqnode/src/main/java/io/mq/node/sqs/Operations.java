@@ -25,22 +25,15 @@ final class Operations {
 
   private final Map<String, Operation> all;
 
-  Operations(ReplicaClient replica, LongPolling polling) {
-    Queues queues = new Queues(replica);
-    QueueOperations queue = new QueueOperations(replica, queues);
+  Operations(ReplicaClient replica, LongPolling polling, Queues queues, MoveTaskRunner runner) {
+    QueueOperations queue = new QueueOperations(queues);
     SendOperations send = new SendOperations(replica, queues);
     ReceiveOperations receive = new ReceiveOperations(replica, polling, queues);
-    MoveTasks moves = new MoveTasks(replica, queues);
-    Operation cancel =
-        request -> {
-          throw new SqsException(
-              SqsError.RESOURCE_UNKNOWN,
-              "The task " + request.parameters().requiredText("TaskHandle") + " is not running.");
-        };
+    MoveTasks moves = new MoveTasks(queues, runner);
     all =
         Map.ofEntries(
             Map.entry("AddPermission", quick(queue::addPermission)),
-            Map.entry("CancelMessageMoveTask", cancel),
+            Map.entry("CancelMessageMoveTask", quick(moves::cancel)),
             Map.entry("ChangeMessageVisibility", quick(receive::changeVisibility)),
             Map.entry("ChangeMessageVisibilityBatch", quick(receive::changeVisibilityBatch)),
             Map.entry("CreateQueue", quick(queue::create)),

@@ -27,13 +27,40 @@ final class Permissions {
           "RemovePermission",
           "SetQueueAttributes");
 
+  private static final Set<String> FOR_OTHERS =
+      Set.of(
+          "*",
+          "CancelMessageMoveTask",
+          "ChangeMessageVisibility",
+          "ChangeMessageVisibilityBatch",
+          "DeleteMessage",
+          "DeleteMessageBatch",
+          "GetQueueAttributes",
+          "GetQueueUrl",
+          "ListDeadLetterSourceQueues",
+          "ListMessageMoveTasks",
+          "ListQueueTags",
+          "PurgeQueue",
+          "ReceiveMessage",
+          "SendMessage",
+          "SendMessageBatch",
+          "StartMessageMoveTask",
+          "TagQueue",
+          "UntagQueue");
+
   private Permissions() {}
 
   /** Returns the policy with another statement. */
-  static String add(String queue, String policy, Parameters parameters) throws SqsException {
+  static String add(String arn, String policy, Parameters parameters) throws SqsException {
     String label = parameters.requiredText("Label");
     List<String> accounts = parameters.texts("AWSAccountIds");
     List<String> actions = parameters.texts("Actions");
+    if (!label.matches("[A-Za-z0-9_-]{1,80}")) {
+      throw SqsException.invalid(
+          "Label",
+          label,
+          "Can only include alphanumeric characters, hyphens, or underscores. 1 to 80 in length.");
+    }
     if (actions.isEmpty()) {
       throw Parameters.missing("Actions");
     }
@@ -52,8 +79,14 @@ final class Permissions {
             "SQS:" + action,
             "Only the queue owner is allowed to invoke this action.");
       }
+      if (!FOR_OTHERS.contains(action)) {
+        throw SqsException.invalid(
+            "ActionName",
+            "SQS:" + action,
+            "Please refer to the appropriate WSDL for a list of valid actions.");
+      }
     }
-    Policy changed = Policy.read(queue, policy);
+    Policy changed = Policy.read(arn, policy);
     if (changed.statements().stream().anyMatch(statement -> isLabeled(statement, label))) {
       throw SqsException.invalid("Label", label, "Already exists.");
     }
@@ -70,15 +103,15 @@ final class Permissions {
             "Action",
             oneOrAll(actions.stream().map(action -> "SQS:" + action).toList()),
             "Resource",
-            Queue.arn(queue));
+            arn);
     changed.statements().add(new JsonObject(statement));
     return changed.text();
   }
 
   /** Returns the policy without a statement; empty if it was the last one. */
-  static String remove(String queue, String policy, Parameters parameters) throws SqsException {
+  static String remove(String arn, String policy, Parameters parameters) throws SqsException {
     String label = parameters.requiredText("Label");
-    Policy changed = Policy.read(queue, policy);
+    Policy changed = Policy.read(arn, policy);
     if (!changed.statements().removeIf(statement -> isLabeled(statement, label))) {
       throw SqsException.invalid("Label", label, "can't find label.");
     }
@@ -96,9 +129,9 @@ final class Permissions {
   /** A policy, of which only the statements change. */
   private record Policy(JsonObject all, List<JsonObject> statements) {
 
-    static Policy read(String queue, String text) throws SqsException {
+    static Policy read(String arn, String text) throws SqsException {
       if (text.isEmpty()) {
-        String id = Queue.arn(queue) + "/SQSDefaultPolicy";
+        String id = arn + "/SQSDefaultPolicy";
         Map<String, Object> fields = Json.object("Version", "2008-10-17", "Id", id);
         return new Policy(new JsonObject(fields), new ArrayList<>());
       }

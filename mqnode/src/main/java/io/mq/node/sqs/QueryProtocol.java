@@ -64,6 +64,19 @@ record QueryProtocol() implements Protocol {
     return new Call(operation, new Parameters(structure(fields)));
   }
 
+  /** Returns false for a request that is not meant for SQS, or names no operation. */
+  static boolean isCall(HttpRequest http) {
+    return (http.method().equals("POST") && http.path().equals("/"))
+        || (http.query() != null && http.query().contains("Action="))
+        || new String(http.body(), StandardCharsets.ISO_8859_1).contains("Action=");
+  }
+
+  /** Returns what AWS answers at the URL of a queue if no operation is named. */
+  static HttpResponse unknownOperation() {
+    return Responses.of(
+        404, CONTENT_TYPE, "<UnknownOperationException/>", Responses.newRequestId());
+  }
+
   /** Reserves memory for the fields, each of which may be a chain of nested maps. */
   private static void admit(int count, Transfer transfer) throws ApiException {
     if (count > Parameters.MAX_VALUES) {
@@ -171,9 +184,13 @@ record QueryProtocol() implements Protocol {
     Xml xml = new Xml(operation);
     xml.open(operation + "Response xmlns=\"" + NAMESPACE + "\"");
     // SDKs fail without this element, even if it is empty.
-    xml.open(operation + "Result");
-    xml.structure(result);
-    xml.close(operation + "Result");
+    if (result.isEmpty()) {
+      xml.open(operation + "Result/");
+    } else {
+      xml.open(operation + "Result");
+      xml.structure(result);
+      xml.close(operation + "Result");
+    }
     xml.open("ResponseMetadata");
     xml.text("RequestId", requestId);
     xml.close("ResponseMetadata");
@@ -192,7 +209,7 @@ record QueryProtocol() implements Protocol {
     xml.text("Code", error.code());
     xml.text(
         "Message", error == SqsError.QUEUE_UNKNOWN ? QUEUE_UNKNOWN : XmlText.valid(e.getMessage()));
-    xml.text("Detail", "");
+    xml.open("Detail/");
     xml.close("Error");
     xml.text("RequestId", requestId);
     xml.close("ErrorResponse");

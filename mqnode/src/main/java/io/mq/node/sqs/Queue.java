@@ -1,5 +1,6 @@
 package io.mq.node.sqs;
 
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result.TopicInfo;
 import io.mq.node.queue.command.TopicSettings;
@@ -15,7 +16,6 @@ record Queue(TopicInfo topic) {
   static final String FIFO_SUFFIX = ".fifo";
 
   private static final String NAME = "[A-Za-z0-9_-]{1,80}";
-  private static final String ARN_PREFIX = "arn:aws:sqs:us-east-1:" + ACCOUNT + ":";
 
   /** Returns true if SQS allows the name. Other topics are invisible here. */
   static boolean isName(String name) {
@@ -34,6 +34,25 @@ record Queue(TopicInfo topic) {
     return isFifo(name());
   }
 
+  /**
+   * Returns true for a FIFO name on a topic that holds messages without keeping groups in order.
+   */
+  boolean cannotBeFifo() {
+    return isFifo() && !topic.settings().ordered() && topic.messages() > 0;
+  }
+
+  /** Returns the settings that a topic from another API needs to keep the promises of a queue. */
+  TopicSettings neededSettings() {
+    TopicSettings settings = topic.settings();
+    if (!isFifo()) {
+      return settings.acceptsExpired() ? settings : settings.with("acceptsExpired", true);
+    }
+    if (settings.deduplication() == TopicSettings.Deduplication.OFF) {
+      settings = settings.with("deduplication", TopicSettings.Deduplication.BY_ID);
+    }
+    return settings.ordered() || cannotBeFifo() ? settings : settings.with("ordered", true);
+  }
+
   /** Returns true if messages of different groups are never duplicates. */
   boolean deduplicatesByGroup() {
     return "messageGroup"
@@ -45,14 +64,11 @@ record Queue(TopicInfo topic) {
     return topic.settings().deadLetters().filter(to -> to.topic().equals(other)).isPresent();
   }
 
-  static String arn(String name) {
-    return ARN_PREFIX + name;
-  }
-
   /** Returns the name in an ARN of any region and account. */
   static String nameInArn(String arn) throws SqsException {
     if (!arn.matches("arn:[^:]+:sqs:[^:]*:[^:]*:[^:]+")) {
-      throw SqsException.invalid("Arn", arn, "Expected one such as " + arn("orders") + ".");
+      throw SqsException.invalid(
+          "Arn", arn, "Expected one such as arn:aws:sqs:us-east-1:" + ACCOUNT + ":orders.");
     }
     return arn.substring(arn.lastIndexOf(':') + 1);
   }
@@ -63,7 +79,9 @@ record Queue(TopicInfo topic) {
    */
   long id() {
     String id = topic.settings().attributes().get(QueueAttributes.ID);
-    return id == null ? idOf(name()) : Long.parseUnsignedLong(id, 16);
+    return id == null || !id.matches("[0-9a-f]{1,16}")
+        ? idOf(name())
+        : Long.parseUnsignedLong(id, 16);
   }
 
   /** Returns a number for a topic that was not created through SQS, or was deleted. */
@@ -95,28 +113,43 @@ record Queue(TopicInfo topic) {
     return new UUID(version4, messageId | Long.MIN_VALUE).toString();
   }
 
+  /**
+   * What a receipt handle contains.
+   *
+   * @param receivedMillis log time of the delivery, or {@link MessageTimes#NEVER}
+   */
+  record Handle(Receipt receipt, long receivedMillis) {}
+
   /** Returns the receipt handle of a delivery. */
-  String handle(Receipt receipt) {
+  String write(Handle handle) {
+    // Without a time, it has the form that older nodes read.
+    String time =
+        handle.receivedMillis() == MessageTimes.NEVER ? "" : "@" + handle.receivedMillis();
+    Receipt receipt = handle.receipt();
     String text =
         Long.toHexString(id())
             + ":"
             + receipt.messageId()
             + ":"
             + receipt.attempt()
+            + time
             + ":"
-            + topic.topic();
+            + name();
     return Base64.getUrlEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Reads a receipt handle, which must be of this queue. */
-  Receipt receipt(String handle) throws SqsException {
+  Handle read(String handle) throws SqsException {
     try {
       String[] parts =
           new String(Base64.getUrlDecoder().decode(handle), StandardCharsets.UTF_8).split(":", 4);
       if (parts.length == 4 && parts[3].equals(name())) {
-        Receipt receipt = new Receipt(Long.parseLong(parts[1]), Integer.parseInt(parts[2]));
+        String[] delivery = parts[2].split("@", 2);
+        Receipt receipt = new Receipt(Long.parseLong(parts[1]), Integer.parseInt(delivery[0]));
         // Handles of an earlier queue with the same name are stale, but not invalid.
-        return parts[0].equals(Long.toHexString(id())) ? receipt : new Receipt(0, 0);
+        return new Handle(
+            parts[0].equals(Long.toHexString(id())) ? receipt : new Receipt(0, 0),
+            delivery.length == 2 ? Long.parseLong(delivery[1]) : MessageTimes.NEVER);
       }
     } catch (IllegalArgumentException e) {
       // Reported below.

@@ -59,19 +59,8 @@ final class QueueAttributes {
           MAX_BYTES, new Range(1024, MAX_MESSAGE_BYTES, MAX_MESSAGE_BYTES),
           WAIT, new Range(0, 20, 0));
 
-  /** Stored and returned, but without any effect. */
-  private static final Set<String> TEXTS =
-      Set.of(
-          DEDUPLICATION_SCOPE,
-          "FifoThroughputLimit",
-          "KmsDataKeyReusePeriodSeconds",
-          "KmsMasterKeyId",
-          POLICY,
-          "RedriveAllowPolicy",
-          "SqsManagedSseEnabled");
-
   private static final Set<String> OF_FIFO_QUEUES =
-      Set.of(DEDUPLICATION_SCOPE, "FifoThroughputLimit");
+      Set.of(DEDUPLICATION_SCOPE, StoredAttributes.THROUGHPUT_LIMIT);
 
   private static final Set<String> COUNTS =
       Set.of(
@@ -101,6 +90,8 @@ final class QueueAttributes {
         !isFifo,
         Optional.empty(),
         false,
+        !isFifo,
+        0,
         texts);
   }
 
@@ -121,37 +112,19 @@ final class QueueAttributes {
         case RETENTION -> timeToLiveMillis = number(attribute, value) * MILLIS;
         case VISIBILITY -> leaseMillis = number(attribute, value) * MILLIS;
         case MAX_BYTES, WAIT -> texts.put(attribute, Long.toString(number(attribute, value)));
-        case REDRIVE_POLICY -> deadLetters = deadLetters(value);
-        case FIFO -> {
-          requireFifo(name, attribute);
-          if (!truth(attribute, value)) {
-            throw new SqsException(
-                SqsError.INVALID_ATTRIBUTE_VALUE,
-                "Invalid value for the parameter FifoQueue. Reason: Modifying queue type is not"
-                    + " supported.");
-          }
+        case REDRIVE_POLICY -> {
+          deadLetters = deadLetters(value);
+          texts.compute(attribute, (_, _) -> value.isEmpty() ? null : value);
         }
+        case FIFO -> requireSameType(name, value);
         case BY_CONTENT -> {
           requireFifo(name, attribute);
           deduplication = truth(attribute, value) ? Deduplication.BY_CONTENT : Deduplication.BY_ID;
         }
-        default -> {
-          if (!TEXTS.contains(attribute)) {
-            throw unknown(attribute);
-          }
-          if (!Queue.isFifo(name) && OF_FIFO_QUEUES.contains(attribute)) {
-            throw new SqsException(
-                SqsError.INVALID_ATTRIBUTE_NAME,
-                "You can specify the " + attribute + " only when FifoQueue is set to true.");
-          }
-          if (value.isEmpty()) {
-            texts.remove(attribute);
-          } else {
-            texts.put(attribute, value);
-          }
-        }
+        default -> store(name, attribute, value, texts);
       }
     }
+    StoredAttributes.reconcile(texts, changes);
     return new TopicSettings(
         delayMillis,
         timeToLiveMillis,
@@ -163,7 +136,39 @@ final class QueueAttributes {
         before.acceptsExpired(),
         before.source(),
         before.publishesOnly(),
+        before.deadLettersKeepAge(),
+        before.faithfulSeed(),
         texts);
+  }
+
+  private static void requireSameType(String queue, String isFifo) throws SqsException {
+    requireFifo(queue, FIFO);
+    if (!truth(FIFO, isFifo)) {
+      throw new SqsException(
+          SqsError.INVALID_ATTRIBUTE_VALUE,
+          "Invalid value for the parameter FifoQueue. Reason: Modifying queue type is not"
+              + " supported.");
+    }
+  }
+
+  /** Checks one of the {@link StoredAttributes}, and puts it into the texts of the topic. */
+  private static void store(String queue, String attribute, String value, Map<String, String> texts)
+      throws SqsException {
+    if (!StoredAttributes.NAMES.contains(attribute)) {
+      throw unknown(attribute);
+    }
+    if (!Queue.isFifo(queue) && OF_FIFO_QUEUES.contains(attribute)) {
+      throw new SqsException(
+          SqsError.INVALID_ATTRIBUTE_NAME,
+          "You can specify the " + attribute + " only when FifoQueue is set to true.");
+    }
+    if (value.isEmpty()) {
+      texts.remove(attribute);
+    } else if (StoredAttributes.isValid(attribute, value)) {
+      texts.put(attribute, value);
+    } else {
+      throw invalid(attribute);
+    }
   }
 
   private static void requireFifo(String queue, String attribute) throws SqsException {
@@ -225,10 +230,10 @@ final class QueueAttributes {
   }
 
   /** Returns all attributes of a queue. */
-  static Map<String, String> all(Queue queue) {
+  static Map<String, String> all(Request request, Queue queue) {
     TopicSettings settings = queue.topic().settings();
     Map<String, String> all = new LinkedHashMap<>();
-    all.put("QueueArn", Queue.arn(queue.name()));
+    all.put("QueueArn", request.arn(queue.name()));
     all.put("ApproximateNumberOfMessages", Long.toString(queue.topic().ready()));
     all.put("ApproximateNumberOfMessagesNotVisible", Long.toString(queue.topic().leased()));
     all.put("ApproximateNumberOfMessagesDelayed", Long.toString(queue.topic().delayed()));
@@ -240,43 +245,54 @@ final class QueueAttributes {
     all.put(RETENTION, Long.toString(retention == 0 ? NUMBERS.get(RETENTION).max() : retention));
     all.put(MAX_BYTES, Integer.toString(stored(settings, MAX_BYTES)));
     all.put(WAIT, Integer.toString(stored(settings, WAIT)));
-    if (queue.isFifo()) {
+    if (queue.isFifo() && !queue.cannotBeFifo()) {
       all.put(FIFO, "true");
       boolean byContent = settings.deduplication() == Deduplication.BY_CONTENT;
       all.put(BY_CONTENT, Boolean.toString(byContent));
       all.put(DEDUPLICATION_SCOPE, "queue");
-      all.put("FifoThroughputLimit", "perQueue");
+      all.put(StoredAttributes.THROUGHPUT_LIMIT, "perQueue");
     }
-    all.put("SqsManagedSseEnabled", "false");
+    all.put(StoredAttributes.SQS_ENCRYPTION, "false");
     settings
         .deadLetters()
-        .ifPresent(
-            to ->
-                all.put(
-                    REDRIVE_POLICY,
-                    Json.write(
-                        Json.object(
-                            "deadLetterTargetArn",
-                            Queue.arn(to.topic()),
-                            "maxReceiveCount",
-                            to.afterDeliveries()))));
-    TEXTS.forEach(
+        .ifPresent(rule -> all.put(REDRIVE_POLICY, redrivePolicy(request, rule, settings)));
+    StoredAttributes.NAMES.forEach(
         name ->
             Optional.ofNullable(settings.attributes().get(name))
                 .ifPresent(value -> all.put(name, value)));
     return all;
   }
 
+  /** Returns the text that was set, unless another API has changed the rule since. */
+  private static String redrivePolicy(Request request, DeadLetters rule, TopicSettings settings) {
+    String set = settings.attributes().getOrDefault(REDRIVE_POLICY, "");
+    try {
+      if (deadLetters(set).equals(Optional.of(rule))) {
+        return set;
+      }
+    } catch (SqsException e) {
+      // Another API has overwritten the text.
+    }
+    return Json.write(
+        Json.object(
+            "deadLetterTargetArn",
+            request.arn(rule.topic()),
+            "maxReceiveCount",
+            rule.afterDeliveries()));
+  }
+
   /** Returns a number that only SQS uses. */
   static int stored(TopicSettings settings, String attribute) {
     String value = settings.attributes().get(attribute);
-    return value == null ? NUMBERS.get(attribute).defaultValue() : Integer.parseInt(value);
+    return value == null || !value.matches("[0-9]{1,9}")
+        ? NUMBERS.get(attribute).defaultValue()
+        : Integer.parseInt(value);
   }
 
   /** Rejects names of attributes that no queue has. */
   static void requireKnown(String attribute) throws SqsException {
     if (!NUMBERS.containsKey(attribute)
-        && !TEXTS.contains(attribute)
+        && !StoredAttributes.NAMES.contains(attribute)
         && !COUNTS.contains(attribute)
         && !Set.of("All", FIFO, BY_CONTENT, REDRIVE_POLICY).contains(attribute)) {
       throw unknown(attribute);

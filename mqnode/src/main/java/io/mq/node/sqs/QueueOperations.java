@@ -1,6 +1,5 @@
 package io.mq.node.sqs;
 
-import io.mq.node.api.ReplicaClient;
 import io.mq.node.http.ApiException;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Result;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
@@ -20,13 +20,19 @@ final class QueueOperations {
 
   private static final int MAX_LISTED = 1000;
   private static final int MAX_TAGS = 50;
+  private static final int MAX_TAG_KEY = 128;
+  private static final int MAX_TAG_VALUE = 256;
   private static final String TAG = "Tag:";
 
-  private final ReplicaClient replica;
+  /** Sets {@link TopicSettings#faithfulSeed}. A tag, so that the same code runs on AWS. */
+  private static final String FAITHFUL_TAG = TAG + "mq-faithful-seed";
+
+  /** The attribute of a topic with the id of the request that last changed its permissions. */
+  private static final String PERMISSION_REQUEST = "PermissionRequest";
+
   private final Queues queues;
 
-  QueueOperations(ReplicaClient replica, Queues queues) {
-    this.replica = replica;
+  QueueOperations(Queues queues) {
     this.queues = queues;
   }
 
@@ -50,7 +56,7 @@ final class QueueOperations {
     }
     Optional<Queue> existing = queues.find(name);
     if (existing.isPresent()) {
-      requireSame(existing.get(), attributes);
+      requireSame(request, existing.get(), attributes);
     } else {
       TopicSettings defaults =
           QueueAttributes.defaults(name, ThreadLocalRandom.current().nextLong());
@@ -61,15 +67,25 @@ final class QueueOperations {
       // Older SDKs send the parameter as Tags.
       putTags(name, texts, parameters.textMap("tags"));
       putTags(name, texts, parameters.textMap("Tags"));
-      create(new Command.CreateTopic(name, settings.withAttributes(texts)));
+      create(name, tagged(settings, texts));
     }
     return Map.of("QueueUrl", request.url(name));
   }
 
-  private void create(Command.CreateTopic create) throws ApiException {
+  private void create(String name, TopicSettings settings) throws SqsException, ApiException {
     try {
-      queues.change(create);
+      queues.change(new Command.CreateTopic(name, settings));
     } catch (ApiException e) {
+      if (e.code() == ErrorCode.NOT_UPGRADED && settings.deadLettersKeepAge()) {
+        create(name, settings.with("deadLettersKeepAge", false));
+        return;
+      }
+      if (e.code() == ErrorCode.TOO_SOON) {
+        throw new SqsException(
+            SqsError.DELETED_RECENTLY,
+            "You must wait 60 seconds after deleting a queue before you can create another with the"
+                + " same name.");
+      }
       // Created meanwhile, perhaps by an earlier attempt: the next one compares the attributes.
       throw e.code() == ErrorCode.TOPIC_EXISTS
           ? new ApiException(ErrorCode.BUSY, "the queue was created meanwhile")
@@ -77,13 +93,18 @@ final class QueueOperations {
     }
   }
 
-  private static void requireSame(Queue queue, Map<String, String> attributes) throws SqsException {
-    Map<String, String> current = QueueAttributes.all(queue);
+  private static void requireSame(Request request, Queue queue, Map<String, String> attributes)
+      throws SqsException {
     TopicSettings settings = queue.topic().settings();
-    Map<String, String> wanted =
-        QueueAttributes.all(queue.with(QueueAttributes.change(queue.name(), settings, attributes)));
+    TopicSettings changed = QueueAttributes.change(queue.name(), settings, attributes);
+    Map<String, String> current = QueueAttributes.all(request, queue);
+    Map<String, String> wanted = QueueAttributes.all(request, queue.with(changed));
     for (String attribute : attributes.keySet()) {
-      if (!wanted.getOrDefault(attribute, "").equals(current.getOrDefault(attribute, ""))) {
+      boolean isSame =
+          attribute.equals(QueueAttributes.REDRIVE_POLICY)
+              ? changed.deadLetters().equals(settings.deadLetters())
+              : wanted.getOrDefault(attribute, "").equals(current.getOrDefault(attribute, ""));
+      if (!isSame) {
         throw new SqsException(
             SqsError.QUEUE_EXISTS,
             "A queue already exists with the same name and a different value for attribute "
@@ -98,26 +119,48 @@ final class QueueOperations {
     TopicSettings settings = QueueAttributes.change(name, before, attributes);
     if (attributes.containsKey(QueueAttributes.REDRIVE_POLICY)
         && settings.deadLetters().isPresent()) {
-      String target = settings.deadLetters().get().topic();
-      if (Queue.isFifo(target) != Queue.isFifo(name) || queues.find(target).isEmpty()) {
+      Optional<String> objection = objection(name, settings.deadLetters().get().topic());
+      if (objection.isPresent()) {
         throw SqsException.invalid(
             QueueAttributes.REDRIVE_POLICY,
             attributes.get(QueueAttributes.REDRIVE_POLICY),
-            queues.find(target).isEmpty()
-                ? "Dead letter target does not exist."
-                : "Dead-letter queue must be same type of queue as the source.");
+            objection.get());
       }
     }
     return settings;
   }
 
+  /** Returns why a queue cannot send its dead letters to another one. */
+  private Optional<String> objection(String source, String target) throws ApiException {
+    Optional<Queue> found = queues.find(target);
+    if (found.isEmpty()) {
+      return Optional.of("Dead letter target does not exist.");
+    }
+    if (Queue.isFifo(target) != Queue.isFifo(source)) {
+      return Optional.of("Dead-letter queue must be same type of queue as the source.");
+    }
+    return StoredAttributes.allowsDeadLetters(found.get(), source)
+        ? Optional.empty()
+        : Optional.of("The RedriveAllowPolicy of the dead-letter queue does not allow this queue.");
+  }
+
   Map<String, Object> delete(Request request) throws SqsException, ApiException {
-    queues.change(new Command.DeleteTopic(queues.find(request).name()));
+    queues.delete(request);
     return Map.of();
   }
 
   Map<String, Object> purge(Request request) throws SqsException, ApiException {
-    replica.execute(new Command.Purge(queues.find(request).name()), Result.Counted.class);
+    String name = request.queueName();
+    try {
+      queues.once(request.id(), new Command.Purge(name), Result.Counted.class);
+    } catch (ApiException e) {
+      if (e.code() == ErrorCode.TOO_SOON) {
+        throw new SqsException(
+            SqsError.PURGE_IN_PROGRESS,
+            "Only one PurgeQueue operation on " + name + " is allowed every 60 seconds.");
+      }
+      throw e;
+    }
     return Map.of();
   }
 
@@ -133,7 +176,9 @@ final class QueueOperations {
 
   Map<String, Object> deadLetterSources(Request request) throws SqsException, ApiException {
     String target = queues.find(request).name();
-    return page(request, "queueUrls", queue -> queue.buries(target));
+    Map<String, Object> page = page(request, "queueUrls", queue -> queue.buries(target));
+    page.putIfAbsent("queueUrls", List.of()); // Required here, unlike in ListQueues.
+    return page;
   }
 
   /** Returns the URLs of one page of queues. The token of the next page is the last name. */
@@ -164,7 +209,7 @@ final class QueueOperations {
     for (String name : wanted) {
       QueueAttributes.requireKnown(name);
     }
-    Map<String, String> attributes = QueueAttributes.all(queues.find(request));
+    Map<String, String> attributes = QueueAttributes.all(request, queues.find(request));
     if (!wanted.contains("All")) {
       attributes.keySet().retainAll(wanted);
     }
@@ -177,31 +222,42 @@ final class QueueOperations {
     if (attributes.isEmpty()) {
       throw Parameters.missing("Attributes");
     }
-    return setAttributes(queue, attributes);
+    return change(queue, modified(changed(queue.name(), queue.topic().settings(), attributes)));
   }
 
-  private Map<String, Object> setAttributes(Queue queue, Map<String, String> attributes)
-      throws SqsException, ApiException {
-    TopicSettings settings = changed(queue.name(), queue.topic().settings(), attributes);
+  private static TopicSettings modified(TopicSettings settings) {
     TreeMap<String, String> texts = new TreeMap<>(settings.attributes());
     texts.put(QueueAttributes.MODIFIED, now());
-    return change(queue, settings.withAttributes(texts));
+    return settings.withAttributes(texts);
   }
 
   Map<String, Object> addPermission(Request request) throws SqsException, ApiException {
-    Queue queue = queues.find(request);
-    String changed = Permissions.add(queue.name(), policy(queue), request.parameters());
-    return setAttributes(queue, Map.of(QueueAttributes.POLICY, changed));
+    return changePolicy(request, Permissions::add);
   }
 
   Map<String, Object> removePermission(Request request) throws SqsException, ApiException {
-    Queue queue = queues.find(request);
-    String changed = Permissions.remove(queue.name(), policy(queue), request.parameters());
-    return setAttributes(queue, Map.of(QueueAttributes.POLICY, changed));
+    return changePolicy(request, Permissions::remove);
   }
 
-  private static String policy(Queue queue) {
-    return queue.topic().settings().attributes().getOrDefault(QueueAttributes.POLICY, "");
+  private interface PolicyChange {
+    String apply(String arn, String policy, Parameters parameters) throws SqsException;
+  }
+
+  private Map<String, Object> changePolicy(Request request, PolicyChange change)
+      throws SqsException, ApiException {
+    Queue queue = queues.find(request);
+    TreeMap<String, String> texts = new TreeMap<>(queue.topic().settings().attributes());
+    // A retry would find its own label, or miss it.
+    if (request.id().equals(texts.put(PERMISSION_REQUEST, request.id()))) {
+      return Map.of();
+    }
+    String policy =
+        change.apply(
+            request.arn(queue.name()),
+            texts.getOrDefault(QueueAttributes.POLICY, ""),
+            request.parameters());
+    texts.compute(QueueAttributes.POLICY, (_, _) -> policy.isEmpty() ? null : policy);
+    return change(queue, modified(queue.topic().settings().withAttributes(texts)));
   }
 
   /** Fails with BUSY, which is retried, if the settings were changed concurrently. */
@@ -234,7 +290,7 @@ final class QueueOperations {
     }
     TreeMap<String, String> texts = new TreeMap<>(queue.topic().settings().attributes());
     putTags(queue.name(), texts, tags);
-    return change(queue, queue.topic().settings().withAttributes(texts));
+    return change(queue, tagged(queue.topic().settings(), texts));
   }
 
   Map<String, Object> untag(Request request) throws SqsException, ApiException {
@@ -246,16 +302,45 @@ final class QueueOperations {
     }
     TreeMap<String, String> texts = new TreeMap<>(queue.topic().settings().attributes());
     keys.forEach(key -> texts.remove(TAG + key));
-    return change(queue, queue.topic().settings().withAttributes(texts));
+    return change(queue, tagged(queue.topic().settings(), texts));
   }
 
   private static void putTags(String queue, Map<String, String> texts, Map<String, String> tags)
       throws SqsException {
-    tags.forEach((key, value) -> texts.put(TAG + key, value));
+    for (Map.Entry<String, String> tag : tags.entrySet()) {
+      String key = tag.getKey();
+      if (key.isEmpty()
+          || key.length() > MAX_TAG_KEY
+          || key.startsWith("aws:")
+          || !XmlText.isValid(key)) {
+        throw SqsException.invalid(
+            "Tags",
+            key,
+            "Tag keys must be between 1 and 128 characters in length, and not begin with aws:.");
+      }
+      if (tag.getValue().length() > MAX_TAG_VALUE || !XmlText.isValid(tag.getValue())) {
+        throw SqsException.invalid(
+            "Tags", key, "Tag values must be texts of at most 256 characters.");
+      }
+      texts.put(TAG + key, tag.getValue());
+    }
     if (texts.keySet().stream().filter(name -> name.startsWith(TAG)).count() > MAX_TAGS) {
       throw new SqsException(
           SqsError.INVALID_PARAMETER, "Too many tags added for queue " + queue + ".");
     }
+  }
+
+  /** Returns the settings with other tags, and with the seed that these set or remove. */
+  private static TopicSettings tagged(TopicSettings before, SortedMap<String, String> texts)
+      throws SqsException {
+    String seed = texts.getOrDefault(FAITHFUL_TAG, "0");
+    if (seed.equals(before.attributes().getOrDefault(FAITHFUL_TAG, "0"))) {
+      return before.withAttributes(texts);
+    }
+    if (!seed.matches("[0-9]{1,18}")) {
+      throw SqsException.invalid("Tags", seed, "mq-faithful-seed must be a whole number.");
+    }
+    return before.withAttributes(texts).with("faithfulSeed", seed);
   }
 
   private static String now() {

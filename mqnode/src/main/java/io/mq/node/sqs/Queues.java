@@ -4,9 +4,12 @@ import io.mq.node.api.ReplicaClient;
 import io.mq.node.http.ApiException;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.TopicChanged;
 import io.mq.node.queue.command.Result.TopicInfo;
 import io.mq.node.queue.command.Result.Topics;
+import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.queue.command.TopicSettings.DeadLetters;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.shared.wire.ErrorCode;
 import java.util.List;
@@ -50,12 +53,59 @@ final class Queues {
     }
     forgetOld();
     long before = changes.get();
-    Known current = new Known(find(request), System.nanoTime());
+    Known current = new Known(adapt(find(request)), System.nanoTime());
+    Optional<DeadLetters> deadLetters = current.queue().topic().settings().deadLetters();
+    if (deadLetters.isPresent() && Queue.isFifo(deadLetters.get().topic())) {
+      // After the first dead letter has arrived, that topic could not become ordered.
+      find(deadLetters.get().topic()).ifPresent(this::adapt);
+    }
     known.put(name, current);
-    if (changes.get() != before) {
+    if (changes.get() != before || current.queue().cannotBeFifo()) {
       known.remove(name, current);
     }
     return current.queue();
+  }
+
+  /** Gives a topic from another API the settings of a queue, before it is used as one. */
+  Queue adapt(Queue queue) throws ApiException {
+    TopicSettings needed = queue.neededSettings();
+    if (needed.equals(queue.topic().settings())) {
+      return queue;
+    }
+    try {
+      change(new Command.ChangeSettings(queue.name(), queue.topic().settings(), needed));
+    } catch (ApiException e) {
+      throw e.code() == ErrorCode.TOPIC_NOT_EMPTY
+          ? new ApiException(ErrorCode.BUSY, "a message arrived meanwhile")
+          : e;
+    }
+    return queue.with(needed);
+  }
+
+  /** Executes a command that takes effect once, however often its request is repeated. */
+  <R extends Result> R once(String requestId, Command.TopicCommand command, Class<R> type)
+      throws ApiException {
+    try {
+      return replica.execute(new Command.Once(requestId, command), type);
+    } catch (ApiException e) {
+      if (e.code() != ErrorCode.NOT_UPGRADED) {
+        throw e;
+      }
+      return replica.execute(command, type);
+    }
+  }
+
+  void delete(Request request) throws SqsException, ApiException {
+    try {
+      once(request.id(), new Command.DeleteTopic(request.queueName()), TopicChanged.class);
+    } finally {
+      forgetAll();
+    }
+  }
+
+  private void forgetAll() {
+    changes.incrementAndGet();
+    known.clear();
   }
 
   /** Drops what is too old to use, so that topics deleted through another API do not stay here. */
@@ -67,13 +117,12 @@ final class Queues {
     }
   }
 
-  /** Creates, changes or deletes a queue. */
+  /** Creates or changes a queue. */
   void change(Command command) throws ApiException {
     try {
       replica.execute(command, TopicChanged.class);
     } finally {
-      changes.incrementAndGet();
-      known.clear();
+      forgetAll();
     }
   }
 

@@ -6,6 +6,7 @@ import io.mq.node.http.ApiException;
 import io.mq.node.http.HttpResponse;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
@@ -21,17 +22,22 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Receives messages, and deletes them or changes how long they stay invisible. */
 final class ReceiveOperations {
 
   private static final int MAX_MESSAGES = 10;
+  private static final long MAX_LATENCY_MILLIS = 2_000;
   private static final int MAX_VISIBILITY_SECONDS = 43_200;
-  private static final int MAX_WAIT_SECONDS = 20;
+  static final int MAX_WAIT_SECONDS = 20;
 
   private final ReplicaClient replica;
   private final LongPolling polling;
   private final Queues queues;
+
+  /** The time of day at log time 0, as far as this node can tell. */
+  private final AtomicLong epochMillis = new AtomicLong();
 
   ReceiveOperations(ReplicaClient replica, LongPolling polling, Queues queues) {
     this.replica = replica;
@@ -73,19 +79,20 @@ final class ReceiveOperations {
       List<Receipt> receipts = received.stream().map(Delivered::receipt).toList();
       replica.execute(new Command.Return(queue.name(), receipts), ReceiptsChecked.class);
     }
-    if (waitSeconds == 0 || !received.isEmpty()) {
+    long waitMillis = waitSeconds * 1000L - request.waitedMillis();
+    if (waitMillis <= 0 || !received.isEmpty()) {
       return CompletableFuture.completedFuture(respond(request, queue, wanted, received));
     }
-    return await(request.withoutParameters(), queue, wanted, lease, waitSeconds);
+    return await(request.withoutParameters(), queue, wanted, lease, waitMillis);
   }
 
   private CompletableFuture<HttpResponse> await(
-      Request request, Queue queue, Wanted wanted, Command.Lease lease, int waitSeconds)
+      Request request, Queue queue, Wanted wanted, Command.Lease lease, long waitMillis)
       throws ApiException {
     return polling.start(
         request.http(),
         lease,
-        waitSeconds * 1000L,
+        waitMillis,
         answer ->
             respond(
                 request,
@@ -97,7 +104,9 @@ final class ReceiveOperations {
   /** Returns what identifies all attempts of a client at one receive. */
   private static String attemptId(Request request, Queue queue) throws SqsException {
     return queue.isFifo()
-        ? request.parameters().text("ReceiveRequestAttemptId").orElse(request.id())
+        ? SendOperations.requireId(
+                "ReceiveRequestAttemptId", request.parameters().text("ReceiveRequestAttemptId"))
+            .orElse(request.id())
         : request.id();
   }
 
@@ -125,7 +134,7 @@ final class ReceiveOperations {
       Request request, Queue queue, Wanted wanted, List<Delivered> received) throws ApiException {
     List<Map<String, Object>> messages = new ArrayList<>();
     for (Delivered message : received) {
-      messages.add(message(queue, message, wanted));
+      messages.add(message(request, queue, message, wanted));
     }
     // SDKs take an empty list for one, too, but AWS omits it.
     return request.success(messages.isEmpty() ? Map.of() : Map.of("Messages", messages));
@@ -141,18 +150,20 @@ final class ReceiveOperations {
     }
   }
 
-  private Map<String, Object> message(Queue queue, Delivered delivered, Wanted wanted)
-      throws ApiException {
+  private Map<String, Object> message(
+      Request request, Queue queue, Delivered delivered, Wanted wanted) throws ApiException {
     Message message = delivered.stored().message();
     // Other APIs can put any bytes. The digest is that of the text which the client gets.
     String body = XmlText.valid(message.body().text());
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("MessageId", messageId(queue, delivered));
-    fields.put("ReceiptHandle", queue.handle(delivered.receipt()));
+    fields.put(
+        "ReceiptHandle",
+        queue.write(new Queue.Handle(delivered.receipt(), delivered.times().lastLeaseMillis())));
     fields.put("MD5OfBody", MessageAttributes.md5(body.getBytes(StandardCharsets.UTF_8)));
     fields.put("Body", body);
     if (!wanted.system().isEmpty()) {
-      Map<String, String> system = systemAttributes(queue, delivered);
+      Map<String, String> system = systemAttributes(request, queue, delivered);
       if (!wanted.system().contains("All")) {
         system.keySet().retainAll(wanted.system());
       }
@@ -179,15 +190,39 @@ final class ReceiveOperations {
     return Queue.messageId(sourceId, delivered.deadLetter().get().messageId());
   }
 
-  private static Map<String, String> systemAttributes(Queue queue, Delivered delivered) {
+  /** Returns the time of day at which a message was put. Only SQS stores it with the message. */
+  private long sentMillis(Delivered delivered) {
+    String stored = delivered.stored().message().attributes().get(SendOperations.SENT_TIMESTAMP);
+    if (stored != null && stored.matches("[0-9]{1,18}")) {
+      return Long.parseLong(stored);
+    }
+    long now = System.currentTimeMillis();
+    if (delivered.times().lastLeaseMillis() == MessageTimes.NEVER) {
+      return now;
+    }
+    // Small differences are latency, and must not give each delivery another timestamp.
+    long estimate = now - delivered.times().lastLeaseMillis();
+    return delivered.stored().putMillis()
+        + epochMillis.updateAndGet(
+            known -> Math.abs(known - estimate) > MAX_LATENCY_MILLIS ? estimate : known);
+  }
+
+  private Map<String, String> systemAttributes(Request request, Queue queue, Delivered delivered) {
     Message message = delivered.stored().message();
-    String now = Long.toString(System.currentTimeMillis());
+    MessageTimes times = delivered.times();
+    long putMillis = delivered.stored().putMillis();
+    long toTimeOfDay = sentMillis(delivered) - putMillis;
+    long firstReceive =
+        times.firstLeaseMillis() == MessageTimes.NEVER
+            ? System.currentTimeMillis()
+            : times.firstLeaseMillis() + toTimeOfDay;
     int earlier = delivered.deadLetter().map(letter -> letter.deliveries()).orElse(0);
     Map<String, String> all = new LinkedHashMap<>();
     all.put("SenderId", Queue.ACCOUNT);
-    all.put("SentTimestamp", message.attributes().getOrDefault(SendOperations.SENT_TIMESTAMP, now));
+    all.put(
+        "SentTimestamp", Long.toString(Math.max(putMillis, times.enqueuedMillis()) + toTimeOfDay));
     all.put("ApproximateReceiveCount", Integer.toString(earlier + delivered.receipt().attempt()));
-    all.put("ApproximateFirstReceiveTimestamp", now);
+    all.put("ApproximateFirstReceiveTimestamp", Long.toString(firstReceive));
     message.group().ifPresent(group -> all.put("MessageGroupId", group));
     if (queue.isFifo()) {
       all.put("SequenceNumber", Queue.sequenceNumber(delivered.receipt().messageId()));
@@ -200,15 +235,15 @@ final class ReceiveOperations {
     }
     delivered
         .deadLetter()
-        .ifPresent(letter -> all.put("DeadLetterQueueSourceArn", Queue.arn(letter.topic())));
+        .ifPresent(letter -> all.put("DeadLetterQueueSourceArn", request.arn(letter.topic())));
     return all;
   }
 
   Map<String, Object> delete(Request request) throws SqsException, ApiException {
     Queue queue = queues.findKnown(request);
-    Receipt receipt = queue.receipt(request.parameters().requiredText("ReceiptHandle"));
-    if (!delete(queue, List.of(receipt)).stale().isEmpty()) {
-      requireDeleted(queue, receipt);
+    Queue.Handle handle = queue.read(request.parameters().requiredText("ReceiptHandle"));
+    if (!delete(queue, List.of(handle.receipt())).stale().isEmpty()) {
+      requireDeleted(queue, handle);
     }
     return Map.of();
   }
@@ -216,13 +251,14 @@ final class ReceiveOperations {
   Map<String, Object> deleteBatch(Request request) throws SqsException, ApiException {
     Queue queue = queues.findKnown(request);
     Batch batch = Batch.read(request);
-    Map<String, Receipt> receipts =
-        batch.read(entry -> queue.receipt(entry.requiredText("ReceiptHandle")));
-    if (!receipts.isEmpty()) {
-      List<Receipt> stale = delete(queue, List.copyOf(receipts.values())).stale();
-      for (Map.Entry<String, Receipt> entry : receipts.entrySet()) {
+    Map<String, Queue.Handle> handles =
+        batch.read(entry -> queue.read(entry.requiredText("ReceiptHandle")));
+    if (!handles.isEmpty()) {
+      List<Receipt> stale =
+          delete(queue, handles.values().stream().map(Queue.Handle::receipt).toList()).stale();
+      for (Map.Entry<String, Queue.Handle> entry : handles.entrySet()) {
         try {
-          if (stale.contains(entry.getValue())) {
+          if (stale.contains(entry.getValue().receipt())) {
             requireDeleted(queue, entry.getValue());
           }
           batch.succeed(entry.getKey(), Map.of());
@@ -242,18 +278,22 @@ final class ReceiveOperations {
    * Fails if a message is still there after a delete with a stale receipt. Standard queues do not
    * tell, as at AWS.
    */
-  private void requireDeleted(Queue queue, Receipt receipt) throws SqsException, ApiException {
-    Query find = new Query.FindDelivered(queue.name(), receipt.messageId());
-    if (queue.isFifo() && replica.query(find, Result.Counted.class).messages() > 0) {
+  private void requireDeleted(Queue queue, Queue.Handle handle) throws SqsException, ApiException {
+    if (queue.isFifo() && exists(queue, handle)) {
       throw SqsException.invalid(
-          "ReceiptHandle", queue.handle(receipt), "The receipt handle has expired.");
+          "ReceiptHandle", queue.write(handle), "The receipt handle has expired.");
     }
+  }
+
+  private boolean exists(Queue queue, Queue.Handle handle) throws ApiException {
+    Query find = new Query.FindDelivered(queue.name(), handle.receipt().messageId());
+    return replica.query(find, Result.Counted.class).messages() > 0;
   }
 
   Map<String, Object> changeVisibility(Request request) throws SqsException, ApiException {
     Queue queue = queues.findKnown(request);
     Change change = Change.read(queue, request.parameters());
-    extend(queue, change);
+    extend(request.id(), queue, change);
     return Map.of();
   }
 
@@ -263,7 +303,7 @@ final class ReceiveOperations {
     for (Map.Entry<String, Change> entry :
         batch.read(each -> Change.read(queue, each)).entrySet()) {
       try {
-        extend(queue, entry.getValue());
+        extend(request.id(), queue, entry.getValue());
         batch.succeed(entry.getKey(), Map.of());
       } catch (SqsException e) {
         batch.fail(entry.getKey(), e);
@@ -272,26 +312,48 @@ final class ReceiveOperations {
     return batch.result();
   }
 
-  private record Change(Receipt receipt, long leaseMillis) {
+  private record Change(Queue.Handle handle, long leaseMillis) {
 
     static Change read(Queue queue, Parameters parameters) throws SqsException {
       return new Change(
-          queue.receipt(parameters.requiredText("ReceiptHandle")),
+          queue.read(parameters.requiredText("ReceiptHandle")),
           parameters.requiredNumber("VisibilityTimeout", 0, MAX_VISIBILITY_SECONDS) * 1000L);
     }
   }
 
-  private void extend(Queue queue, Change change) throws SqsException, ApiException {
+  private void extend(String requestId, Queue queue, Change change)
+      throws SqsException, ApiException {
+    requireWithinLimit(change);
+    Command.Extend extend =
+        new Command.Extend(queue.name(), List.of(change.handle().receipt()), change.leaseMillis());
+    // A message that is made visible goes on at once, so a retry would find its handle stale.
     ReceiptsChecked checked =
-        replica.execute(
-            new Command.Extend(queue.name(), List.of(change.receipt()), change.leaseMillis()),
-            ReceiptsChecked.class);
+        change.leaseMillis() == 0
+            ? queues.once(requestId, extend, ReceiptsChecked.class)
+            : replica.execute(extend, ReceiptsChecked.class);
     if (!checked.stale().isEmpty()) {
-      // Also for a message that is gone: an earlier attempt may have made it a dead letter, and
-      // clients expect this error, not one that blames their request.
-      throw new SqsException(
-          SqsError.NOT_IN_FLIGHT,
-          "The message was deleted, or its visibility timeout has expired.");
+      throw exists(queue, change.handle())
+          ? new SqsException(
+              SqsError.NOT_IN_FLIGHT, "The visibility timeout of the message has expired.")
+          : SqsException.invalid(
+              "ReceiptHandle",
+              queue.write(change.handle()),
+              "Message does not exist or is not available for visibility timeout change.");
+    }
+  }
+
+  /** Twelve hours count from the receive, not from the change. */
+  private void requireWithinLimit(Change change) throws SqsException, ApiException {
+    long receivedMillis = change.handle().receivedMillis();
+    if (receivedMillis == MessageTimes.NEVER || change.leaseMillis() == 0) {
+      return;
+    }
+    long nowMillis = replica.queryLocally(new Query.ShowTime(), Result.Counted.class).messages();
+    if ((nowMillis - receivedMillis + change.leaseMillis()) / 1000 > MAX_VISIBILITY_SECONDS) {
+      throw SqsException.invalid(
+          "VisibilityTimeout",
+          change.leaseMillis() / 1000,
+          "Total VisibilityTimeout for the message is beyond the limit [43200 seconds]");
     }
   }
 }

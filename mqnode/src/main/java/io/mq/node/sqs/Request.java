@@ -2,15 +2,56 @@ package io.mq.node.sqs;
 
 import io.mq.node.http.HttpRequest;
 import io.mq.node.http.HttpResponse;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A request for an operation.
  *
  * @param id the same for all attempts of a client at one request
+ * @param waitedMillis what earlier leaders have used of the wait of a receive
  */
-record Request(HttpRequest http, Protocol protocol, Protocol.Call call, String id) {
+record Request(
+    HttpRequest http, Protocol protocol, Protocol.Call call, String id, long waitedMillis) {
+
+  /** All attempts of an SDK at one request have the same value. */
+  static final String INVOCATION = "amz-sdk-invocation-id";
+
+  /** The name of that header in some SDKs. */
+  private static final String OTHER_INVOCATION = "aws-sdk-invocation-id";
+
+  private static final int MAX_NAME_LENGTH = 249;
+  private static final Pattern REGION =
+      Pattern.compile("Credential=[^/]*/[0-9]{8}/([a-z0-9-]{1,32})/");
+
+  /** Returns the id that the client gave a request, or a new one. */
+  static String idOf(HttpRequest http) {
+    for (String header : List.of(INVOCATION, OTHER_INVOCATION)) {
+      String id = http.header(header);
+      if (id != null && !id.isEmpty()) {
+        return id;
+      }
+    }
+    return UUID.randomUUID().toString();
+  }
+
+  boolean isReceive() {
+    return call.operation().equals(Operations.RECEIVE);
+  }
+
+  /** Returns the ARN of a queue, in the region for which the client signed the request. */
+  String arn(String queue) {
+    Matcher signed = REGION.matcher(Objects.requireNonNullElse(http.header("Authorization"), ""));
+    String region = signed.find() ? signed.group(1) : "us-east-1";
+    String partition =
+        region.startsWith("cn-") ? "aws-cn" : region.startsWith("us-gov-") ? "aws-us-gov" : "aws";
+    return String.join(":", "arn", partition, "sqs", region, Queue.ACCOUNT, queue);
+  }
 
   Parameters parameters() {
     return call.parameters();
@@ -19,7 +60,16 @@ record Request(HttpRequest http, Protocol protocol, Protocol.Call call, String i
   /** Returns a smaller copy that is enough to respond. */
   Request withoutParameters() {
     return new Request(
-        http, protocol, new Protocol.Call(call.operation(), new Parameters(Map.of())), id);
+        http,
+        protocol,
+        new Protocol.Call(call.operation(), new Parameters(Map.of())),
+        id,
+        waitedMillis);
+  }
+
+  /** Returns the same request when it has waited longer. */
+  Request after(long millis) {
+    return new Request(http, protocol, call, id, waitedMillis + millis);
   }
 
   /** Returns a successful response. */
@@ -40,6 +90,11 @@ record Request(HttpRequest http, Protocol protocol, Protocol.Call call, String i
             .text("QueueUrl")
             .or(() -> path.length() > 1 ? Optional.of(path) : Optional.empty())
             .orElseThrow(() -> Parameters.missing("QueueUrl"));
-    return url.substring(url.lastIndexOf('/') + 1);
+    int end = url.endsWith("/") ? url.length() - 1 : url.length();
+    String name = url.substring(url.lastIndexOf('/', end - 1) + 1, end);
+    if (name.length() > MAX_NAME_LENGTH) {
+      throw Queues.unknown();
+    }
+    return name;
   }
 }

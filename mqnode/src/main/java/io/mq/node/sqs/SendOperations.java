@@ -123,6 +123,14 @@ final class SendOperations {
     Optional<String> group = requireId("MessageGroupId", parameters.given("MessageGroupId"));
     MessageAttributes attributes = MessageAttributes.read(parameters, "MessageAttributes");
     MessageAttributes system = MessageAttributes.read(parameters, "MessageSystemAttributes");
+    for (Map.Entry<String, MessageAttributes.Attribute> each : system.all().entrySet()) {
+      if (!each.getKey().equals("AWSTraceHeader") || !each.getValue().type().equals("String")) {
+        throw SqsException.invalid(
+            "MessageSystemAttributes",
+            each.getKey(),
+            "Only AWSTraceHeader of the type String is supported.");
+      }
+    }
     SortedMap<String, String> texts = attributes.texts();
     texts.put(SENT_TIMESTAMP, Long.toString(System.currentTimeMillis()));
     Optional.ofNullable(system.all().get("AWSTraceHeader"))
@@ -177,6 +185,14 @@ final class SendOperations {
     if (!queue.isFifo()) {
       return;
     }
+    if (queue.cannotBeFifo()) {
+      throw new SqsException(
+          SqsError.UNSUPPORTED,
+          "The topic "
+              + queue.name()
+              + " is not ordered, and becomes a FIFO queue only while it is empty. Receive its"
+              + " messages or purge it first.");
+    }
     if (message.text("MessageGroupId").isEmpty()) {
       throw new SqsException(lacksGroup, Parameters.missing("MessageGroupId").getMessage());
     }
@@ -203,8 +219,7 @@ final class SendOperations {
         : requireId("MessageDeduplicationId", id);
   }
 
-  private static Optional<String> requireId(String parameter, Optional<String> id)
-      throws SqsException {
+  static Optional<String> requireId(String parameter, Optional<String> id) throws SqsException {
     if (id.isPresent() && !id.get().matches("[\\x21-\\x7E]{1,128}")) {
       throw SqsException.invalid(
           parameter,

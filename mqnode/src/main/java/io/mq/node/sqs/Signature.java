@@ -11,6 +11,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -121,8 +122,12 @@ record Signature(String accessKey, String secretKey) {
       return "";
     }
     List<String> pairs = new ArrayList<>(Arrays.asList(query.split("&")));
+    pairs.removeIf(String::isEmpty);
     pairs.replaceAll(pair -> pair.contains("=") ? pair : pair + "=");
-    pairs.sort(null);
+    // By name first: as whole texts, Tag.10=x would come before Tag.1=x.
+    pairs.sort(
+        Comparator.comparing((String pair) -> pair.substring(0, pair.indexOf('=')))
+            .thenComparing(Comparator.naturalOrder()));
     return String.join("&", pairs);
   }
 

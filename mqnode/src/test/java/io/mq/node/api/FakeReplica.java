@@ -265,6 +265,7 @@ public final class FakeReplica implements ReplicaPort {
       case Command.OpenSession ignored -> new Result.SessionOpened(42);
       case Command.CloseSession ignored -> new Result.SessionClosed();
       case Command.InSession wrapped -> apply(wrapped.command());
+      case Command.Once once -> apply(once.command());
       case Command.RetriablePut retriable -> apply(retriable.put());
     };
   }
@@ -304,6 +305,7 @@ public final class FakeReplica implements ReplicaPort {
           topics.containsKey(show.topic())
               ? info(show.topic())
               : new Result.Refused(Refusal.TOPIC_UNKNOWN);
+      case Query.ShowTime _ -> new Result.Counted(0);
       case Query.FindDelivered ignored -> new Result.Counted(0);
       case Query.Peek peek -> {
         ArrayDeque<Message> queue = topics.get(peek.topic());

@@ -347,9 +347,6 @@ final class RrmqApiTest {
     "GET,/admin/faults",
     "GET,/",
     "GET,/nothing",
-    "POST,/topic",
-    "DELETE,/message/a",
-    "HEAD,/message/a",
     "GET,/message/a/b",
     "GET,/message/"
   })
@@ -358,6 +355,16 @@ final class RrmqApiTest {
 
     assertEquals(404, response.statusCode());
     assertEquals("NOT_FOUND", errorOf(response));
+    assertEquals(List.of(), node.replica.commands);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"POST,/topic", "DELETE,/message/a", "HEAD,/message/a"})
+  void other_methods_are_not_allowed(String method, String path) throws Exception {
+    HttpResponse<String> response = call(method, path, null);
+
+    assertEquals(405, response.statusCode());
+    assertEquals("METHOD_NOT_ALLOWED", errorOf(response));
     assertEquals(List.of(), node.replica.commands);
   }
 

@@ -397,7 +397,7 @@ final class V1ApiTest {
   @Test
   void unknown_content_types_are_rejected() throws Exception {
     assertEquals(
-        400, node.http.call("POST", MESSAGES, "x", "Content-Type", "image/png").statusCode());
+        415, node.http.call("POST", MESSAGES, "x", "Content-Type", "image/png").statusCode());
   }
 
   @Test

@@ -96,6 +96,7 @@ final class NodeMutants {
       case Command.RemoveExpired removal -> removal;
       case Command.ChangeFormat newer -> newer;
       case Command.RetriablePut put -> put;
+      case Command.Once once -> once;
     };
   }
 
@@ -104,6 +105,7 @@ final class NodeMutants {
       case InSession wrapped -> wrapped.command();
       case TopicCommand plain -> plain;
       case Command.RetriablePut retriable -> retriable.put();
+      case Command.Once once -> once.command();
       case Command.OpenSession _,
           Command.CloseSession _,
           Command.RemoveExpired _,

@@ -7,6 +7,7 @@ import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.CommandCodec;
 import io.mq.node.queue.command.Result;
+import io.mq.shared.wire.Formats;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +77,8 @@ class QueuePropertiesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13})
-  void the_same_commands_in_byte_form_give_the_same_state_and_answers(long seed) {
+  void the_same_commands_in_byte_form_give_the_same_state_and_answers(long seed)
+      throws QueueState.DamagedException {
     SplittableRandom random = new SplittableRandom(seed);
     RandomCommands commands = new RandomCommands(random.split());
     QueueState one = new QueueState();
@@ -92,6 +94,11 @@ class QueuePropertiesTest {
 
       assertEquals(result, bodies.in(other.apply(copy, index, now)));
       assertEquals(one.stateHash(), other.stateHash());
+      if (index % 100 == 0) {
+        other =
+            QueueState.restore(
+                new Pieces(ReferenceQueuesTest.written(other.freeze())), Formats.NEWEST);
+      }
       commands.saw(result);
     }
   }

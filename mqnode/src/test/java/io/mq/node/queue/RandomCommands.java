@@ -33,7 +33,19 @@ final class RandomCommands {
           settings(0, 0, 3, new Limits(0, 60, true), true, Deduplication.OFF),
           settings(0, 300, 2, new Limits(9, 0, true), true, Deduplication.BY_CONTENT));
 
+  /** From format 9 on, a change of its delay applies to the messages that wait. */
+  private static final TopicSettings DELAYED_GROUPS =
+      settings(150, 0, 3, Limits.NONE, true, Deduplication.OFF);
+
+  /** Need format 9, and {@link ReferenceQueues} does not know them. */
+  private static final List<TopicSettings> LIKE_AWS =
+      List.of(
+          SETTINGS.get(3).with("deadLettersKeepAge", true),
+          SETTINGS.get(3).with("faithfulSeed", 7),
+          SETTINGS.get(6).with("deadLettersKeepAge", true));
+
   private final RandomGenerator random;
+  private boolean isForReference;
   private final List<Receipt> receipts = new ArrayList<>();
   private final List<Long> sessions = new ArrayList<>(List.of(77L));
   private int values;
@@ -41,6 +53,17 @@ final class RandomCommands {
 
   RandomCommands(RandomGenerator random) {
     this.random = random;
+  }
+
+  /** Returns a source of only those commands that {@link ReferenceQueues} implements. */
+  static RandomCommands forReference(RandomGenerator random) {
+    RandomCommands commands = new RandomCommands(random);
+    commands.isForReference = true;
+    return commands;
+  }
+
+  private boolean drawsLikeAws() {
+    return !isForReference && format >= Formats.MESSAGE_TIMES && random.nextBoolean();
   }
 
   private static TopicSettings settings(
@@ -61,6 +84,8 @@ final class RandomCommands {
         deliveries == 2,
         Optional.of("t" + (deliveries - 1)),
         false,
+        false,
+        0,
         new TreeMap<>(Map.of("made", "for tests")));
   }
 
@@ -82,8 +107,18 @@ final class RandomCommands {
       case 0 -> new Command.OpenSession(200 + random.nextInt(2000));
       case 1 -> new Command.CloseSession(anySession());
       case 2, 3, 4, 5 -> inSession();
-      default -> topicCommand();
+      default -> perhapsOnce(topicCommand());
     };
+  }
+
+  private Command perhapsOnce(TopicCommand command) {
+    boolean canBeOnce =
+        command instanceof Command.DeleteTopic
+            || command instanceof Command.Purge
+            || command instanceof Command.Extend;
+    return canBeOnce && drawsLikeAws()
+        ? new Command.Once("r" + random.nextInt(20), command)
+        : command;
   }
 
   private Command inSession() {
@@ -128,7 +163,8 @@ final class RandomCommands {
           new Command.Redrive(
               topic,
               random.nextBoolean() ? Optional.empty() : Optional.of(topic()),
-              1 + random.nextInt(3));
+              1 + random.nextInt(3),
+              drawsLikeAws());
       case 4, 5, 6, 7, 8 -> new Command.Put(topic, messages());
       case 9, 10, 11 -> new Command.Get(topic, 1 + random.nextInt(3));
       case 12, 13, 14, 15 ->
@@ -150,7 +186,11 @@ final class RandomCommands {
 
   /** Returns one of few settings, so that commands often expect the right ones. */
   private TopicSettings settings() {
-    return SETTINGS.get(random.nextInt(SETTINGS.size()));
+    if (format >= Formats.MESSAGE_TIMES && random.nextInt(6) == 0) {
+      return DELAYED_GROUPS;
+    }
+    List<TopicSettings> choices = drawsLikeAws() ? LIKE_AWS : SETTINGS;
+    return choices.get(random.nextInt(choices.size()));
   }
 
   private List<Message> messages() {

@@ -1,5 +1,7 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.ReferenceTopic.Entry;
+import io.mq.node.queue.ReferenceTopic.Recent;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.TopicCommand;
 import io.mq.node.queue.command.DeadLetter;
@@ -27,116 +29,13 @@ final class ReferenceQueues {
 
   private static final long MAX_DELIVERED = 1 << 20;
 
-  private static final class Entry {
-    private final long id;
-    private final StoredMessage stored;
-    private final Optional<String> group;
-    private final long sinceMillis;
-    private final Optional<DeadLetter> deadLetter;
-    private int attempts;
-    private long requestKey;
-    private Optional<Long> leasedUntil = Optional.empty();
-    private Optional<Long> delayedUntil = Optional.empty();
-
-    Entry(
-        long id,
-        StoredMessage stored,
-        Optional<String> group,
-        long sinceMillis,
-        Optional<DeadLetter> deadLetter) {
-      this.id = id;
-      this.stored = stored;
-      this.group = group;
-      this.sinceMillis = sinceMillis;
-      this.deadLetter = deadLetter;
-    }
-
-    boolean isReadyAt(long timeMillis) {
-      return leasedUntil.filter(until -> until > timeMillis).isEmpty()
-          && delayedUntil.filter(until -> until > timeMillis).isEmpty();
-    }
-
-    int size() {
-      return stored.message().size();
-    }
-
-    Delivered delivered(int attempt) {
-      return new Delivered(new Receipt(id, attempt), stored, deadLetter);
-    }
-  }
-
-  private record Recent(String key, long id, long untilMillis) {}
-
-  private static final class Topic {
-    private final String name;
-    private TopicSettings settings;
-    private long lifetimeSetMillis;
-    private final List<Entry> entries = new ArrayList<>();
-    private final List<Recent> recent = new ArrayList<>();
-    private long nextId = 1;
-
-    Topic(String name, TopicSettings settings) {
-      this.name = name;
-      this.settings = settings;
-    }
-
-    boolean isExpiredAt(Entry entry, long timeMillis) {
-      long since = Math.max(entry.sinceMillis, lifetimeSetMillis);
-      long lifetime = settings.timeToLiveMillis();
-      return lifetime > 0 && since + lifetime <= timeMillis;
-    }
-
-    boolean isHeldBack(Entry entry) {
-      return settings.ordered()
-          && entries.stream()
-              .anyMatch(one -> one.leasedUntil.isPresent() && one.group.equals(entry.group));
-    }
-
-    /** Messages that can be delivered now, after {@link #pass}. */
-    List<Entry> deliverable() {
-      return entries.stream()
-          .filter(entry -> entry.leasedUntil.isEmpty() && entry.delayedUntil.isEmpty())
-          .filter(entry -> !isHeldBack(entry))
-          .toList();
-    }
-
-    void pass(long timeMillis) {
-      for (Entry entry : entries) {
-        entry.leasedUntil = entry.leasedUntil.filter(until -> until > timeMillis);
-        entry.delayedUntil = entry.delayedUntil.filter(until -> until > timeMillis);
-      }
-      entries.removeAll(
-          deliverable().stream().filter(entry -> isExpiredAt(entry, timeMillis)).toList());
-      recent.removeIf(one -> one.untilMillis() <= timeMillis);
-    }
-
-    long bytes() {
-      return entries.stream().mapToLong(Entry::size).sum();
-    }
-
-    boolean isOverLimit(long count, long bytes) {
-      TopicSettings.Limits limits = settings.limits();
-      return (limits.messages() > 0 && count > limits.messages())
-          || (limits.bytes() > 0 && bytes > limits.bytes());
-    }
-
-    void dropOldest() {
-      List<Entry> oldest =
-          new ArrayList<>(entries.stream().filter(one -> one.leasedUntil.isEmpty()).toList());
-      while (settings.limits().dropsOldest()
-          && isOverLimit(entries.size(), bytes())
-          && !oldest.isEmpty()) {
-        entries.remove(oldest.removeFirst());
-      }
-    }
-  }
-
   private static final class Session {
     private final long id;
     private final long idleMillis;
     private long expiresMillis;
     private long confirmed = -16;
     private final Map<Long, Result> answers = new TreeMap<>();
+    private final Map<Long, Object> requests = new TreeMap<>();
 
     Session(long id, long idleMillis) {
       this.id = id;
@@ -157,8 +56,9 @@ final class ReferenceQueues {
     }
   }
 
-  private final List<Topic> topics = new ArrayList<>();
+  private final List<ReferenceTopic> topics = new ArrayList<>();
   private final List<Session> sessions = new ArrayList<>();
+  private final Map<String, Long> nextIdsOfDeleted = new TreeMap<>();
   private long now;
   private int format;
 
@@ -189,7 +89,8 @@ final class ReferenceQueues {
         format = Math.max(format, newer);
         yield new Result.TopicChanged();
       }
-      case Command.RetriablePut _ -> throw new IllegalStateException("not compared");
+      case Command.RetriablePut _, Command.Once _ ->
+          throw new IllegalStateException("not compared");
       case TopicCommand topicCommand -> applyToTopic(topicCommand);
     };
   }
@@ -201,6 +102,7 @@ final class ReferenceQueues {
           new Result.Topics(topics.stream().map(t -> (Result.TopicInfo) info(t)).toList());
       case Query.ShowTopic(String name) ->
           find(name).map(this::info).orElse(refused(Refusal.TOPIC_UNKNOWN));
+      case Query.ShowTime _ -> new Result.Counted(now);
       case Query.FindDelivered _ -> throw new IllegalStateException("not compared");
       case Query.Peek(String name, int max) ->
           find(name)
@@ -228,7 +130,13 @@ final class ReferenceQueues {
     session.confirmed = Math.max(session.confirmed, Math.max(in.confirmed(), in.sequence() - 16));
     session.answers.keySet().removeIf(old -> old <= session.confirmed);
     if (session.answers.containsKey(in.sequence())) {
-      return session.answers.get(in.sequence());
+      Object request = session.requests.get(in.sequence());
+      boolean asksForNothing =
+          in.command() instanceof Command.ChangeSettings change
+              && change.expected().equals(change.settings());
+      return request == null || asksForNothing || request.equals(request(in.command()))
+          ? session.answers.get(in.sequence())
+          : refused(Refusal.SEQUENCE_REUSED);
     }
     if (in.sequence() <= session.confirmed) {
       return refused(Refusal.SEQUENCE_TOO_OLD);
@@ -248,28 +156,45 @@ final class ReferenceQueues {
     }
     if (!in.waits() || !result.equals(refused(Refusal.QUEUE_EMPTY))) {
       session.answers.put(in.sequence(), result);
+      if (format >= Formats.MESSAGE_TIMES) {
+        session.requests.put(in.sequence(), request(in.command()));
+      }
     }
     return result;
   }
 
+  /** Returns what the attempts at one request have in common. */
+  private static Object request(TopicCommand command) {
+    return switch (command) {
+      case Command.Get _, Command.Lease _ -> List.of(command.getClass(), command.topic());
+      case Command.ChangeSettings change -> List.of(change.topic(), change.settings());
+      case Command.Redrive redrive -> List.of(redrive.topic(), redrive.target());
+      default -> command;
+    };
+  }
+
   private Result applyToTopic(TopicCommand command) {
-    Optional<Topic> found = find(command.topic());
+    Optional<ReferenceTopic> found = find(command.topic());
     if (command instanceof Command.CreateTopic(String name, TopicSettings settings)) {
       if (found.isPresent()) {
         return refused(Refusal.TOPIC_EXISTS);
       }
-      topics.add(new Topic(name, settings));
+      topics.add(new ReferenceTopic(name, settings));
+      topics.getLast().nextId = nextIdsOfDeleted.getOrDefault(name, 1L);
       return new Result.TopicChanged();
     }
     found.ifPresent(topic -> topic.pass(now));
     return found.map(topic -> applyTo(topic, command)).orElse(refused(Refusal.TOPIC_UNKNOWN));
   }
 
-  private Result applyTo(Topic topic, TopicCommand command) {
+  private Result applyTo(ReferenceTopic topic, TopicCommand command) {
     return switch (command) {
       case Command.CreateTopic ignored -> throw new AssertionError("handled by the caller");
       case Command.DeleteTopic ignored -> {
         topics.remove(topic);
+        if (format >= Formats.MESSAGE_TIMES) {
+          nextIdsOfDeleted.put(topic.name, topic.nextId);
+        }
         yield new Result.TopicChanged();
       }
       case Command.ChangeSettings change -> change(topic, change.expected(), change.settings());
@@ -292,7 +217,7 @@ final class ReferenceQueues {
         }
         yield new Result.Counted(count);
       }
-      case Command.Redrive(String ignored, Optional<String> target, int max) -> {
+      case Command.Redrive(String ignored, Optional<String> target, int max, _) -> {
         long moved = 0;
         for (Entry entry : groupByGroup(topic)) {
           boolean moves =
@@ -310,7 +235,7 @@ final class ReferenceQueues {
     };
   }
 
-  private Result lease(Topic topic, Command.Lease lease) {
+  private Result lease(ReferenceTopic topic, Command.Lease lease) {
     long millis = lease.leaseMillis() == 0 ? topic.settings.leaseMillis() : lease.leaseMillis();
     List<Entry> leased =
         topic.entries.stream()
@@ -319,7 +244,7 @@ final class ReferenceQueues {
             .limit(lease.max())
             .toList();
     if (leased.isEmpty()) {
-      leased = take(topic, lease.max(), format >= Formats.LIKE_SQS);
+      leased = take(topic, lease.max(), format >= Formats.LIKE_SQS && topic.settings.ordered());
       leased.forEach(entry -> entry.attempts++);
       topic.entries.addAll(leased);
       topic.entries.sort(Comparator.comparingLong(entry -> entry.id));
@@ -331,7 +256,7 @@ final class ReferenceQueues {
     return messagesOrEmpty(leased.stream().map(entry -> entry.delivered(entry.attempts)).toList());
   }
 
-  private Result extend(Topic topic, List<Receipt> receipts, long leaseMillis) {
+  private Result extend(ReferenceTopic topic, List<Receipt> receipts, long leaseMillis) {
     return check(
         topic,
         receipts,
@@ -342,7 +267,7 @@ final class ReferenceQueues {
         });
   }
 
-  private Result change(Topic topic, TopicSettings expected, TopicSettings settings) {
+  private Result change(ReferenceTopic topic, TopicSettings expected, TopicSettings settings) {
     if (!topic.settings.equals(expected)) {
       return refused(Refusal.SETTINGS_CHANGED);
     }
@@ -355,12 +280,17 @@ final class ReferenceQueues {
     if (settings.deduplication() == Deduplication.OFF) {
       topic.recent.clear();
     }
+    for (Entry entry : topic.entries) {
+      if (entry.followsDelayOfTopic && entry.delayedUntil.isPresent()) {
+        entry.delayedUntil = Optional.of(entry.sinceMillis + settings.delayMillis());
+      }
+    }
     topic.settings = settings;
     return new Result.TopicChanged();
   }
 
-  private Result put(Topic topic, List<Message> messages) {
-    List<Topic> copies =
+  private Result put(ReferenceTopic topic, List<Message> messages) {
+    List<ReferenceTopic> copies =
         topics.stream()
             .filter(one -> one != topic && one.settings.source().equals(Optional.of(topic.name)))
             .toList();
@@ -381,7 +311,10 @@ final class ReferenceQueues {
 
   /** What a put would add to a topic. */
   private record Accepted(
-      Topic topic, List<Entry> added, List<Recent> recent, TreeMap<Integer, Long> duplicates) {
+      ReferenceTopic topic,
+      List<Entry> added,
+      List<Recent> recent,
+      TreeMap<Integer, Long> duplicates) {
 
     boolean isTooMuch() {
       long bytes = topic.bytes() + added.stream().mapToLong(Entry::size).sum();
@@ -401,7 +334,8 @@ final class ReferenceQueues {
     }
   }
 
-  private Accepted accept(Topic topic, List<Message> messages, Collection<Integer> skipped) {
+  private Accepted accept(
+      ReferenceTopic topic, List<Message> messages, Collection<Integer> skipped) {
     TreeMap<Integer, Long> duplicates = new TreeMap<>();
     List<Entry> added = new ArrayList<>();
     List<Recent> recent = new ArrayList<>(topic.recent);
@@ -423,6 +357,10 @@ final class ReferenceQueues {
       Entry entry = new Entry(id, new StoredMessage(message, now), group, now, Optional.empty());
       long delayMillis = message.delayMillis().orElse(topic.settings.delayMillis());
       entry.delayedUntil = Optional.of(now + delayMillis).filter(until -> until > now);
+      entry.followsDelayOfTopic =
+          format >= Formats.MESSAGE_TIMES
+              && topic.settings.ordered()
+              && message.delayMillis().isEmpty();
       added.add(entry);
     }
     return new Accepted(topic, added, recent, duplicates);
@@ -438,12 +376,12 @@ final class ReferenceQueues {
     };
   }
 
-  private static boolean acceptsExpired(Topic topic) {
+  private static boolean acceptsExpired(ReferenceTopic topic) {
     return topic.settings.acceptsExpired() && !topic.settings.ordered();
   }
 
   /** Removes the next messages, and moves those that were delivered too often. */
-  private List<Entry> take(Topic topic, int max, boolean byGroup) {
+  private List<Entry> take(ReferenceTopic topic, int max, boolean byGroup) {
     List<Entry> taken = new ArrayList<>();
     long bytes = 0;
     while (!topic.deliverable().isEmpty()) {
@@ -475,15 +413,16 @@ final class ReferenceQueues {
   }
 
   /** Returns the oldest message, or the next one of the group that was taken from last. */
-  private static Entry next(Topic topic, List<Entry> taken) {
+  private static Entry next(ReferenceTopic topic, List<Entry> taken) {
     return topic.deliverable().stream()
         .filter(entry -> !taken.isEmpty() && entry.group.equals(taken.getLast().group))
         .findFirst()
         .orElse(topic.deliverable().getFirst());
   }
 
-  private boolean move(Topic from, Entry entry, String target, Optional<DeadLetter> deadLetter) {
-    Optional<Topic> to = find(target).filter(topic -> topic != from);
+  private boolean move(
+      ReferenceTopic from, Entry entry, String target, Optional<DeadLetter> deadLetter) {
+    Optional<ReferenceTopic> to = find(target).filter(topic -> topic != from);
     to.ifPresent(
         topic -> {
           topic.pass(now);
@@ -495,7 +434,7 @@ final class ReferenceQueues {
     return to.isPresent();
   }
 
-  private static List<Entry> groupByGroup(Topic topic) {
+  private static List<Entry> groupByGroup(ReferenceTopic topic) {
     if (!topic.settings.ordered()) {
       return topic.deliverable();
     }
@@ -511,7 +450,7 @@ final class ReferenceQueues {
   }
 
   private static Result check(
-      Topic topic, List<Receipt> receipts, boolean acceptsExpired, Action action) {
+      ReferenceTopic topic, List<Receipt> receipts, boolean acceptsExpired, Action action) {
     List<Receipt> honoured = new ArrayList<>();
     List<Receipt> stale = new ArrayList<>();
     for (Receipt receipt : receipts) {
@@ -527,7 +466,7 @@ final class ReferenceQueues {
     return new Result.ReceiptsChecked(honoured, stale);
   }
 
-  private Result info(Topic topic) {
+  private Result info(ReferenceTopic topic) {
     long ready = topic.entries.stream().filter(entry -> entry.isReadyAt(now)).count();
     long delayed =
         topic.entries.stream()
@@ -543,7 +482,7 @@ final class ReferenceQueues {
         topic.settings);
   }
 
-  private Optional<Topic> find(String name) {
+  private Optional<ReferenceTopic> find(String name) {
     return topics.stream().filter(topic -> topic.name.equals(name)).findFirst();
   }
 

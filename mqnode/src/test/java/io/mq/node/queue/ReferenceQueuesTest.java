@@ -28,7 +28,7 @@ class ReferenceQueuesTest {
   @ValueSource(longs = {21, 22, 23, 24, 25, 26})
   void every_answer_matches_the_reference_across_snapshots(long seed) throws DamagedException {
     SplittableRandom random = new SplittableRandom(seed);
-    RandomCommands commands = new RandomCommands(random.split());
+    RandomCommands commands = RandomCommands.forReference(random.split());
     ReferenceQueues reference = new ReferenceQueues();
     QueueState state = new QueueState();
     List<Step> sinceFreeze = new ArrayList<>();

@@ -393,6 +393,8 @@ class TopicSettingsTest {
             true,
             Optional.of("source"),
             true,
+            true,
+            7,
             new TreeMap<>(Map.of("a", "b")));
 
     assertEquals(all, TopicSettings.ofTexts(all.toTexts()));

@@ -257,6 +257,7 @@ final class QueueMutants {
         case Command.RemoveExpired removal -> removal;
         case Command.ChangeFormat newer -> newer;
         case Command.RetriablePut put -> put;
+        case Command.Once once -> once;
       };
     }
 
@@ -340,6 +341,7 @@ final class QueueMutants {
         case Command.RemoveExpired removal -> removal;
         case Command.ChangeFormat newer -> newer;
         case Command.RetriablePut put -> put;
+        case Command.Once once -> once;
       };
     }
 

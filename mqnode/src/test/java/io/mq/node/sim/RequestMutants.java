@@ -100,6 +100,7 @@ final class RequestMutants {
           case Command.RemoveExpired removal -> removal;
           case Command.ChangeFormat newer -> newer;
           case Command.RetriablePut put -> put;
+          case Command.Once once -> once;
         };
   }
 

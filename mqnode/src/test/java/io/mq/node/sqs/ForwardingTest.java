@@ -2,7 +2,6 @@ package io.mq.node.sqs;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.ClientApi;
 import io.mq.node.api.FakeReplica;
@@ -17,7 +16,6 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import org.eclipse.jetty.http.HttpTester;
 import org.junit.jupiter.api.AfterEach;
@@ -29,22 +27,19 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ForwardingTest {
 
-  private static final int SHARED_PORT = 9;
-  private static final String SHARED_HOST = "127.0.0.1:" + SHARED_PORT;
-
   private final List<AutoCloseable> open = new ArrayList<>();
   private ServerSocket leader;
+  private SqsApi sqs;
   private ClientApi follower;
   private Socket firstConsumer;
-  private Socket firstAtLeader;
+  private Forwarded firstAtLeader;
 
   @BeforeEach
   void start() throws IOException {
     leader = closeLater(new ServerSocket(0, 0, InetAddress.getLoopbackAddress()));
     FakeReplica replica = new FakeReplica();
     replica.failWith(ErrorCode.NOT_LEADER, new NodeId(2));
-    SqsApi sqs =
-        closeLater(new SqsApi(10_000, 1, OptionalInt.of(SHARED_PORT), Optional.empty(), true));
+    sqs = closeLater(new SqsApi(600_000, 1, Optional.empty(), true));
     follower =
         closeLater(
             new ClientApi(
@@ -56,8 +51,8 @@ final class ForwardingTest {
                 _ -> Optional.of(leaderUrl()),
                 sqs::routes,
                 _ -> {}));
-    firstConsumer = call("ReceiveMessage", "localhost");
-    firstAtLeader = awaitAtLeader("ReceiveMessage");
+    firstConsumer = call("ReceiveMessage");
+    firstAtLeader = awaitAtLeader();
   }
 
   @AfterEach
@@ -68,61 +63,80 @@ final class ForwardingTest {
   }
 
   @Test
-  void given_a_receive_at_the_shared_port_then_it_gets_no_messages_and_must_reconnect()
+  void a_request_arrives_with_its_own_host_and_gets_the_answer_on_the_same_connection()
       throws IOException {
-    HttpTester.Response response = responseOf(call("ReceiveMessage", SHARED_HOST));
+    assertEquals("localhost", firstAtLeader.request().get("Host"));
+    assertEquals("{\"QueueUrl\":\"orders\"}", firstAtLeader.request().getContent());
 
-    assertEquals(200, response.getStatus());
+    answer(firstAtLeader);
+
+    HttpTester.Response response = responseOf(firstConsumer);
     assertEquals("{}", response.getContent());
-    assertEquals("close", response.get("Connection"));
+    assertEquals(null, response.get("Connection"));
   }
 
   @Test
-  void given_a_receive_at_the_followers_own_port_then_the_error_names_the_leader()
+  void when_the_consumer_leaves_then_the_leader_sees_that() throws IOException {
+    firstConsumer.close();
+
+    assertEquals(-1, firstAtLeader.socket().getInputStream().read());
+  }
+
+  @Test
+  void when_the_leader_changes_then_the_request_is_cancelled_and_repeated_with_its_id()
       throws IOException {
-    HttpTester.Response response = responseOf(call("ReceiveMessage", "localhost"));
+    sqs.onLeaderChange(false);
 
-    assertEquals(503, response.getStatus());
-    assertTrue(response.getContent().contains(leaderUrl()), response.getContent());
-  }
-
-  @Test
-  void given_another_operation_then_it_is_forwarded() throws IOException {
-    call("PurgeQueue", SHARED_HOST);
-
-    awaitAtLeader("PurgeQueue");
-  }
-
-  @Test
-  void when_the_leader_answers_then_there_is_room_again() throws IOException {
-    String answer = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}";
-    firstAtLeader.getOutputStream().write(answer.getBytes(US_ASCII));
+    assertEquals(-1, firstAtLeader.socket().getInputStream().read());
+    Forwarded again = awaitAtLeader();
+    assertEquals(
+        firstAtLeader.request().get(Request.INVOCATION), again.request().get(Request.INVOCATION));
+    answer(again);
     assertEquals(200, responseOf(firstConsumer).getStatus());
+  }
 
-    call("ReceiveMessage", SHARED_HOST);
+  @Test
+  void another_receive_does_not_wait_at_the_leader_until_there_is_room_again() throws IOException {
+    call("ReceiveMessage");
+    assertEquals("25000", awaitAtLeader().request().get("Mq-Forwarded"));
 
-    awaitAtLeader("ReceiveMessage");
+    answer(firstAtLeader);
+    responseOf(firstConsumer);
+    call("ReceiveMessage");
+    assertEquals("0", awaitAtLeader().request().get("Mq-Forwarded"));
+  }
+
+  @Test
+  void another_operation_is_forwarded_at_once() throws IOException {
+    call("PurgeQueue");
+
+    assertEquals("AmazonSQS.PurgeQueue", awaitAtLeader().request().get("X-Amz-Target"));
+  }
+
+  private record Forwarded(Socket socket, HttpTester.Request request) {}
+
+  private static void answer(Forwarded forwarded) throws IOException {
+    String answer = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}";
+    forwarded.socket().getOutputStream().write(answer.getBytes(US_ASCII));
   }
 
   private String leaderUrl() {
     return "http://127.0.0.1:" + leader.getLocalPort();
   }
 
-  private Socket call(String operation, String host) throws IOException {
+  private Socket call(String operation) throws IOException {
     String body = "{\"QueueUrl\":\"orders\"}";
     String request =
         "POST / HTTP/1.1\r\nHost: %s\r\nX-Amz-Target: AmazonSQS.%s\r\nContent-Length: %d\r\n\r\n%s"
-            .formatted(host, operation, body.length(), body);
+            .formatted("localhost", operation, body.length(), body);
     Socket socket = closeLater(new Socket(InetAddress.getLoopbackAddress(), follower.port()));
     socket.getOutputStream().write(request.getBytes(US_ASCII));
     return socket;
   }
 
-  private Socket awaitAtLeader(String operation) throws IOException {
+  private Forwarded awaitAtLeader() throws IOException {
     Socket socket = closeLater(leader.accept());
-    HttpTester.Request request = HttpTester.parseRequest(HttpTester.from(socket.getInputStream()));
-    assertEquals("AmazonSQS." + operation, request.get("X-Amz-Target"));
-    return socket;
+    return new Forwarded(socket, HttpTester.parseRequest(HttpTester.from(socket.getInputStream())));
   }
 
   private static HttpTester.Response responseOf(Socket socket) throws IOException {

@@ -12,7 +12,6 @@ import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -110,7 +109,7 @@ final class ParsersTest {
   private static final Pattern TOKEN = Pattern.compile("\"[^\"]*\"|[\\w%]+|.");
 
   private final List<String> internalErrors = new CopyOnWriteArrayList<>();
-  private final SqsApi sqs = new SqsApi(1_000, 1, OptionalInt.empty(), Optional.empty(), true);
+  private final SqsApi sqs = new SqsApi(1_000, 1, Optional.empty(), true);
   private ClientApi api;
   private HttpCaller http;
 

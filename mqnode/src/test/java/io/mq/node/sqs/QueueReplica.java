@@ -31,8 +31,10 @@ final class QueueReplica implements ReplicaPort {
   private final FakeReplica others = new FakeReplica();
   private final QueueState queues = new QueueState();
   private final List<Command> log = new ArrayList<>();
+  private final List<Long> times = new ArrayList<>();
   private long timeMillis;
   private int lostAnswers;
+  private long lastWaitMillis;
 
   QueueReplica(int format) {
     queues.apply(new Command.ChangeFormat(format), 0, 0);
@@ -58,12 +60,25 @@ final class QueueReplica implements ReplicaPort {
       return done(preview.get());
     }
     log.add(command);
+    times.add(timeMillis);
     Result result = queues.apply(command, log.size(), timeMillis);
     if (lostAnswers > 0) {
       lostAnswers--;
       return CompletableFuture.completedFuture(Answer.failed(ErrorCode.OUTCOME_UNKNOWN));
     }
     return done(result);
+  }
+
+  /** Notes the wait, and answers as if it were over. */
+  @Override
+  public synchronized CompletableFuture<Answer> execute(
+      Command command, AnswerMemory memory, long waitMillis) {
+    lastWaitMillis = waitMillis;
+    return execute(command);
+  }
+
+  synchronized long lastWaitMillis() {
+    return lastWaitMillis;
   }
 
   private CompletableFuture<Answer> done(Result result) {
@@ -78,8 +93,11 @@ final class QueueReplica implements ReplicaPort {
     Command.Put put = (Command.Put) log.get((int) message.body().index() - 1).bare();
     return new Delivered(
         message.receipt(),
-        new StoredMessage(put.messages().get(message.body().position()), 0),
-        message.deadLetter());
+        new StoredMessage(
+            put.messages().get(message.body().position()),
+            times.get((int) message.body().index() - 1)),
+        message.deadLetter(),
+        message.times());
   }
 
   @Override

@@ -73,4 +73,15 @@ final class SignatureTest {
     headers.put("host", "elsewhere");
     assertEquals(SqsError.INVALID_SIGNATURE, refused(pair, SIGNED));
   }
+
+  @Test
+  void parameters_are_sorted_by_name_even_if_one_name_begins_with_another() throws Exception {
+    headers.put("host", "127.0.0.1:9324");
+    sign(
+        "sqs",
+        "host;x-amz-date",
+        "2e350ab394110031a90ce39a8d68c5fde133dfa7928f1981492fda13853890b4");
+
+    pair.verify("GET", "/", "Tag.10=x&Tag.1=y", headers::get, new byte[0], SIGNED);
+  }
 }

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -43,7 +42,7 @@ final class SqsApiTest {
 
   private void start(String ip, Optional<String> credentials) throws IOException {
     ListeningPort port = ListeningPort.bind(ip, 0);
-    sqs = new SqsApi(1_000, 1, OptionalInt.empty(), credentials, port.isLoopback());
+    sqs = new SqsApi(1_000, 1, credentials, port.isLoopback());
     api =
         new ClientApi(
             port,
@@ -121,7 +120,7 @@ final class SqsApiTest {
     String queue = "/000000000000/orders?Action=";
 
     http.call("GET", queue + "SendMessage&MessageBody=first%20order", "");
-    assertEquals(404, http.call("HEAD", queue + "PurgeQueue", "").statusCode());
+    assertEquals(405, http.call("HEAD", queue + "PurgeQueue", "").statusCode());
 
     String received = http.call("GET", queue + "ReceiveMessage", "").body();
     assertTrue(received.contains("<Body>first order</Body>"), received);
@@ -148,8 +147,7 @@ final class SqsApiTest {
         "<?xml version=\"1.0\"?><ErrorResponse"
             + xmlns
             + "><Error><Type>Sender</Type><Code>AWS.SimpleQueueService.NonExistentQueue</Code><Message>The"
-            + " specified queue does not exist for this wsdl"
-            + " version.</Message><Detail></Detail></Error>"
+            + " specified queue does not exist for this wsdl version.</Message><Detail/></Error>"
             + "<RequestId>ID</RequestId></ErrorResponse>",
         query("Action=GetQueueUrl&QueueName=none"));
     String sent =
@@ -175,7 +173,7 @@ final class SqsApiTest {
 
     assertEquals("{}", call("ReceiveMessage", "{\"QueueUrl\":\"" + queue + "\"}").body());
     String xml = query("Action=ReceiveMessage&QueueUrl=" + queue);
-    assertTrue(xml.contains("<ReceiveMessageResult></ReceiveMessageResult>"), xml);
+    assertTrue(xml.contains("<ReceiveMessageResult/>"), xml);
   }
 
   @Test
@@ -539,9 +537,21 @@ final class SqsApiTest {
   }
 
   @Test
+  void no_command_of_the_documentation_can_reach_the_real_aws() throws Exception {
+    List<String> commands =
+        Files.readAllLines(Path.of("../docs/sqs.md")).stream()
+            .filter(line -> line.matches("(\\$ )?aws .*"))
+            .toList();
+
+    assertTrue(commands.size() > 1, commands.toString());
+    commands.forEach(
+        command -> assertTrue(command.contains("--endpoint-url http://127.0.0.1:"), command));
+  }
+
+  @Test
   void the_documentation_names_all_operations() throws Exception {
     String page = Files.readString(Path.of("../docs/sqs.md"));
-    List<String> names = List.copyOf(new Operations(null, null).names());
+    List<String> names = List.copyOf(new Operations(null, null, null, null).names());
 
     assertEquals(List.of(), names.stream().filter(n -> !page.contains("`" + n + "`")).toList());
     assertEquals(23, names.size());

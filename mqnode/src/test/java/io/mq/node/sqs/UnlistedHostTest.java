@@ -9,7 +9,6 @@ import io.mq.shared.config.NodeLimits;
 import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class UnlistedHostTest {
 
   private static String call(String... lines) throws IOException {
-    try (SqsApi sqs = new SqsApi(1_000, 1, OptionalInt.empty(), Optional.empty(), true);
+    try (SqsApi sqs = new SqsApi(1_000, 1, Optional.empty(), true);
         ClientApi api =
             new ClientApi(
                 ListeningPort.bind("127.0.0.1", 0),

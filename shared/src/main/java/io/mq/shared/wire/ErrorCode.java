@@ -20,6 +20,8 @@ public enum ErrorCode {
   TOPIC_UNKNOWN(404, true, NEVER),
   /** The topic is empty. */
   QUEUE_EMPTY(404, true, NEVER),
+  /** The path exists, but not with this method. The header {@code Allow} lists those it has. */
+  METHOD_NOT_ALLOWED(405, true, NEVER),
   /** The topic already exists. */
   TOPIC_EXISTS(409, true, NEVER),
   /** The change is possible only while the topic is empty. */
@@ -36,12 +38,18 @@ public enum ErrorCode {
   DATA_LOST(409, true, NEVER),
   /** The sequence number is older than the remembered responses. */
   SEQUENCE_TOO_OLD(409, false, NEVER),
+  /** The session has used this sequence number for another request. */
+  SEQUENCE_REUSED(409, true, NEVER),
+  /** A topic with {@code faithfulSeed} was purged or deleted less than a minute ago. */
+  TOO_SOON(409, true, NEVER),
   /** The session expired or never existed. An earlier attempt may have taken effect. */
   SESSION_UNKNOWN(410, true, NEVER),
   /** The calling node was removed from the cluster. */
   NODE_REMOVED(410, true, NEVER),
   /** A name, message or body exceeds its limit. */
   TOO_LARGE(413, true, NEVER),
+  /** The {@code Content-Type} or {@code Content-Encoding} of the body is not supported. */
+  UNSUPPORTED_MEDIA_TYPE(415, true, NEVER),
   /** This node is not the leader and knows who is. */
   NOT_LEADER(307, true, ALWAYS),
   /** No leader was elected while the request waited. */

@@ -34,6 +34,13 @@ public record Formats(int current, int newest) {
   /** From this format on, the leader records the new address of a member that has moved. */
   public static final int MOVED_MEMBERS = 9;
 
+  /**
+   * From this format on, messages carry the times of their leases, a topic continues the message
+   * ids of a deleted one, a new delay of an ordered topic applies to delayed messages, and sessions
+   * notice a reused sequence number.
+   */
+  public static final int MESSAGE_TIMES = 9;
+
   /** Every release that can be a member of a cluster supports this format. */
   public static final int OF_ALL_RELEASES = RETRIED_LEASES;
 

@@ -172,7 +172,7 @@ final class ClusterUpCommand extends BaseCommand {
             + " would be started.");
     if (file != null && !plan.isNew()) {
       note(
-          "Only the node count of "
+          "Only the node count and the topics of "
               + file
               + " would be applied. Run mqctl cluster down --purge first to apply all settings.");
     }

@@ -91,6 +91,12 @@ abstract class TopicSettingsCommand extends ClientCommand {
       })
   String mode;
 
+  @Option(
+      names = "--faithful-seed",
+      paramLabel = "N",
+      description = "Reorder and repeat messages by this seed, as SQS may; 0 for never")
+  Long faithfulSeed;
+
   /** Applies the given settings to a topic. Returns what was done, as a sentence. */
   abstract String apply(MqSession session, String topic, Map<String, Object> settings);
 
@@ -118,6 +124,7 @@ abstract class TopicSettingsCommand extends ClientCommand {
     settings.put("deduplication", deduplication);
     settings.put("source", source);
     settings.put("publishesOnly", second("--mode", mode, "queue", "publish"));
+    settings.put("faithfulSeed", faithfulSeed);
     settings.values().removeIf(value -> value == null);
     return settings;
   }

@@ -146,7 +146,7 @@ final class LocalHost implements Host {
 
   @Override
   public boolean mayListen(NodeRecord node, int port) {
-    return FreePorts.isListening(node.ip(), port);
+    return FreePorts.isListening(node.host(), port);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.host;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.config.ClusterFile.NodeOverrides;
@@ -86,7 +87,7 @@ public interface NodeProgram {
     if (!Files.isExecutable(program)) {
       throw ClusterException.failed(program + " does not exist or is not executable.");
     }
-    return new Mqnode(program);
+    return new Mqnode(program, environment);
   }
 
   /**
@@ -105,7 +106,7 @@ public interface NodeProgram {
   }
 
   /** {@code mqnode CONFIG.json INDEX --data DIR}. */
-  record Mqnode(Path program) implements NodeProgram {
+  record Mqnode(Path program, Map<String, String> toolEnvironment) implements NodeProgram {
 
     @Override
     public List<String> command(
@@ -137,6 +138,12 @@ public interface NodeProgram {
     @Override
     public Map<String, String> environment(ClusterState state, NodeRecord node) {
       Map<String, String> variables = new LinkedHashMap<>();
+      for (String name : inherited()) {
+        state
+            .setup()
+            .variable(name, toolEnvironment)
+            .ifPresent(value -> variables.put(name, value));
+      }
       NodeOverrides own = node.overrides();
       own.heap().or(state::heap).ifPresent(heap -> variables.put("MQ_HEAP", heap));
       List<String> options = new ArrayList<>(state.jvmOptions());
@@ -152,6 +159,11 @@ public interface NodeProgram {
       Map<String, String> variables = new LinkedHashMap<>();
       variables.put("MQ_CLUSTER_SECRET", state.secret());
       variables.put("MQ_ADMIN_TOKEN", state.adminToken());
+      state
+          .setup()
+          .sqsCredentials()
+          .or(() -> state.setup().variable(NodeSetup.SQS_VARIABLE, toolEnvironment))
+          .ifPresent(pair -> variables.put(NodeSetup.SQS_VARIABLE, pair));
       return variables;
     }
 

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.state;
 
+import io.mq.ctl.config.ClientSetup;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.shared.json.Json;
 import java.util.List;
@@ -46,7 +47,12 @@ public final class ClusterExport {
         state.heap(),
         state.jvmOptions(),
         Optional.empty(),
-        state.program().map(ProgramState::program));
+        state.program().map(ProgramState::program),
+        new ClientSetup(
+            Optional.of(state.sharedPort()).filter(_ -> state.setup().hasFixedPort()),
+            state.setup().hostNames(),
+            Optional.empty(),
+            Map.of()));
   }
 
   /** Returns the addresses of all nodes, in the format of the RRMQ course. */

@@ -36,7 +36,8 @@ public record ClusterState(
     int sharedPort,
     List<NodeRecord> nodes,
     int lastNumber,
-    ClusterAccess access) {
+    ClusterAccess access,
+    NodeSetup setup) {
 
   /** Raises {@code lastNumber} to that of the nodes, and gives their URLs the cluster's scheme. */
   public ClusterState {
@@ -46,7 +47,7 @@ public record ClusterState(
     }
   }
 
-  /** Creates the state of a cluster in plain text. */
+  /** Creates the state of a cluster in plain text, without a set-up of its nodes. */
   public ClusterState(
       String name,
       String clusterId,
@@ -73,10 +74,19 @@ public record ClusterState(
         sharedPort,
         nodes,
         lastNumber,
-        ClusterAccess.PLAIN);
+        ClusterAccess.PLAIN,
+        NodeSetup.NONE);
   }
 
   public ClusterState with(ClusterAccess other) {
+    return with(other, setup);
+  }
+
+  public ClusterState with(NodeSetup other) {
+    return with(access, other);
+  }
+
+  private ClusterState with(ClusterAccess otherAccess, NodeSetup otherSetup) {
     return new ClusterState(
         name,
         clusterId,
@@ -90,7 +100,8 @@ public record ClusterState(
         sharedPort,
         nodes,
         lastNumber,
-        other);
+        otherAccess,
+        otherSetup);
   }
 
   /**
@@ -131,7 +142,7 @@ public record ClusterState(
   public Optional<String> sharedUrl() {
     return sharedPort == 0
         ? Optional.empty()
-        : Optional.of(nodes.getFirst().scheme() + nodes.getFirst().ip() + ":" + sharedPort);
+        : Optional.of(nodes.getFirst().scheme() + nodes.getFirst().host() + ":" + sharedPort);
   }
 
   /** Returns the client URLs of all nodes. */
@@ -176,7 +187,8 @@ public record ClusterState(
         sharedPort,
         nodes,
         lastNumber,
-        access);
+        access,
+        setup);
   }
 
   /** Returns the position of a node in the configuration file. */

@@ -43,6 +43,9 @@ final class ClusterStateJson {
     if (!state.access().equals(ClusterAccess.PLAIN)) {
       json.put("access", state.access().fields());
     }
+    if (!state.setup().equals(NodeSetup.NONE)) {
+      json.put("setup", state.setup().fields());
+    }
     json.put("lastNumber", state.lastNumber());
     json.put("nodes", state.nodes().stream().map(ClusterStateJson::node).toList());
     return Json.writePretty(json) + "\n";
@@ -76,7 +79,8 @@ final class ClusterStateJson {
         (int) json.number("sharedPort", 0),
         nodes,
         (int) json.number("lastNumber", 0),
-        json.has("access") ? ClusterAccess.read(json.object("access")) : ClusterAccess.PLAIN);
+        json.has("access") ? ClusterAccess.read(json.object("access")) : ClusterAccess.PLAIN,
+        json.has("setup") ? NodeSetup.read(json.object("setup")) : NodeSetup.NONE);
   }
 
   private static <R extends Record> Optional<R> record(JsonObject json, String field, Class<R> type)

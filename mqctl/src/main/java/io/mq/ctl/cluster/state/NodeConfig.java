@@ -43,6 +43,9 @@ public final class NodeConfig {
     if (state.sharedPort() != 0) {
       json.put("shared_port", state.sharedPort());
     }
+    if (!state.setup().hostNames().isEmpty()) {
+      json.put("host_names", state.setup().hostNames());
+    }
     timing.ifPresent(known -> json.put("timing", known.fields()));
     state.snapshots().ifPresent(snapshots -> json.put("snapshots", snapshots.fields()));
     return Json.writePretty(json) + "\n";

@@ -72,7 +72,16 @@ public record NodeRecord(
 
   /** Returns the URL of the client API, without a trailing slash. */
   public String clientUrl() {
-    return scheme() + ip + ":" + port;
+    return scheme() + host() + ":" + port;
+  }
+
+  /** Returns the address at which this machine reaches the node, which may listen on all. */
+  public String host() {
+    return switch (ip) {
+      case "0.0.0.0" -> "127.0.0.1";
+      case "[::]" -> "[::1]";
+      default -> ip;
+    };
   }
 
   /** Returns the URL of the admin API, without a trailing slash. */

@@ -12,8 +12,11 @@ public sealed interface Command {
     return Feature.BASE;
   }
 
-  /** Returns the command without the {@link InSession} or {@link RetriablePut} around it. */
+  /** Returns the command without the {@link InSession}, {@link Once} or {@link RetriablePut}. */
   default Command bare() {
+    if (this instanceof Once once) {
+      return once.command();
+    }
     if (this instanceof InSession in) {
       return in.command();
     }
@@ -32,16 +35,26 @@ public sealed interface Command {
     public CreateTopic(String topic) {
       this(topic, TopicSettings.DEFAULT);
     }
+
+    @Override
+    public Feature feature() {
+      return settings.feature();
+    }
   }
 
   /**
-   * Changes the settings of a topic. Messages keep the delays and leases that they have. A new time
-   * to live counts from now if there was none.
+   * Changes the settings of a topic. Messages keep their leases, and their delays unless the topic
+   * is ordered. A new time to live counts from now if there was none.
    *
    * @param expected the current settings. If others were set meanwhile, the command is refused
    */
   record ChangeSettings(String topic, TopicSettings expected, TopicSettings settings)
-      implements TopicCommand {}
+      implements TopicCommand {
+    @Override
+    public Feature feature() {
+      return settings.feature();
+    }
+  }
 
   /** Deletes a topic with all its messages, leased ones included. */
   record DeleteTopic(String topic) implements TopicCommand {}
@@ -73,6 +86,39 @@ public sealed interface Command {
     /** Creates a command without a heap limit. */
     public RetriablePut(Put put) {
       this(Long.MAX_VALUE, put);
+    }
+
+    @Override
+    public Feature feature() {
+      return FEATURE;
+    }
+  }
+
+  /**
+   * A deletion, purge or extension whose retries succeed without another effect. It is remembered
+   * in the table of {@link RetriablePut retriable puts}.
+   *
+   * @param maxBytes heap limit for that table
+   * @param requestKey the same in all attempts at one request
+   */
+  record Once(long maxBytes, Fingerprint requestKey, TopicCommand command) implements Command {
+    private static final Feature FEATURE = new Feature("retriable commands", Formats.MESSAGE_TIMES);
+
+    /** Rejects commands whose answer is more than a number. */
+    public Once {
+      if (!(command instanceof DeleteTopic
+          || command instanceof Purge
+          || command instanceof Extend)) {
+        throw new IllegalArgumentException("cannot remember the answer to " + command.describe());
+      }
+    }
+
+    /** Creates a command without a heap limit. */
+    public Once(String requestId, TopicCommand command) {
+      this(
+          Long.MAX_VALUE,
+          Fingerprint.of(requestId + " " + command.describe(), Formats.NEWEST),
+          command);
     }
 
     @Override
@@ -155,8 +201,22 @@ public sealed interface Command {
    * Moves up to {@code max} dead letters out of a topic. Those on lease stay.
    *
    * @param target empty for the topics where they were put; those that no longer exist are skipped
+   * @param takesAll whether a target also gets the messages that are no dead letters
    */
-  record Redrive(String topic, Optional<String> target, int max) implements TopicCommand {}
+  record Redrive(String topic, Optional<String> target, int max, boolean takesAll)
+      implements TopicCommand {
+    private static final Feature ALL = new Feature("moving all messages", Formats.MESSAGE_TIMES);
+
+    /** Creates a command that moves only dead letters. */
+    public Redrive(String topic, Optional<String> target, int max) {
+      this(topic, target, max, false);
+    }
+
+    @Override
+    public Feature feature() {
+      return takesAll ? ALL : Feature.BASE;
+    }
+  }
 
   /**
    * Opens a session, whose id is in the result.
@@ -261,7 +321,8 @@ public sealed interface Command {
       case Extend(String topic, List<Receipt> receipts, long leaseMillis) ->
           "extend " + topic + " " + receipts + " to " + leaseMillis + " ms";
       case Purge(String topic) -> "purge " + topic;
-      case Redrive(String topic, Optional<String> target, int max) ->
+      case Once once -> once.command().describe() + " (once)";
+      case Redrive(String topic, Optional<String> target, int max, _) ->
           "redrive " + topic + target.map(to -> " to " + to).orElse("") + " up to " + max;
       case OpenSession(long idleMillis) -> "open session of " + idleMillis + " ms";
       case CloseSession(long session) -> "close session " + session;
@@ -279,6 +340,7 @@ public sealed interface Command {
       case InSession wrapped -> wrapped.command().addsContent();
       case ChangeSettings _,
           DeleteTopic _,
+          Once _,
           Get _,
           Lease _,
           Acknowledge _,

@@ -57,6 +57,8 @@ public final class CommandCodec {
   private static final byte LEASE_WITH_WEAK_KEY = 19;
   private static final byte LEASE_WITH_KEY = 20;
   private static final byte RETRIABLE_PUT = 21;
+  private static final byte ONCE = 22;
+  private static final byte REDRIVE_ALL = 23;
 
   // Which options a message has.
   private static final int GROUP = 1;
@@ -68,6 +70,7 @@ public final class CommandCodec {
   private static final int IN_SESSION_BYTES = 1 + 4 * Long.BYTES;
 
   private static final int RETRIABLE_PUT_BYTES = 1 + Long.BYTES;
+  private static final int ONCE_BYTES = 1 + 4 * Long.BYTES;
 
   private CommandCodec() {}
 
@@ -91,6 +94,10 @@ public final class CommandCodec {
       case RetriablePut(long maxBytes, Put put) -> {
         ByteBuffer out = ByteBuffer.allocate(RETRIABLE_PUT_BYTES + size(put));
         yield write(put, out.put(RETRIABLE_PUT).putLong(maxBytes)).flip();
+      }
+      case Command.Once(long maxBytes, Fingerprint key, TopicCommand inner) -> {
+        ByteBuffer out = ByteBuffer.allocate(ONCE_BYTES + size(inner)).put(ONCE).putLong(maxBytes);
+        yield write(inner, out.putLong(key.weak()).putLong(key.high()).putLong(key.low())).flip();
       }
       case TopicCommand inner -> write(inner, ByteBuffer.allocate(size(inner))).flip();
     };
@@ -128,6 +135,11 @@ public final class CommandCodec {
               }
               yield new RetriablePut(maxBytes, put);
             }
+            case ONCE ->
+                new Command.Once(
+                    in.position(1).getLong(),
+                    new Fingerprint(in.getLong(), in.getLong(), in.getLong()),
+                    read(in));
             default -> read(in);
           };
       if (in.hasRemaining()) {
@@ -195,7 +207,7 @@ public final class CommandCodec {
           case Acknowledge(_, List<Receipt> receipts) -> 4 + 12 * receipts.size();
           case Return(_, List<Receipt> receipts) -> 4 + 12 * receipts.size();
           case Extend(_, List<Receipt> receipts, _) -> 12 + 12 * receipts.size();
-          case Redrive(_, Optional<String> target, _) -> 8 + utf8(target.orElse("")).length;
+          case Redrive(_, Optional<String> target, _, _) -> 8 + utf8(target.orElse("")).length;
         };
   }
 
@@ -237,7 +249,7 @@ public final class CommandCodec {
         writeReceipts(receipts, out);
         out.putLong(leaseMillis);
       }
-      case Redrive(_, Optional<String> target, int max) -> {
+      case Redrive(_, Optional<String> target, int max, _) -> {
         writeText(target.orElse(""), out);
         out.putInt(max);
       }
@@ -253,7 +265,7 @@ public final class CommandCodec {
       case ChangeSettings _ -> CHANGE_SETTINGS;
       case Extend _ -> EXTEND;
       case Purge _ -> PURGE;
-      case Redrive _ -> REDRIVE;
+      case Redrive redrive -> redrive.takesAll() ? REDRIVE_ALL : REDRIVE;
       case Get _ -> GET;
       case Lease lease when lease.requestKey().equals(Fingerprint.NONE) -> LEASE;
       case Lease lease -> lease.requestKey().isWeak() ? LEASE_WITH_WEAK_KEY : LEASE_WITH_KEY;
@@ -293,9 +305,12 @@ public final class CommandCodec {
       case RETURN -> new Return(topic, readReceipts(in));
       case EXTEND -> new Extend(topic, readReceipts(in), in.getLong());
       case PURGE -> new Purge(topic);
-      case REDRIVE ->
+      case REDRIVE, REDRIVE_ALL ->
           new Redrive(
-              topic, Optional.of(readText(in)).filter(target -> !target.isEmpty()), in.getInt());
+              topic,
+              Optional.of(readText(in)).filter(target -> !target.isEmpty()),
+              in.getInt(),
+              tag == REDRIVE_ALL);
       default -> throw new IllegalArgumentException("unknown command tag " + tag);
     };
   }

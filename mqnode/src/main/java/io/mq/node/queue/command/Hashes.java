@@ -72,6 +72,47 @@ public final class Hashes {
     };
   }
 
+  /**
+   * Hashes what all attempts at one request have in common. That leaves out the settings that a
+   * change is based on, and how many messages to take for how long: the leader may lower that
+   * number, and a client must always be able to get the messages that its request has removed.
+   */
+  public static long of(Command.TopicCommand command) {
+    long content =
+        switch (command) {
+          case Command.CreateTopic create -> of(1, of(create.settings().toTexts()));
+          case Command.ChangeSettings change -> of(2, of(change.settings().toTexts()));
+          case Command.DeleteTopic _ -> 3;
+          case Command.Put put -> {
+            long hash = 4;
+            for (Message message : put.messages()) {
+              hash = of(hash, of(message));
+            }
+            yield hash;
+          }
+          case Command.Get _ -> 5;
+          case Command.Lease _ -> 6;
+          case Command.Acknowledge acknowledge -> of(7, of(acknowledge.receipts()));
+          case Command.Return back -> of(8, of(back.receipts()));
+          case Command.Extend extend -> of(9, of(extend.receipts()), extend.leaseMillis());
+          case Command.Purge _ -> 10;
+          case Command.Redrive redrive -> of(11, of(redrive.target().orElse("")));
+        };
+    return of(of(command.topic()), content);
+  }
+
+  private static long of(Message message) {
+    long body = of(message.body().bytes());
+    return message.isPlain()
+        ? body
+        : of(
+            body,
+            of(message.group().orElse("")),
+            of(message.deduplicationId().orElse("")),
+            message.delayMillis().orElse(-1),
+            of(message.attributes()));
+  }
+
   /** Hashes a text. */
   public static long of(String text) {
     return of(text.getBytes(StandardCharsets.UTF_8));

@@ -15,9 +15,13 @@ public sealed interface Query {
   /** Counts the messages with an id that were delivered before: 1, or 0 if it was removed. */
   record FindDelivered(String topic, long messageId) implements Query {}
 
+  /** Counts the milliseconds of log time. */
+  record ShowTime() implements Query {}
+
   /** Returns the short form for logs and traces. */
   default String describe() {
     return switch (this) {
+      case ShowTime() -> "time";
       case ListTopics() -> "topics";
       case ShowTopic(String topic) -> "show " + topic;
       case Peek(String topic, int max) -> "peek " + topic + " up to " + max;

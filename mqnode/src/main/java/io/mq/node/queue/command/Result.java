@@ -59,7 +59,13 @@ public sealed interface Result {
   }
 
   /** A delivered message that is in the log. */
-  record Reference(Receipt receipt, BodyRef body, Optional<DeadLetter> deadLetter) {
+  record Reference(
+      Receipt receipt, BodyRef body, Optional<DeadLetter> deadLetter, MessageTimes times) {
+    /** Creates a reference without times. */
+    public Reference(Receipt receipt, BodyRef body, Optional<DeadLetter> deadLetter) {
+      this(receipt, body, deadLetter, MessageTimes.NONE);
+    }
+
     /** Creates a reference to a message that is no dead letter. */
     public Reference(Receipt receipt, BodyRef body) {
       this(receipt, body, Optional.empty());
@@ -75,7 +81,12 @@ public sealed interface Result {
   }
 
   /** A delivered message. Attempt 0 means that it was removed, not leased. */
-  record Delivered(Receipt receipt, StoredMessage stored, Optional<DeadLetter> deadLetter) {
+  record Delivered(
+      Receipt receipt, StoredMessage stored, Optional<DeadLetter> deadLetter, MessageTimes times) {
+    /** Creates a message without times. */
+    public Delivered(Receipt receipt, StoredMessage stored, Optional<DeadLetter> deadLetter) {
+      this(receipt, stored, deadLetter, MessageTimes.NONE);
+    }
 
     /** Returns the body. */
     public Body body() {
@@ -166,6 +177,10 @@ public sealed interface Result {
     QUEUE_EMPTY,
     SESSION_UNKNOWN,
     SEQUENCE_TOO_OLD,
+    /** The session remembers the answer to another request with this sequence number. */
+    SEQUENCE_REUSED,
+    /** A faithful topic was purged or deleted less than a minute ago. */
+    TOO_SOON,
     SESSIONS_FULL;
 
     /** Returns true if clients are told to send the same request again. */

@@ -1,5 +1,6 @@
 package io.mq.node.queue.command;
 
+import io.mq.shared.wire.Formats;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -18,6 +19,10 @@ import java.util.TreeMap;
  *     it was not delivered again
  * @param source topic whose puts this one gets a copy of
  * @param publishesOnly whether puts go only to the topics that have this one as their source
+ * @param deadLettersKeepAge whether the time to live of dead letters in this topic counts from
+ *     their put, if the topic that they come from has a time to live too
+ * @param faithfulSeed makes the topic reorder and repeat messages unless it is ordered, and wait
+ *     after a purge or deletion; 0 for none of that
  * @param attributes free text for the APIs
  */
 public record TopicSettings(
@@ -31,6 +36,8 @@ public record TopicSettings(
     boolean acceptsExpired,
     Optional<String> source,
     boolean publishesOnly,
+    boolean deadLettersKeepAge,
+    long faithfulSeed,
     SortedMap<String, String> attributes) {
 
   /** The settings of a topic that was created without any. */
@@ -46,6 +53,8 @@ public record TopicSettings(
           false,
           Optional.empty(),
           false,
+          false,
+          0,
           Collections.emptySortedMap());
 
   /**
@@ -81,6 +90,8 @@ public record TopicSettings(
   }
 
   private static final String ATTRIBUTE = "attribute.";
+  private static final Feature NEWER_SETTINGS =
+      new Feature("deadLettersKeepAge and faithfulSeed", Formats.MESSAGE_TIMES);
 
   /** Copies the attributes. */
   public TopicSettings {
@@ -100,7 +111,21 @@ public record TopicSettings(
         acceptsExpired,
         source,
         publishesOnly,
+        deadLettersKeepAge,
+        faithfulSeed,
         others);
+  }
+
+  /** Returns a copy with one setting changed, by its name and value in {@link #toTexts}. */
+  public TopicSettings with(String name, Object value) {
+    SortedMap<String, String> texts = toTexts();
+    texts.put(name, value.toString());
+    return ofTexts(texts);
+  }
+
+  /** Returns the newest feature that the settings use. */
+  public Feature feature() {
+    return deadLettersKeepAge || faithfulSeed != 0 ? NEWER_SETTINGS : Feature.BASE;
   }
 
   /**
@@ -129,6 +154,8 @@ public record TopicSettings(
     texts.put("acceptsExpired", Boolean.toString(acceptsExpired));
     texts.put("source", source.orElse(""));
     texts.put("publishesOnly", Boolean.toString(publishesOnly));
+    texts.put("deadLettersKeepAge", Boolean.toString(deadLettersKeepAge));
+    texts.put("faithfulSeed", Long.toString(faithfulSeed));
     return texts;
   }
 
@@ -168,6 +195,8 @@ public record TopicSettings(
         all.get("acceptsExpired").equals("true"),
         Optional.of(all.get("source")).filter(name -> !name.isEmpty()),
         all.get("publishesOnly").equals("true"),
+        all.get("deadLettersKeepAge").equals("true"),
+        Long.parseLong(all.get("faithfulSeed")),
         attributes);
   }
 }

@@ -1,0 +1,125 @@
+package io.mq.node.http;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.client.BytesRequestContent;
+import org.eclipse.jetty.client.CompletableResponseListener;
+import org.eclipse.jetty.client.ContentResponse;
+import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.client.Request;
+import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
+import org.eclipse.jetty.http.HttpCookieStore;
+import org.eclipse.jetty.util.component.LifeCycle;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+
+/** Passes requests on to another node as they are. A request holds no thread. Thread-safe. */
+public final class ProxyClient implements AutoCloseable {
+  /** Headers of a connection, not of the request. */
+  private static final Set<String> OF_CONNECTION =
+      Set.of(
+          "connection",
+          "content-length",
+          "expect",
+          "http2-settings",
+          "keep-alive",
+          "transfer-encoding",
+          "upgrade");
+
+  private static final int CONNECT_MILLIS = 1_000;
+
+  /** Less than that of the server, which would close a connection just as it is used. */
+  private static final int IDLE_MILLIS = 30_000;
+
+  private static final int MAX_QUEUED_REQUESTS = 20_000;
+  private static final int MAX_HEADER_BYTES = 16 << 10;
+  private static final int MAX_RESPONSE_BYTES = 16 << 20;
+  private static final int THREADS = 4;
+
+  /**
+   * The response of the other node.
+   *
+   * @param headers by their names in any case
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared, and too large to copy.
+  public record Reply(int status, Map<String, String> headers, byte[] body) {}
+
+  private final HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(1));
+
+  /** Starts a client. Requests beyond {@code maxConnections} to one node wait for a free one. */
+  public ProxyClient(int maxConnections) {
+    QueuedThreadPool threads = new QueuedThreadPool(THREADS, 2);
+    threads.setName("proxy");
+    threads.setDaemon(true);
+    client.setExecutor(threads);
+    client.setConnectTimeout(CONNECT_MILLIS);
+    client.setIdleTimeout(IDLE_MILLIS);
+    client.setMaxConnectionsPerDestination(maxConnections);
+    client.setMaxRequestsQueuedPerDestination(MAX_QUEUED_REQUESTS);
+    client.setMaxRequestHeadersSize(MAX_HEADER_BYTES);
+    client.setUserAgentField(null);
+    client.setDefaultRequestContentType(null);
+    client.setHttpCookieStore(new HttpCookieStore.Empty());
+    LifeCycle.start(client);
+    client.getContentDecoderFactories().clear();
+    client.getProtocolHandlers().clear();
+  }
+
+  /**
+   * Sends a request with its own host, headers and body. Cancelling the result closes the
+   * connection, which the other node sees as a client that has left.
+   *
+   * @param more headers to add or replace
+   */
+  public CompletableFuture<Reply> send(
+      HttpRequest request, String nodeUrl, Map<String, String> more, long timeoutMillis) {
+    Request call =
+        client
+            .newRequest(nodeUrl)
+            .method(request.method())
+            .path(request.target())
+            .timeout(timeoutMillis, TimeUnit.MILLISECONDS)
+            .idleTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
+            .headers(
+                headers -> {
+                  request
+                      .headers()
+                      .forEach(
+                          (name, value) -> {
+                            if (!OF_CONNECTION.contains(name.toLowerCase(Locale.ROOT))) {
+                              headers.put(name, value);
+                            }
+                          });
+                  more.forEach(headers::put);
+                });
+    if (request.body().length > 0) {
+      call.body(new BytesRequestContent(request.header("Content-Type"), request.body()));
+    }
+    CompletableFuture<Reply> reply =
+        new CompletableResponseListener(call, MAX_RESPONSE_BYTES)
+            .send()
+            .thenApply(ProxyClient::reply);
+    var _ =
+        reply.whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                var _ = call.abort(failure);
+              }
+            });
+    return reply;
+  }
+
+  private static Reply reply(ContentResponse response) {
+    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    response.getHeaders().forEach(field -> headers.put(field.getName(), field.getValue()));
+    return new Reply(response.getStatus(), headers, response.getContent());
+  }
+
+  @Override
+  public void close() {
+    LifeCycle.stop(client);
+  }
+}

@@ -1,0 +1,166 @@
+package io.mq.node.sqs;
+
+import io.mq.node.http.HttpRequest;
+import io.mq.node.http.HttpResponse;
+import io.mq.node.http.ProxyClient;
+import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.wire.Headers;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/**
+ * Forwards requests to the leader, and cancels them when the leader changes or, for receives, when
+ * the client leaves. Thread-safe.
+ */
+final class Forwarder implements AutoCloseable {
+  /**
+   * Marks a forwarded request, which is not forwarded again. The value is {@link
+   * Request#waitedMillis}; nodes of release 60fc8571 send {@code true}.
+   */
+  private static final String FORWARDED = "Mq-Forwarded";
+
+  /** Longer than a receive may wait. */
+  private static final long MAX_WAIT_MILLIS = 25_000;
+
+  private static final int CONNECTIONS_OF_OTHERS = 256;
+  private static final Executor AFTER_A_SECOND =
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+
+  private final int timeoutMillis;
+  private final int maxReceives;
+  private final Semaphore receives;
+  private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
+  private final AtomicLong leaderChanges = new AtomicLong();
+
+  /** Started by the first request, so that nodes without SQS clients do not pay for it. */
+  private ProxyClient client;
+
+  Forwarder(int timeoutMillis, int maxReceives) {
+    this.timeoutMillis = timeoutMillis;
+    this.maxReceives = maxReceives;
+    this.receives = new Semaphore(maxReceives);
+  }
+
+  static boolean isForwarded(HttpRequest http) {
+    return http.header(FORWARDED) != null;
+  }
+
+  /** Returns how long a request has waited before it was forwarded to this node. */
+  static long waitedMillis(HttpRequest http) {
+    String value = http.header(FORWARDED);
+    return value != null && value.matches("[0-9]{1,9}") ? Long.parseLong(value) : 0;
+  }
+
+  /** Returns a number that changes with the leader. Read it before asking who leads. */
+  long leaderChanges() {
+    return leaderChanges.get();
+  }
+
+  /** Cancels all requests, so that they are repeated at the next leader. Does not block. */
+  void onLeaderChange() {
+    leaderChanges.incrementAndGet();
+    List<CompletableFuture<?>> obsolete = List.copyOf(pending);
+    if (!obsolete.isEmpty()) {
+      Thread.startVirtualThread(() -> obsolete.forEach(reply -> reply.cancel(false)));
+    }
+  }
+
+  /**
+   * Sends a request to the leader with its host and signature.
+   *
+   * @param seenChanges {@link #leaderChanges} before {@code leaderUrl} was learned
+   * @return the response; empty if the request must be repeated
+   */
+  CompletableFuture<Optional<HttpResponse>> forward(
+      Request request, String leaderUrl, long seenChanges) {
+    if (!request.isReceive()) {
+      return send(request, leaderUrl, seenChanges);
+    }
+    if (receives.tryAcquire()) {
+      return send(request, leaderUrl, seenChanges).whenComplete((_, _) -> receives.release());
+    }
+    // No connection is left to wait on. A receive may always return early and empty, so this
+    // consumer polls once a second instead.
+    return CompletableFuture.supplyAsync(() -> request.after(MAX_WAIT_MILLIS), AFTER_A_SECOND)
+        .thenCompose(impatient -> send(impatient, leaderUrl, seenChanges));
+  }
+
+  @SuppressWarnings("UndefinedEquals") // Futures are compared by identity, as intended.
+  private CompletableFuture<Optional<HttpResponse>> send(
+      Request request, String leaderUrl, long seenChanges) {
+    HttpRequest http = request.http();
+    CompletableFuture<Void> left =
+        request.isReceive() ? http.watchForDisconnect() : new CompletableFuture<>();
+    if (left.isDone()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    CompletableFuture<ProxyClient.Reply> reply =
+        client()
+            .send(
+                http,
+                leaderUrl,
+                Map.of(
+                    Request.INVOCATION,
+                    request.id(),
+                    FORWARDED,
+                    Long.toString(request.waitedMillis())),
+                timeoutMillis + MAX_WAIT_MILLIS);
+    pending.add(reply);
+    if (leaderChanges.get() != seenChanges) {
+      reply.cancel(false);
+    }
+    var _ = left.thenRun(() -> reply.cancel(false));
+    return reply.handle(
+        (received, failure) -> {
+          pending.remove(reply);
+          return failure == null ? relay(received) : Optional.empty();
+        });
+  }
+
+  private synchronized ProxyClient client() {
+    if (client == null) {
+      client = new ProxyClient(maxReceives + CONNECTIONS_OF_OTHERS);
+    }
+    return client;
+  }
+
+  private static Optional<HttpResponse> relay(ProxyClient.Reply reply) {
+    String error = reply.headers().get(Headers.ERROR);
+    // A newer version may have more codes.
+    if (Stream.of(ErrorCode.values())
+        .anyMatch(code -> code.name().equals(error) && Attempts.isTransient(code))) {
+      return Optional.empty();
+    }
+    HttpResponse response =
+        HttpResponse.of(
+            reply.status(),
+            reply.headers().getOrDefault("Content-Type", "text/plain"),
+            reply.body());
+    reply
+        .headers()
+        .forEach(
+            (name, value) -> {
+              if (name.toLowerCase(Locale.ROOT).startsWith("x-amzn-")) {
+                response.header(name, value);
+              }
+            });
+    return Optional.of(response);
+  }
+
+  @Override
+  public synchronized void close() {
+    if (client != null) {
+      client.close();
+    }
+  }
+}
