@@ -42,6 +42,7 @@
     <kotlin.version>2.2.20</kotlin.version>
     <okhttp.version>5.5.1</okhttp.version>
     <picocli.version>4.7.7</picocli.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <pty4j.version>0.13.12</pty4j.version>
     <slf4j.version>2.0.18</slf4j.version>
     <source-sans.version>5.2.5</source-sans.version>
@@ -128,6 +129,23 @@
             <artifactId>jetty-ee10-annotations</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-core</artifactId>
+        <version>${prometheus.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- Links samples to traces, of which there are none. -->
+            <groupId>io.prometheus</groupId>
+            <artifactId>prometheus-metrics-tracer-initializer</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>${prometheus.version}</version>
       </dependency>
       <dependency>
         <groupId>us.bpsm</groupId>

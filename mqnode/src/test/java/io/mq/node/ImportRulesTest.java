@@ -93,9 +93,19 @@ class ImportRulesTest {
   @Test
   void the_ports_reach_the_replica_through_the_loop_and_never_the_files() {
     neverUses(
-        "io.mq.node.[api|sqs|peer|admin]",
+        "io.mq.node.[api|sqs|peer|admin|monitor]",
         resideInAnyPackage("io.mq.node.[storage|sim|raft]..", "java.nio.[channels|file]..")
             .and(DescribedPredicate.not(belongToAnyOf(RaftStatus.class, Configuration.class))));
+  }
+
+  @Test
+  void only_the_monitor_knows_prometheus() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.mq.node.monitor")
+        .should()
+        .dependOnClassesThat(resideInAPackage("io.prometheus.."))
+        .check(MAIN);
   }
 
   private static void usesOnly(String packages, DescribedPredicate<JavaClass> allowed) {

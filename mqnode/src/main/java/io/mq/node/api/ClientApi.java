@@ -3,6 +3,7 @@ package io.mq.node.api;
 import io.mq.node.http.HttpServer;
 import io.mq.node.http.Limits;
 import io.mq.node.http.ListeningPort;
+import io.mq.node.http.RequestObserver;
 import io.mq.node.http.Route;
 import io.mq.node.loop.ReplicaPort;
 import io.mq.shared.config.NodeLimits;
@@ -54,7 +55,8 @@ public final class ClientApi implements AutoCloseable {
     routes.addAll(new V1Routes(client, polling, subscriptions, limits.maxBodyBytes()).routes());
     routes.add(OpenApi.route(routes));
     routes.addAll(others.routes(client, polling));
-    this.server = HttpServer.start("client", port, hostNames, routes, portLimits, log);
+    this.server =
+        HttpServer.start("client", port, hostNames, routes, portLimits, others.observer(), log);
   }
 
   /**
@@ -68,6 +70,11 @@ public final class ClientApi implements AutoCloseable {
   public interface OtherApis {
     /** Returns their routes. Called once, at the start. */
     List<Route> routes(ReplicaClient replica, LongPolling polling);
+
+    /** Returns who is told about the responses of all routes of the port. */
+    default RequestObserver observer() {
+      return RequestObserver.NONE;
+    }
   }
 
   /** Accepts connections at a port that several nodes share. */
@@ -90,7 +97,7 @@ public final class ClientApi implements AutoCloseable {
   }
 
   /** Returns the memory used by request bodies and responses. */
-  long transferBytes() {
+  public long transferBytes() {
     return portLimits.transfers().usedBytes();
   }
 

@@ -29,6 +29,7 @@ final class Exchange {
       Limits limits,
       Executor threads,
       Executor selector,
+      RequestObserver observer,
       Consumer<String> log) {}
 
   private final Port port;
@@ -141,6 +142,7 @@ final class Exchange {
 
   private void send(HttpResponse response) {
     body = EMPTY;
+    report(response);
     out.setStatus(response.status());
     response.headers().forEach(this::setResponseHeader);
     if (!jetty.consumeAvailable()) {
@@ -160,6 +162,16 @@ final class Exchange {
         transfer.hold(memoryBytes);
         port.threads().execute(() -> write(writer, stream));
       }
+    }
+  }
+
+  private void report(HttpResponse response) {
+    if (!RouteTable.isStandIn(route)) {
+      port.observer().responded(route, watch != null, System.nanoTime() - jetty.getBeginNanoTime());
+    }
+    String errorCode = response.errorCode();
+    if (errorCode != null) {
+      port.observer().failed(errorCode);
     }
   }
 

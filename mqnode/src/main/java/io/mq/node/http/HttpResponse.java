@@ -1,5 +1,6 @@
 package io.mq.node.http;
 
+import io.mq.shared.wire.Headers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +34,7 @@ public final class HttpResponse {
   private final int status;
   private final Map<String, String> headers = new LinkedHashMap<>();
   private final Body body;
+  private String errorCode;
 
   private HttpResponse(int status, Body body) {
     this.status = status;
@@ -73,6 +75,17 @@ public final class HttpResponse {
   public HttpResponse header(String name, String value) {
     headers.put(name, value);
     return this;
+  }
+
+  /** Names the error of a response without {@link Headers#ERROR}, and returns this response. */
+  public HttpResponse errorCode(String code) {
+    errorCode = code;
+    return this;
+  }
+
+  /** Returns the code of an error response, or null. */
+  String errorCode() {
+    return headers.getOrDefault(Headers.ERROR, errorCode);
   }
 
   int status() {

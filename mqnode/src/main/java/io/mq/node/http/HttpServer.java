@@ -73,11 +73,23 @@ public final class HttpServer implements AutoCloseable {
       List<Route> routes,
       Limits limits,
       Consumer<String> log) {
+    return start(name, port, hostNames, routes, limits, RequestObserver.NONE, log);
+  }
+
+  /** Starts a server that reports its responses. */
+  public static HttpServer start(
+      String name,
+      ListeningPort port,
+      Set<String> hostNames,
+      List<Route> routes,
+      Limits limits,
+      RequestObserver observer,
+      Consumer<String> log) {
     ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
     ServerThreads threads = new ServerThreads(name, virtualThreads);
     RouteTable table = new RouteTable(routes);
     Exchange.Port shared =
-        new Exchange.Port(hostNames, limits, virtualThreads, threads::onSelector, log);
+        new Exchange.Port(hostNames, limits, virtualThreads, threads::onSelector, observer, log);
     boolean requiresTls = port.tls().filter(PortTls::isRequired).isPresent();
     Javalin javalin =
         Javalin.create(

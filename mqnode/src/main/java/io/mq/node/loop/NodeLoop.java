@@ -26,6 +26,8 @@ import io.mq.node.replica.ReplicaEnvironment;
 import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaStatus;
+import io.mq.node.replica.StopVerdict;
+import io.mq.node.replica.TopicSample;
 import io.mq.node.snapshot.Backup;
 import io.mq.node.snapshot.LogExcerpt;
 import io.mq.node.snapshot.SnapshotPort;
@@ -46,6 +48,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -85,6 +88,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   private long reported;
   private boolean statusIsOld;
   private volatile ReplicaStatus status;
+  private volatile long lastTurnNanos = System.nanoTime();
   private volatile boolean accepting = true;
   private volatile boolean running = true;
 
@@ -210,6 +214,27 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     return adminRequest(operator -> replica.log(after, max, operator));
   }
 
+  /** Returns up to {@code max} of the wanted topics: those with the most messages. */
+  public CompletableFuture<AdminOutcome<TopicSample>> sampleTopics(
+      int max, Predicate<String> isWanted) {
+    return adminRequest(
+        operator -> operator.accept(new AdminOutcome.Done<>(replica.sampleTopics(max, isWanted))));
+  }
+
+  /** Finds out whether this node may stop. Never completes if the leader does not reply. */
+  public CompletableFuture<StopVerdict> checkStop() {
+    CompletableFuture<StopVerdict> verdict = new CompletableFuture<>();
+    if (!post(() -> replica.checkStop(verdict::complete))) {
+      verdict.complete(new StopVerdict.Unknown("this node is too busy; try again"));
+    }
+    return verdict;
+  }
+
+  /** Returns the time since the loop last began a batch. An idle one does so at each heartbeat. */
+  public long millisSinceLastTurn() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastTurnNanos);
+  }
+
   private <T> CompletableFuture<AdminOutcome<T>> adminRequest(
       Consumer<Consumer<AdminOutcome<T>>> request) {
     CompletableFuture<AdminOutcome<T>> future = new CompletableFuture<>();
@@ -333,6 +358,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
           // Like PostgreSQL's commit_delay: more requests share one message and one fsync.
           LockSupport.parkNanos(LINGER_NANOS);
         }
+        lastTurnNanos = System.nanoTime(); // Not the clock of the timers, which faults can move.
         mailbox.drainTo(events, MAX_BATCH);
         lingeringBatches =
             events.size() >= LARGE_BATCH ? LINGERING_BATCHES : Math.max(0, lingeringBatches - 1);

@@ -6,15 +6,22 @@ import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.SegmentedLog;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /** Adapts the segmented log to the log writer. */
 public final class StorageLog implements WriteAheadLog {
 
   private final SegmentedLog log;
+  private final LongConsumer onForced;
 
-  /** Takes ownership of an open log. */
-  public StorageLog(SegmentedLog log) {
+  /**
+   * Takes ownership of an open log.
+   *
+   * @param onForced receives the nanoseconds that each {@link #force} took
+   */
+  public StorageLog(SegmentedLog log, LongConsumer onForced) {
     this.log = log;
+    this.onForced = onForced;
   }
 
   @Override
@@ -24,7 +31,9 @@ public final class StorageLog implements WriteAheadLog {
 
   @Override
   public void force() throws IOException {
+    long startNanos = System.nanoTime();
     log.force();
+    onForced.accept(System.nanoTime() - startNanos);
   }
 
   @Override

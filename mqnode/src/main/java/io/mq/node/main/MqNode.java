@@ -172,7 +172,8 @@ public final class MqNode implements Callable<Integer> {
             secret(SECRET_VARIABLE),
             secret(TOKEN_VARIABLE),
             sqsCredentials(),
-            tls);
+            tls,
+            NodeUsage.monitor(given));
     Node node = Node.start(options, log, parts);
     String serves = "serves " + address.clientUrl() + ", peers at " + address.peerUrl();
     log.accept(tls.isPresent() ? serves.replace("http:", "https:") : serves);

@@ -63,7 +63,8 @@ final class Node {
       Optional<String> clusterSecret,
       Optional<String> adminToken,
       Optional<String> sqsCredentials,
-      Optional<TlsSettings> tls) {
+      Optional<TlsSettings> tls,
+      MonitorOptions monitor) {
 
     /** Omits the secrets. */
     @Override
@@ -93,6 +94,7 @@ final class Node {
   private final ClientApi clientApi;
   private final MemoryBudget memory;
   private final Optional<NodeTls> tls;
+  private final NodeMonitor monitor;
 
   private Node(
       Options options,
@@ -115,8 +117,10 @@ final class Node {
             memory.forwardedReceives(),
             options.sqsCredentials(),
             ports.clients().isLoopback());
+    this.monitor = new NodeMonitor(options, data, memory);
     this.loop = loop(data, parts);
     this.tls = ports.tls();
+    monitor.watch(loop, tls);
     PeerLinks links = new PeerLinks(tls);
     this.memberLinks =
         new MemberLinks(
@@ -154,8 +158,9 @@ final class Node {
             config.limits(),
             memory.transferBytes(),
             book::clientUrl,
-            sqs::routes,
+            monitor.beside(sqs::routes),
             log);
+    monitor.start(clientApi, ports.metrics(), log);
     config.sharedPort().ifPresent(this::listenAtShared);
     tls.ifPresent(files -> files.watch(parts.tlsPoll()));
   }
@@ -205,7 +210,7 @@ final class Node {
         settings,
         data.opened().restored(),
         data.opened().queues(),
-        parts.log(new StorageLog(data.opened().log())),
+        parts.log(new StorageLog(data.opened().log(), monitor::forced)),
         data.opened().snapshots(),
         new SecureRandom(),
         this::onReplicaEvent,
@@ -213,20 +218,28 @@ final class Node {
         parts.rules());
   }
 
-  private record Ports(ListeningPort clients, ListeningPort peers, Optional<NodeTls> tls) {}
+  private record Ports(
+      ListeningPort clients,
+      ListeningPort peers,
+      Optional<ListeningPort> metrics,
+      Optional<NodeTls> tls) {}
 
   private static Ports secure(
-      ListeningPort clients, ListeningPort peers, Options options, Consumer<String> log)
+      ListeningPort clients,
+      ListeningPort peers,
+      Optional<ListeningPort> metrics,
+      Options options,
+      Consumer<String> log)
       throws IOException {
     if (options.tls().isEmpty()) {
-      return new Ports(clients, peers, Optional.empty());
+      return new Ports(clients, peers, metrics, Optional.empty());
     }
     NodeConfig config = options.config();
     boolean hasPeers = options.joins() || config.addresses().size() > 1;
     NodeTls tls = new NodeTls(options.tls().get(), config.selfAddress().peerUrl(), hasPeers, log);
     clients.secure(tls, tls.mode() == TlsSettings.Mode.MUTUAL);
     peers.secure(tls, false); // Administrators have a token, and peers are checked when they link.
-    return new Ports(clients, peers, Optional.of(tls));
+    return new Ports(clients, peers, metrics, Optional.of(tls));
   }
 
   /**
@@ -245,10 +258,12 @@ final class Node {
     NodeAddress address = config.selfAddress();
     ListeningPort clients = null;
     ListeningPort peers = null;
+    Optional<ListeningPort> metrics = Optional.empty();
     try {
       clients = ListeningPort.bind(address.ip(), address.port());
       peers = ListeningPort.bind(address.ip(), address.internalPort());
-      Ports ports = secure(clients, peers, options, log);
+      metrics = NodeMonitor.bind(options);
+      Ports ports = secure(clients, peers, metrics, options, log);
       if (options.clusterSecret().isEmpty()) {
         log.accept("started without a cluster secret: accepts peers from loopback addresses only");
       }
@@ -271,10 +286,12 @@ final class Node {
     } catch (IOException e) {
       closeQuietly(clients);
       closeQuietly(peers);
+      metrics.ifPresent(Node::closeQuietly);
       throw new StartFailedException(e.getMessage(), e);
     } catch (StartFailedException e) {
       closeQuietly(clients);
       closeQuietly(peers);
+      metrics.ifPresent(Node::closeQuietly);
       throw e;
     }
   }
@@ -330,6 +347,7 @@ final class Node {
   /** Stops, with another time limit for the transfer of leadership. */
   void stop(long handOverMillis) throws IOException, InterruptedException {
     log.accept("stopping");
+    monitor.stopping();
     // First, so that there is a new leader before this node rejects requests (Raft thesis §3.10).
     if (!loop.handOver(handOverMillis)) {
       log.accept("stops as the leader, because no other node has taken over");
@@ -347,6 +365,7 @@ final class Node {
     clientApi.close();
     sqs.close();
     peerServer.close();
+    monitor.close();
     data.close();
     log.accept("stopped");
   }
@@ -357,6 +376,7 @@ final class Node {
       log.accept(event.describe());
     }
     events.replica(event);
+    monitor.observe(event);
     if (event instanceof ReplicaEvent.RoleChanged changed) {
       sqs.onLeaderChange(changed.role() == RoleName.LEADER);
     }

@@ -26,6 +26,10 @@ final class NodeUsage {
   static final String RESTORE = "--restore";
   static final String ALLOW_FAULTS = "--allow-faults";
 
+  private static final String METRICS_PORT = "--metrics-port";
+  private static final String METRICS_TOPICS = "--metrics-topics";
+  private static final String NO_METRICS = "--no-metrics";
+
   static final String FORMATS = "--formats";
 
   private static final String TLS_CERT = "--tls-cert";
@@ -94,6 +98,7 @@ final class NodeUsage {
             "FILE",
             "Restore a backup. All initial nodes of the new cluster need the same file. Ignored",
             "if the node has data."));
+    addMonitorOptions(spec);
     spec.addOption(flag(ALLOW_FAULTS, "Allow fault injection through /admin (for tests)."));
     addTlsOptions(spec);
     spec.addOption(formats());
@@ -158,6 +163,33 @@ final class NodeUsage {
             given.matchedOptionValue(TLS_KEY, null),
             given.matchedOptionValue(TLS_CA, null),
             isOptional ? Mode.OPTIONAL : mode));
+  }
+
+  private static void addMonitorOptions(CommandSpec spec) {
+    spec.addOption(
+        OptionSpec.builder(METRICS_PORT)
+            .paramLabel("[HOST:]PORT")
+            .type(MonitorOptions.Address.class)
+            .converters(MonitorOptions::parseAddress)
+            .description("Also serve /metrics and the probes here, without TLS or credentials.")
+            .build());
+    spec.addOption(
+        OptionSpec.builder(METRICS_TOPICS)
+            .paramLabel("N")
+            .type(int.class)
+            .converters(MonitorOptions::parseMaxTopics)
+            .description("Export metrics for the N topics with the most messages (default: 100).")
+            .build());
+    spec.addOption(flag(NO_METRICS, "Collect no metrics. The probes remain."));
+  }
+
+  /** Returns the options for metrics and probes. */
+  static MonitorOptions monitor(ParseResult given) {
+    MonitorOptions.Address ownPort = given.matchedOptionValue(METRICS_PORT, null);
+    return new MonitorOptions(
+        !given.hasMatchedOption(NO_METRICS),
+        given.matchedOptionValue(METRICS_TOPICS, MonitorOptions.DEFAULT.maxTopics()),
+        Optional.ofNullable(ownPort));
   }
 
   @SuppressWarnings("deprecation") // Nothing else lets an option do without the parameters.

@@ -93,8 +93,17 @@ final class GroupedQueues implements ReadyMessages {
   }
 
   @Override
+  public QueuedMessage oldest() {
+    return oldestGroup().messages.first();
+  }
+
+  @Override
   public QueuedMessage takeOldest() {
-    return takeFrom((firstId(ready) < firstId(held) ? ready : held).firstEntry().getValue());
+    return takeFrom(oldestGroup());
+  }
+
+  private Group oldestGroup() {
+    return (firstId(ready) < firstId(held) ? ready : held).firstEntry().getValue();
   }
 
   private QueuedMessage takeFrom(Group group) {

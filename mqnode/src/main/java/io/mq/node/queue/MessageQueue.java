@@ -64,6 +64,11 @@ final class MessageQueue implements ReadyMessages {
   }
 
   @Override
+  public QueuedMessage oldest() {
+    return first();
+  }
+
+  @Override
   public QueuedMessage takeOldest() {
     return take();
   }

@@ -252,9 +252,27 @@ public class QueueState {
       case Query.ShowTime _ -> new Result.Counted(atMillis);
       case ShowTopic(String name) -> withTopic(name, topic -> topic.info(atMillis));
       case Peek(String name, int max) -> withTopic(name, topic -> topic.peek(max, atMillis));
+      case Query.Oldest(String name) -> withTopic(name, QueueState::oldest);
       case FindDelivered(String name, long id) ->
           withTopic(name, topic -> new Result.Counted(topic.messages().hasDelivered(id) ? 1 : 0));
     };
+  }
+
+  private static Result oldest(TopicQueue topic) {
+    Delivery delivery = new Delivery(1);
+    topic.messages().oldest().ifPresent(message -> delivery.add(message, message.attempts()));
+    return delivery.result();
+  }
+
+  /** Returns up to {@code max} of the wanted topics: those with the most messages. */
+  public List<TopicDepth> deepest(int max, Predicate<String> isWanted, long readTimeMillis) {
+    List<TopicQueue> wanted = topics.all().stream().filter(t -> isWanted.test(t.name())).toList();
+    return TopicDepth.ofDeepest(wanted, max, Math.max(timeMillis, readTimeMillis));
+  }
+
+  /** Returns the number of wanted topics. */
+  public long topicCount(Predicate<String> isWanted) {
+    return topics.all().stream().map(TopicQueue::name).filter(isWanted).count();
   }
 
   /**

@@ -36,6 +36,9 @@ sealed interface ReadyMessages permits MessageQueue, GroupedQueues {
   /** Returns the id of the oldest message, or {@link IdMap#NONE}. Its group may be held back. */
   long oldestId();
 
+  /** Returns the oldest message. There must be one. */
+  QueuedMessage oldest();
+
   /** Removes and returns the oldest message. There must be one. */
   QueuedMessage takeOldest();
 

@@ -119,6 +119,18 @@ final class TopicMessages {
     return ready.first();
   }
 
+  /** Returns the message with the lowest id, whether it is ready, on lease or delayed. */
+  Optional<QueuedMessage> oldest() {
+    if (size() == 0) {
+      return Optional.empty();
+    }
+    TimedMessages timed = leased.oldestId() < delayed.oldestId() ? leased : delayed;
+    return Optional.of(
+        ready.oldestId() < timed.oldestId()
+            ? ready.oldest()
+            : timed.get(timed.oldestId()).message());
+  }
+
   /** Removes and returns the message that {@link #first} returned. */
   QueuedMessage take() {
     QueuedMessage taken = ready.take();

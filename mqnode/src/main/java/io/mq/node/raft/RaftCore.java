@@ -289,6 +289,11 @@ public final class RaftCore {
     return state.log.commitIndex();
   }
 
+  /** Returns true if an entry of the current term is committed, and so all of earlier terms. */
+  public boolean hasCommittedInTerm() {
+    return state.log.termAt(state.log.commitIndex()).equals(state.term());
+  }
+
   /** Returns the last index of the log. */
   public LogIndex lastIndex() {
     return state.log.lastIndex();

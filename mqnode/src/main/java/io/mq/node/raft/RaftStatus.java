@@ -68,6 +68,11 @@ public record RaftStatus(
       long silentTicks,
       boolean repairing) {
 
+    /** Returns true if the follower gets new entries at once: its log is known to match. */
+    public boolean isReplicating() {
+      return mode.equals("replicate");
+    }
+
     /** Returns the short form for logs and traces. */
     public String describe() {
       return "%s %s match %s next %s%s%s%s"

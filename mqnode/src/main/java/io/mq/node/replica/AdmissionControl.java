@@ -171,17 +171,17 @@ final class AdmissionControl {
   }
 
   /**
-   * Returns whether the log uses all memory that the queues and snapshots leave free.
+   * Returns the limit of the log, with all memory that the queues and snapshots leave free.
    *
    * @param snapshotBytes memory that a snapshot needs in addition to the queues, or may soon need
    * @param waitingRequests number of requests that wait for messages
    */
-  boolean isLogFull(long logBytes, QueueState queues, long snapshotBytes, int waitingRequests) {
+  long maxLogBytes(QueueState queues, long snapshotBytes, int waitingRequests) {
     long used =
         queues.memoryBytes()
             + snapshotBytes
             + waitingRequests * ReplicaSettings.WAITING_REQUEST_BYTES;
-    return logBytes >= maxLogBytes + Math.max(0, 2 * maxQueueBytes - used);
+    return maxLogBytes + Math.max(0, 2 * maxQueueBytes - used);
   }
 
   /** Returns a command with the limits that all replicas must share, in the cluster's format. */

@@ -3,6 +3,7 @@ package io.mq.node.replica;
 import io.mq.node.codec.MessageCodec;
 import io.mq.node.codec.MessageEncoder;
 import io.mq.node.codec.SnapshotCodec;
+import io.mq.node.codec.StopMessage;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.CommandCodec;
@@ -11,6 +12,7 @@ import io.mq.node.queue.command.Result;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Input;
+import io.mq.node.raft.Message;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.Output.Envelope;
 import io.mq.node.raft.Output.Proposal;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -63,6 +66,8 @@ public final class Replica {
   private final FormatUpgrade upgrade;
   private final DiskHealth disk;
   private final Snapshots snapshots;
+  private final CatchUp catchUp;
+  private final StopChecks stopChecks;
   private final List<Request> batch = new ArrayList<>();
   private final Checkpoints checkpoints = new Checkpoints();
   private LogIndex appliedIndex = LogIndex.ZERO;
@@ -108,6 +113,8 @@ public final class Replica {
         new Snapshots(core, environment, compaction, disk, this::step, this::isLogFull);
     this.members = new MemberChanges(core, environment::observe);
     this.upgrade = new FormatUpgrade(self, settings.build(), core);
+    this.catchUp = new CatchUp(core, electionTicks);
+    this.stopChecks = new StopChecks(environment, this::status);
   }
 
   /** Advances the clock by one tick. */
@@ -139,6 +146,7 @@ public final class Replica {
 
   private void tidyUp() {
     admission.tick(queues);
+    catchUp.tick(tick);
     snapshots.compactLog();
     disk.tick(tick).ifPresent(successor -> transfer(Optional.of(successor), _ -> {}));
     if (routing.serves()) {
@@ -160,7 +168,13 @@ public final class Replica {
       return;
     }
     try {
-      step(new Input.Receive(from, MessageCodec.decode(bytes)));
+      if (StopMessage.isStopMessage(bytes)) {
+        stopChecks.received(from, bytes);
+        return;
+      }
+      Message message = MessageCodec.decode(bytes);
+      catchUp.received(message);
+      step(new Input.Receive(from, message));
     } catch (MessageCodec.UnreadableException e) {
       environment.observe(new ReplicaEvent.MessageUnreadable(from, e.getMessage()));
     }
@@ -170,6 +184,7 @@ public final class Replica {
   public void supports(NodeId peer, int newestFormat) {
     upgrade.supports(peer, newestFormat);
     disk.supports(peer, newestFormat);
+    stopChecks.supports(peer, newestFormat);
   }
 
   /** Reports an established connection to {@code peer}. */
@@ -198,11 +213,15 @@ public final class Replica {
     }
   }
 
-  /** A follower also needs room to load a snapshot beside its queues. */
   private boolean isLogFull() {
+    return core.logMemoryBytes() >= maxLogBytes();
+  }
+
+  /** A follower also needs room to load a snapshot beside its queues. */
+  private long maxLogBytes() {
     long snapshot =
         core.role() == RoleName.LEADER ? compaction.writingBytes() : settings.maxQueueBytes();
-    return admission.isLogFull(core.logMemoryBytes(), queues, snapshot, waiting.size());
+    return admission.maxLogBytes(queues, snapshot, waiting.size());
   }
 
   /** Runs a command. Calls {@code client} exactly once. */
@@ -283,6 +302,16 @@ public final class Replica {
   /** See {@link ReplicaPort#log}. */
   public void log(LogIndex after, int max, Consumer<AdminOutcome<LogExcerpt>> operator) {
     operator.accept(new AdminOutcome.Done<>(LogExcerpt.of(core, after, max)));
+  }
+
+  /** Finds out whether this node may stop. Never calls {@code operator} if a message is lost. */
+  public void checkStop(Consumer<StopVerdict> operator) {
+    stopChecks.check(operator);
+  }
+
+  /** Returns up to {@code max} of the wanted topics: those with the most messages. */
+  public TopicSample sampleTopics(int max, Predicate<String> isWanted) {
+    return TopicSample.of(queues, core, max, isWanted);
   }
 
   /** See {@link ReplicaPort#changeMembers}. */
@@ -381,9 +410,12 @@ public final class Replica {
         queues.messageCount(),
         queues.putCount(),
         queues.memoryBytes(),
+        core.logMemoryBytes(),
+        maxLogBytes(),
         new Formats(queues.format(), settings.build().newestFormat()),
         admission.refusal(queues.memoryBytes(), isLogFull()),
-        disk.status());
+        disk.status(),
+        catchUp.status());
   }
 
   /** Returns the index of the last applied entry. */

@@ -17,9 +17,12 @@ import java.util.Optional;
  * @param messages number of messages in the queues
  * @param messagesPut number of messages ever put into the existing topics
  * @param queueBytes approximate heap size of the queues
+ * @param logBytes approximate heap size of the log
+ * @param maxLogBytes size at which the log is full, which depends on what the queues leave free
  * @param formats the format of the queues, and the newest that this node supports
  * @param refuses why this node, as leader, would reject new messages; empty if it accepts them
  * @param disk the damage found in its files
+ * @param catchUp how far the cluster has come
  */
 public record ReplicaStatus(
     RaftStatus raft,
@@ -30,6 +33,9 @@ public record ReplicaStatus(
     long messages,
     long messagesPut,
     long queueBytes,
+    long logBytes,
+    long maxLogBytes,
     Formats formats,
     Optional<ErrorCode> refuses,
-    DiskStatus disk) {}
+    DiskStatus disk,
+    CatchUpStatus catchUp) {}

@@ -53,6 +53,7 @@ record JsonProtocol() implements Protocol {
         Json.write(
             Json.object("__type", "com.amazonaws.sqs#" + error.type(), "message", e.getMessage()));
     return Responses.of(error.httpStatus(), CONTENT_TYPE, body, Responses.newRequestId())
-        .header("x-amzn-query-error", error.code() + ";" + fault);
+        .header("x-amzn-query-error", error.code() + ";" + fault)
+        .errorCode(error.type());
   }
 }

@@ -213,7 +213,8 @@ record QueryProtocol() implements Protocol {
     xml.close("Error");
     xml.text("RequestId", requestId);
     xml.close("ErrorResponse");
-    return Responses.of(error.httpStatus(), CONTENT_TYPE, xml.text.toString(), requestId);
+    return Responses.of(error.httpStatus(), CONTENT_TYPE, xml.text.toString(), requestId)
+        .errorCode(error.type());
   }
 
   /** Writes XML. */

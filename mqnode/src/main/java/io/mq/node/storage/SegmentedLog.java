@@ -176,7 +176,12 @@ public final class SegmentedLog implements Closeable {
    * DiskFullException}.
    */
   public boolean hasRoom() throws IOException {
-    return disk.usableBytes() >= ROOM_IN_RESERVES * settings.reserveBytes();
+    return disk.usableBytes() >= minFreeBytes();
+  }
+
+  /** Returns the free space that {@link #hasRoom} requires. Thread-safe. */
+  public long minFreeBytes() {
+    return ROOM_IN_RESERVES * settings.reserveBytes();
   }
 
   /** Returns how much disk space would become free if the whole log were deleted. */

@@ -19,6 +19,7 @@ import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.Answer;
 import io.mq.node.replica.AnswerMemory;
+import io.mq.node.replica.CatchUpStatus;
 import io.mq.node.replica.DiskStatus;
 import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.ReplicaStatus;
@@ -226,9 +227,12 @@ public final class FakeReplica implements ReplicaPort {
         5,
         7,
         900,
+        0,
+        0,
         new Formats(Formats.FIRST, 9),
         Optional.empty(),
-        DiskStatus.INTACT);
+        DiskStatus.INTACT,
+        new CatchUpStatus(true, new LogIndex(8), Optional.empty()));
   }
 
   private Result apply(Command command) {
@@ -305,6 +309,7 @@ public final class FakeReplica implements ReplicaPort {
           topics.containsKey(show.topic())
               ? info(show.topic())
               : new Result.Refused(Refusal.TOPIC_UNKNOWN);
+      case Query.Oldest _ -> throw new IllegalStateException("no API asks for it");
       case Query.ShowTime _ -> new Result.Counted(0);
       case Query.FindDelivered ignored -> new Result.Counted(0);
       case Query.Peek peek -> {

@@ -90,7 +90,12 @@ final class WaitingClientsTest {
             });
     Exchange.Port port =
         new Exchange.Port(
-            Set.of(), Limits.of(1, 1 << 20), Thread::startVirtualThread, Runnable::run, _ -> {});
+            Set.of(),
+            Limits.of(1, 1 << 20),
+            Thread::startVirtualThread,
+            Runnable::run,
+            RequestObserver.NONE,
+            _ -> {});
     server.setDynamic(false);
     server.setHandler(new HotRoutes(new RouteTable(List.of(route)), port, usesTls));
     server.start();

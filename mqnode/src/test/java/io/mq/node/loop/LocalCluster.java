@@ -214,7 +214,7 @@ final class LocalCluster {
             settings,
             opened.restored(),
             opened.queues(),
-            new FillableLog(id, new StorageLog(opened.log())),
+            new FillableLog(id, new StorageLog(opened.log(), _ -> {})),
             opened.snapshots(),
             new SplittableRandom(id.number()),
             event -> events.add(id + " " + event.describe()),

@@ -28,6 +28,23 @@ final class MqNodeTest {
     assertTrue(err.toString().contains("Usage: mqnode"), err.toString());
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--metrics-port=0",
+        "--metrics-port=65536",
+        "--metrics-port=host",
+        "--metrics-port=::1:9464",
+        "--metrics-topics=-1",
+        "--metrics-topics=10001"
+      })
+  void a_wrong_option_for_metrics_is_named_with_its_value(String option) {
+    assertEquals(ExitCode.USAGE, run("c.json", "0", option));
+
+    String line = err.toString().lines().findFirst().orElseThrow();
+    assertTrue(line.matches(".*" + option.replace("=", "': expected .*; got ")), line);
+  }
+
   @Test
   void a_missing_configuration_file_is_reported(@TempDir Path folder) {
     Path missing = folder.resolve("c.json");

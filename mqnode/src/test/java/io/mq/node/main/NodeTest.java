@@ -214,7 +214,8 @@ final class NodeTest {
                   two.clusterSecret(),
                   two.adminToken(),
                   two.sqsCredentials(),
-                  two.tls()));
+                  two.tls(),
+                  two.monitor()));
 
       assertTrue(otherCluster.contains("n1 of cluster test"), otherCluster);
       assertTrue(otherNode.contains("n1 of cluster test"), otherNode);

@@ -64,6 +64,9 @@ final class TestCluster implements AutoCloseable {
   /** Calls the nodes that have TLS. */
   Supplier<SSLContext> ssl;
 
+  /** For the nodes that start from now on. */
+  MonitorOptions monitor = MonitorOptions.DEFAULT;
+
   private final Path folder;
   private final NodeTiming timing;
   private final NodeSnapshots snapshots;
@@ -110,7 +113,8 @@ final class TestCluster implements AutoCloseable {
             plain.clusterSecret(),
             plain.adminToken(),
             plain.sqsCredentials(),
-            plain.tls());
+            plain.tls(),
+            plain.monitor());
     running.put(number, Node.start(joining, line -> log.add("n" + number + " " + line)));
   }
 
@@ -135,7 +139,8 @@ final class TestCluster implements AutoCloseable {
         Optional.of("secret"),
         Optional.of("token"),
         Optional.empty(),
-        Optional.ofNullable(tls.get(number)));
+        Optional.ofNullable(tls.get(number)),
+        monitor);
   }
 
   Path data(int number) {
@@ -293,7 +298,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Returns a free port of this JVM's block. */
-  private static synchronized int freePort() throws IOException {
+  static synchronized int freePort() throws IOException {
     while (true) {
       lastOffset = lastOffset % (PORTS_PER_BLOCK - 1) + 1;
       int port = PORT_BLOCK.getLocalPort() + lastOffset;

@@ -26,10 +26,12 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.SSLSocket;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AfterEach;
@@ -113,6 +115,27 @@ class TlsClusterTest {
 
       String answer = plain.answer("GET", "/topic", null);
       assertTrue(answer.startsWith("400 ") && answer.contains("requires TLS"), answer);
+    }
+  }
+
+  @Test
+  void the_metrics_port_stays_plain_and_says_when_the_certificates_expire() throws Exception {
+    create(1);
+    int port = TestCluster.freePort();
+    cluster.monitor =
+        new MonitorOptions(true, 1, Optional.of(MonitorOptions.parseAddress("" + port)));
+    cluster.tls.put(1, files.get(1).settings(Mode.MUTUAL));
+    cluster.start(1);
+
+    try (HttpCaller plain = new HttpCaller(port)) {
+      String metrics = plain.call("GET", "/metrics", null).body();
+
+      String series = "mq_certificate_expiry_timestamp_seconds{certificate=";
+      double own =
+          (double) Instant.parse(cluster.state(1).tls().orElseThrow().expiresAt()).getEpochSecond();
+      double authority = (double) ca.certificate().getNotAfter().toInstant().getEpochSecond();
+      assertTrue(metrics.contains(series + "\"node\"} " + own), metrics);
+      assertTrue(metrics.contains(series + "\"ca\"} " + authority), metrics);
     }
   }
 

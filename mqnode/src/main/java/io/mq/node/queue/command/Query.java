@@ -12,6 +12,9 @@ public sealed interface Query {
   /** Returns the first {@code max} ready messages without removing them. */
   record Peek(String topic, int max) implements Query {}
 
+  /** Returns the first message of a topic, whether it is ready, leased or delayed. */
+  record Oldest(String topic) implements Query {}
+
   /** Counts the messages with an id that were delivered before: 1, or 0 if it was removed. */
   record FindDelivered(String topic, long messageId) implements Query {}
 
@@ -25,6 +28,7 @@ public sealed interface Query {
       case ListTopics() -> "topics";
       case ShowTopic(String topic) -> "show " + topic;
       case Peek(String topic, int max) -> "peek " + topic + " up to " + max;
+      case Oldest(String topic) -> "oldest of " + topic;
       case FindDelivered(String topic, long messageId) -> "find " + topic + " #" + messageId;
     };
   }

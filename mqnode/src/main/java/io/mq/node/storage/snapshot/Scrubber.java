@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -53,6 +54,8 @@ public final class Scrubber {
   private Optional<FrameCheck> check = Optional.empty();
   private boolean isSecondTry;
   private long steps;
+  private final AtomicLong verifiedBytes = new AtomicLong();
+  private final AtomicLong passes = new AtomicLong();
 
   Scrubber(Disk disk, SnapshotStore snapshots) {
     this.disk = disk;
@@ -98,12 +101,27 @@ public final class Scrubber {
     steps++;
     for (long left = STEP_BYTES; left > 0 && (check.isPresent() || !pass.isEmpty()); ) {
       FrameCheck current = check.orElseGet(() -> new FrameCheck(disk, pass.removeFirst()));
-      left -= Math.max(FILE_BYTES, current.step(left));
+      long bytes = current.step(left);
+      left -= Math.max(FILE_BYTES, bytes);
+      verifiedBytes.addAndGet(bytes);
       check = current.isDone() ? conclude(current) : Optional.of(current);
+      if (check.isEmpty() && pass.isEmpty()) {
+        passes.incrementAndGet();
+      }
     }
     List<Damage> found = List.copyOf(restored);
     restored.clear();
     return found;
+  }
+
+  /** Returns the number of bytes that were read so far. Thread-safe. */
+  public long verifiedBytes() {
+    return verifiedBytes.get();
+  }
+
+  /** Returns the number of complete passes over all files. Thread-safe. */
+  public long passes() {
+    return passes.get();
   }
 
   /** Returns the files that are damaged now, each with the first damage that was found in it. */

@@ -1,0 +1,164 @@
+package io.mq.node.main;
+
+import io.mq.node.api.ClientApi;
+import io.mq.node.api.LongPolling;
+import io.mq.node.api.ReplicaClient;
+import io.mq.node.http.HttpServer;
+import io.mq.node.http.Limits;
+import io.mq.node.http.ListeningPort;
+import io.mq.node.http.RequestObserver;
+import io.mq.node.http.Route;
+import io.mq.node.loop.NodeLoop;
+import io.mq.node.monitor.Instruments;
+import io.mq.node.monitor.MetricsRoute;
+import io.mq.node.monitor.Probes;
+import io.mq.node.monitor.Resources;
+import io.mq.node.replica.ReplicaEvent;
+import io.mq.node.storage.snapshot.Scrubber;
+import io.mq.node.tls.NodeTls;
+import io.mq.shared.config.NodeConfig;
+import io.mq.shared.config.NodeTiming;
+import io.mq.shared.wire.AdminState;
+import io.mq.shared.wire.Version;
+import java.io.File;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** Connects the metrics and probes to the parts of a node, and runs their own port. */
+final class NodeMonitor implements AutoCloseable {
+
+  /** Far longer than any pause of a busy node, because a failed {@code /livez} gets it killed. */
+  private static final long STALL_MILLIS = 10_000;
+
+  private final Node.Options options;
+  private final DataDirectory data;
+  private final MemoryBudget memory;
+  private final Instant startedAt = Instant.now();
+  private final Optional<Instruments> instruments;
+  private final List<Route> routes = new ArrayList<>();
+  private Probes probes;
+  private volatile LongSupplier transferBytes = () -> 0;
+  private Optional<HttpServer> server = Optional.empty();
+
+  /** Creates the monitor before the event loop, which reports to it. */
+  NodeMonitor(Node.Options options, DataDirectory data, MemoryBudget memory) {
+    this.options = options;
+    this.data = data;
+    this.memory = memory;
+    this.instruments =
+        options.monitor().hasMetrics()
+            ? Optional.of(new Instruments(data.opened().lost().isPresent()))
+            : Optional.empty();
+  }
+
+  /** Opens the port for metrics and probes, if they have one. */
+  static Optional<ListeningPort> bind(Node.Options options) throws IOException {
+    if (options.monitor().ownPort().isEmpty()) {
+      return Optional.empty();
+    }
+    MonitorOptions.Address address = options.monitor().ownPort().get();
+    String host = address.host().orElse(options.config().selfAddress().ip());
+    return Optional.of(ListeningPort.bind(host, address.port()));
+  }
+
+  void forced(long nanos) {
+    instruments.ifPresent(each -> each.forced(nanos));
+  }
+
+  void observe(ReplicaEvent event) {
+    instruments.ifPresent(each -> each.observe(event));
+  }
+
+  /** Creates the routes. */
+  void watch(NodeLoop loop, Optional<NodeTls> tls) {
+    NodeTiming timing = options.config().timing();
+    // An idle event loop sleeps until its next heartbeat.
+    probes = new Probes(loop, timing.heartbeatMillis() + STALL_MILLIS);
+    routes.addAll(probes.routes());
+    if (instruments.isPresent()) {
+      routes.add(
+          new MetricsRoute(
+                  loop,
+                  timing.tickMillis(),
+                  instruments.get(),
+                  probes,
+                  options.monitor().maxTopics(),
+                  () -> resources(tls))
+              .route());
+    }
+  }
+
+  /** Returns the other APIs of the client port with the monitor among them. */
+  ClientApi.OtherApis beside(ClientApi.OtherApis others) {
+    return new ClientApi.OtherApis() {
+      @Override
+      public List<Route> routes(ReplicaClient replica, LongPolling polling) {
+        return Stream.concat(routes.stream(), others.routes(replica, polling).stream()).toList();
+      }
+
+      @Override
+      public RequestObserver observer() {
+        return instruments.isPresent() ? instruments.get() : RequestObserver.NONE;
+      }
+    };
+  }
+
+  /** Starts to watch the client port, and to serve the monitor's own port if there is one. */
+  void start(ClientApi clients, Optional<ListeningPort> ownPort, Consumer<String> log) {
+    transferBytes = clients::transferBytes;
+    Set<String> hostNames = options.config().hostNames();
+    server =
+        ownPort.map(
+            port -> HttpServer.start("metrics", port, hostNames, routes, Limits.ofPeerPort(), log));
+  }
+
+  private Resources resources(Optional<NodeTls> tls) throws IOException {
+    NodeConfig config = options.config();
+    Runtime runtime = Runtime.getRuntime();
+    return new Resources(
+        new Resources.Identity(
+            config.self().toString(), config.clusterId(), Version.current(), startedAt),
+        new Resources.Memory(runtime.totalMemory() - runtime.freeMemory(), runtime.maxMemory()),
+        memory.queueBytes(),
+        new Resources.Memory(transferBytes.getAsLong(), memory.transferBytes()),
+        disk(),
+        tls.map(NodeTls::status).map(NodeMonitor::expiries).orElse(Map.of()));
+  }
+
+  private static Map<String, Instant> expiries(AdminState.Tls tls) {
+    return Map.of("node", Instant.parse(tls.expiresAt()), "ca", Instant.parse(tls.caExpiresAt()));
+  }
+
+  private Resources.Disk disk() throws IOException {
+    // Unlike Files.size, File.length does not fail for a file that was deleted meanwhile.
+    File directory = options.data().toFile();
+    long usedBytes =
+        data.disk().list().stream().mapToLong(name -> new File(directory, name).length()).sum();
+    Scrubber scrubber = data.opened().snapshots().scrubber();
+    return new Resources.Disk(
+        usedBytes,
+        data.disk().usableBytes(),
+        data.opened().log().minFreeBytes(),
+        directory.getTotalSpace(),
+        scrubber.verifiedBytes(),
+        scrubber.passes());
+  }
+
+  /** Makes the node unready. */
+  void stopping() {
+    probes.stopping();
+  }
+
+  @Override
+  public void close() {
+    server.ifPresent(HttpServer::close);
+  }
+}
