@@ -20,6 +20,7 @@ import io.mq.ctl.chaos.verdict.RunVerdict.Facts;
 import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.chaos.workload.Generator.Drained;
+import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.history.History;
@@ -228,7 +229,7 @@ public final class ChaosRun {
       List<Breach> breaches = new ArrayList<>(monitor.breaches());
       DiskFindings disks = DiskFindings.collect(system, clock, nemesis.results());
       recovery
-          .filter(each -> each.hasStalled() && disks.refusing().isEmpty())
+          .filter(each -> each.hasStalled() && disks.refusing().isEmpty() && !isOutOfSight())
           .ifPresent(each -> breaches.addFirst(stalled(each, healedNanos)));
       return new Facts(
           schedule,
@@ -240,6 +241,12 @@ public final class ChaosRun {
           load.chokedAt(),
           interrupted,
           disks);
+    }
+
+    /** Nodes that run elsewhere may serve others while the way from here to them is broken. */
+    private boolean isOutOfSight() {
+      return system.status().nodes().stream()
+          .anyMatch(node -> node.condition() == NodeHealth.Condition.UNREACHABLE);
     }
 
     private Breach stalled(Recovery failed, long healedNanos) {

@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
@@ -44,6 +45,7 @@ public final class Cluster {
   private final Map<String, String> environment;
   private AdminClient admin;
   private Credentials adminCredentials;
+  private boolean hasFollowedMembers;
 
   Cluster(ClusterFolder folder, Map<String, String> environment) {
     this.folder = folder;
@@ -85,13 +87,38 @@ public final class Cluster {
 
   /** Returns the output of a node. */
   public NodeLog log(NodeId node) {
-    return new NodeLog(folder.logFile(state().node(node).id()));
+    return host().log(folder, state().node(node).id());
   }
 
   /** Asks all nodes for their status. */
   public ClusterHealth health() {
     ClusterState state = state();
-    return ClusterHealth.of(state, admin(state));
+    ClusterHealth health = ClusterHealth.of(state, admin(state));
+    if (!Host.of(state).followsMembers()) {
+      return health;
+    }
+    hasFollowedMembers = true;
+    ClusterState current = AttachedMembers.follow(state, health);
+    if (current.equals(state)) {
+      return health;
+    }
+    // Whoever holds the lock may be changing the members, and saves them then.
+    ClusterLock.ifFree(
+        folder,
+        () -> {
+          if (state().equals(state)) {
+            folder.save(current);
+          }
+        });
+    return ClusterHealth.of(current, admin(current));
+  }
+
+  /** Returns the state, after asking for the members once if others may have changed them. */
+  public ClusterState currentState() {
+    if (!hasFollowedMembers && host().followsMembers()) {
+      var _ = health();
+    }
+    return state();
   }
 
   /**
@@ -183,6 +210,7 @@ public final class Cluster {
    * @throws ClusterException if a node does not start
    */
   public void start(Collection<NodeId> nodes, long timeoutMillis, Progress progress) {
+    host().require(Ability.PROCESSES, "start nodes");
     locked(progress, each -> each.start(records(nodes), timeoutMillis));
   }
 
@@ -192,6 +220,7 @@ public final class Cluster {
    * @throws ClusterException if a node does not start
    */
   public void launch(Collection<NodeId> nodes) {
+    host().require(Ability.PROCESSES, "start nodes");
     locked(Progress.NONE, each -> each.launch(records(nodes)));
   }
 
@@ -201,21 +230,25 @@ public final class Cluster {
    * @return the nodes that ran
    */
   public List<NodeId> stop(Collection<NodeId> nodes, long graceMillis, Progress progress) {
+    host().require(Ability.PROCESSES, "stop nodes");
     return locked(progress, each -> each.stop(nodes, graceMillis));
   }
 
   /** Kills nodes (SIGKILL), waits until they are gone, and returns those that ran. */
   public List<NodeId> kill(Collection<NodeId> nodes) {
+    host().require(Ability.PROCESSES, "kill nodes");
     return locked(Progress.NONE, each -> each.signal(nodes, Signal.KILL));
   }
 
   /** Pauses nodes (SIGSTOP) and returns those that ran. */
   public List<NodeId> pause(Collection<NodeId> nodes) {
+    host().require(Ability.PAUSE, "pause nodes");
     return locked(Progress.NONE, each -> each.pause(nodes, admin()));
   }
 
   /** Resumes nodes (SIGCONT) and returns those that ran. */
   public List<NodeId> resume(Collection<NodeId> nodes) {
+    host().require(Ability.PAUSE, "resume nodes");
     return locked(Progress.NONE, each -> each.signal(nodes, Signal.CONT));
   }
 
@@ -231,6 +264,7 @@ public final class Cluster {
 
   /** Kills nodes and deletes their data. They refuse to start then. */
   public void wipe(Collection<NodeId> nodes, Progress progress) {
+    host().require(Ability.DELETE_DATA, "wipe nodes");
     kill(nodes);
     try (ClusterLock _ = ClusterLock.take(folder)) {
       deleteData(nodes, progress);
@@ -265,6 +299,7 @@ public final class Cluster {
    * @return the nodes that ran
    */
   public List<NodeId> down(boolean purge, long graceMillis, Progress progress) {
+    host().require(Ability.PROCESSES, "stop nodes");
     try (ClusterLock _ = ClusterLock.take(folder)) {
       List<NodeId> all = state().nodeIds();
       List<NodeId> stopped = new NodeProcesses(this, progress).stop(all, graceMillis);
@@ -274,6 +309,22 @@ public final class Cluster {
         folder.delete(progress);
       }
       return stopped;
+    }
+  }
+
+  /**
+   * Forgets an attached cluster. Its nodes are not contacted.
+   *
+   * @throws ClusterException if the cluster runs on this machine
+   */
+  public void detach() {
+    try (ClusterLock _ = ClusterLock.take(folder)) {
+      if (state().attachment().isEmpty()) {
+        throw ClusterException.usage(
+            "cluster %s is not attached: mqctl has started it, and mqctl cluster down stops it."
+                .formatted(folder.name()));
+      }
+      folder.delete(Progress.NONE);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Needs;
 import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
@@ -126,6 +127,11 @@ public final class Clusters {
 
   private static void check(
       String name, Optional<ClusterState> existing, Optional<ClusterFile> file, boolean backup) {
+    if (existing.isPresent() && !Host.of(existing.get()).can(Ability.PROCESSES)) {
+      throw ClusterException.usage(
+          "cannot start cluster %s, which is attached; choose another --name for one on this machine."
+              .formatted(name));
+    }
     if (backup && existing.isPresent()) {
       throw ClusterException.usage(
           ("cluster %s exists, but a backup can only start a new cluster: choose "

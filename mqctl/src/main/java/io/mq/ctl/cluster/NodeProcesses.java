@@ -3,6 +3,7 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -284,8 +285,12 @@ public final class NodeProcesses {
   /** Has nodes lose their power, and returns those that ran. */
   List<NodeId> losePower(Collection<NodeId> nodes, AdminClient admin) {
     List<NodeRecord> running = running(nodes);
+    boolean seesProcesses = host.can(Ability.PROCESSES);
     for (NodeRecord node : running) {
       try {
+        if (!seesProcesses) {
+          var _ = admin.state(node); // Its silence afterwards is the only sign of success.
+        }
         admin.losePower(node);
       } catch (IOException e) {
         throw ClusterException.failed(
@@ -293,7 +298,7 @@ public final class NodeProcesses {
       }
     }
     for (NodeRecord node : running) {
-      if (!host.awaitEnd(node, KILL_TIMEOUT_MILLIS)) {
+      if (seesProcesses && !host.awaitEnd(node, KILL_TIMEOUT_MILLIS)) {
         throw ClusterException.failed(
             node.id() + " still runs after a simulated power loss; is it paused?");
       }

@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -28,7 +29,7 @@ public final class OldData {
 
   private static boolean mayHaveOldData(ClusterState state) {
     return switch (state.kind()) {
-      case NodeKind.Mqnode _ -> true;
+      case NodeKind.Mqnode _ -> Host.of(state).can(Ability.LOCAL_FILES);
       case NodeKind.Other _ -> false;
     };
   }

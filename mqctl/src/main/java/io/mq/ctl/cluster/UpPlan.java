@@ -142,7 +142,7 @@ public record UpPlan(
       return switch (runState) {
         case DOWN -> isNew ? Condition.NEW : Condition.DOWN;
         case PAUSED -> Condition.PAUSED;
-        case RUNNING -> Condition.RUNNING;
+        case RUNNING, UNKNOWN -> Condition.RUNNING;
       };
     }
 

@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -125,7 +126,7 @@ public final class LiveValues implements Completions.Names, AutoCloseable {
       snapshot =
           new Snapshot(
               Optional.of(state.name()),
-              Host.isRunning(state),
+              health.nodes().stream().anyMatch(node -> node.condition() != Condition.DOWN),
               health.leader().map(node -> new Leader(node.id().toString(), node.term())),
               state.nodes().stream().map(node -> node.id().toString()).toList(),
               all);
@@ -144,7 +145,7 @@ public final class LiveValues implements Completions.Names, AutoCloseable {
   private void pollTopics(ClusterState state, NodeHealth leader) {
     refreshTopics = false;
     topicsNanos = System.nanoTime();
-    ClientSettings settings = state.clientSettings().withDeadlineMillis(TOPICS_DEADLINE_MILLIS);
+    ClientSettings settings = Host.clientSettings(state).withDeadlineMillis(TOPICS_DEADLINE_MILLIS);
     try (MqClient client = new MqClient(List.of(leader.node().clientUrl()), settings)) {
       if (client.session().topicNames() instanceof Outcome.Done<List<String>>(List<String> names)) {
         topics = names.stream().limit(MAX_TOPICS).toList();

@@ -236,7 +236,7 @@ final class ClusterChecks {
   static List<CheckResult> faults(List<ClusterState> clusters) {
     List<CheckResult> failures = new ArrayList<>();
     for (ClusterState cluster : clusters) {
-      if (Host.isRunning(cluster)) {
+      if (Host.mayRun(cluster)) {
         addFaults(cluster, failures);
       }
     }
@@ -259,6 +259,14 @@ final class ClusterChecks {
       } else if (states.get(node.id()) == RunState.RUNNING
           && listed.failed().containsKey(node.id())) {
         failures.add(silent(name, node.id(), listed.failed().get(node.id())));
+      } else if (states.get(node.id()) == RunState.UNKNOWN
+          && listed.failed().containsKey(node.id())) {
+        failures.add(
+            CheckResult.warning(
+                "faults",
+                "%s of cluster %s does not answer: %s"
+                    .formatted(node.id(), name, listed.failed().get(node.id())),
+                "mqctl explain --cluster " + name));
       }
     }
   }

@@ -1,10 +1,12 @@
 package io.mq.ctl.events;
 
+import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.client.HttpCalls;
+import io.mq.shared.client.NoDelaySocketFactory;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -49,12 +51,7 @@ public final class EventFeed implements AutoCloseable {
   private static final long MEMBERS_MILLIS = 500;
 
   private final Supplier<ClusterState> cluster;
-  private final OkHttpClient http =
-      new OkHttpClient.Builder()
-          .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
-          .connectTimeout(CONNECT_MILLIS, TimeUnit.MILLISECONDS)
-          .readTimeout(SILENCE_MILLIS, TimeUnit.MILLISECONDS)
-          .build();
+  private final OkHttpClient http;
   private final ExecutorService threads = CallThreads.open();
   private final Map<NodeId, NodeFeed> feeds = new TreeMap<>();
   private final Consumer<Checkpoint> checkpoints;
@@ -78,6 +75,13 @@ public final class EventFeed implements AutoCloseable {
   public EventFeed(Supplier<ClusterState> cluster, Consumer<Checkpoint> checkpoints) {
     this.cluster = cluster;
     this.checkpoints = checkpoints;
+    Host host = Host.of(cluster.get());
+    this.http =
+        NoDelaySocketFactory.install(new OkHttpClient.Builder(), host.dialer())
+            .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
+            .connectTimeout(CONNECT_MILLIS + host.extraMillis(), TimeUnit.MILLISECONDS)
+            .readTimeout(SILENCE_MILLIS, TimeUnit.MILLISECONDS)
+            .build();
   }
 
   /** Returns the recent events of all nodes that answer, oldest first. */
@@ -189,12 +193,12 @@ public final class EventFeed implements AutoCloseable {
       this.listener = listener;
     }
 
-    /** Follows the cluster from plain text to TLS and back, with the next connection. */
+    /** Follows a move of the node, and a change to TLS or back, with the next connection. */
     void update(ClusterState now) {
       if (!now.access().equals(state.access())) {
         calls = new HttpCalls(http, now.credentials());
-        state = now;
       }
+      state = now;
     }
 
     /** Stops when the node has left the cluster: another one may use its address now. */

@@ -160,6 +160,10 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
         case DOWN -> reasons.add("%s is down; mqctl start %s.".formatted(id, id));
         case SILENT ->
             reasons.add("%s runs, but does not answer: %s.".formatted(id, node.trouble()));
+        case UNREACHABLE ->
+            reasons.add(
+                "%s does not answer at %s: %s."
+                    .formatted(id, node.node().adminUrl(), node.trouble()));
       }
       addRefusal(id, node.state().map(AdminState::refuses).orElse(""));
     }

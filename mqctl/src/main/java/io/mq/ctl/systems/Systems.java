@@ -72,7 +72,7 @@ public final class Systems {
 
   /** Opens a running cluster. */
   public static SystemUnderTest open(Cluster cluster, Workload workload) {
-    NodeKind kind = cluster.state().kind();
+    NodeKind kind = cluster.currentState().kind();
     Traits traits = traits(cluster.state().nodes().size(), kind, workload);
     return switch (kind) {
       case NodeKind.Mqnode _ ->

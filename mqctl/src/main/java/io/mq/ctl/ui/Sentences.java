@@ -80,7 +80,7 @@ final class Sentences {
   /** Returns what is wrong with a node that runs, in a word or two; empty if nothing is. */
   static String trouble(NodeHealth node, Collection<Effect> faults) {
     return switch (node.condition()) {
-      case PAUSED, SILENT -> node.condition().word();
+      case PAUSED, SILENT, UNREACHABLE -> node.condition().word();
       case DOWN -> "";
       case UP ->
           node.isRepairing()
@@ -100,6 +100,8 @@ final class Sentences {
               node.id() + " hangs.",
               "Its process is paused. Its connections stay open, but silent.");
       case SILENT -> new Sentence(node.id() + " hangs.", "It " + node.trouble() + ".");
+      case UNREACHABLE ->
+          new Sentence(node.id() + " does not answer.", "It may be down, or cut off from here.");
       case DOWN -> Sentence.NONE;
       case UP ->
           node.isRepairing()

@@ -168,7 +168,7 @@ final class Frame {
     return switch (condition) {
       case UP -> PLAIN;
       case PAUSED -> YELLOW;
-      case SILENT, DOWN -> RED;
+      case SILENT, DOWN, UNREACHABLE -> RED;
     };
   }
 

@@ -245,7 +245,7 @@ class CommandLineTest {
   @Test
   void lists_are_printed_as_table_and_json() {
     assertEquals(0, mqctl("cluster", "list"));
-    assertEquals("CLUSTER  IN USE  NODES  RUNNING  FOLDER\n", out.toString());
+    assertEquals("CLUSTER  IN USE  NODES  RUNNING  FOLDER  HOST\n", out.toString());
 
     assertEquals(0, mqctl("cluster", "list", "-o", "json"));
     assertEquals("[]\n", out.toString());

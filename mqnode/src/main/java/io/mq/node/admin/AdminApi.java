@@ -44,6 +44,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The admin API below {@code /admin} on the peer port. Every request needs the admin token. */
@@ -145,6 +146,24 @@ public final class AdminApi implements Route.Api {
         route(PUT, "/admin/faults", this::addFaults),
         route(POST, "/admin/faults", this::renewFaults),
         route(DELETE, "/admin/faults", this::clearFaults));
+  }
+
+  /**
+   * Returns a route for the client port that leads to this API, so that any URL of a node is enough
+   * for {@code mqctl cluster attach}.
+   */
+  public static Route redirect(Supplier<String> peerUrl) {
+    String path = "/admin/state";
+    return new Route(
+        GET,
+        path,
+        ErrorResponses.OPEN_API,
+        0,
+        Route.Admission.COUNTED,
+        Route.Serving.JAVALIN,
+        Route.Handler.blocking(
+            request ->
+                HttpResponse.empty(307).header("Location", request.urlOf(peerUrl.get()) + path)));
   }
 
   private Route route(Route.Method method, String path, Route.BlockingHandler handler) {

@@ -6,6 +6,7 @@ import io.mq.node.api.ClientApi;
 import io.mq.node.http.HttpServer;
 import io.mq.node.http.Limits;
 import io.mq.node.http.ListeningPort;
+import io.mq.node.http.Route;
 import io.mq.node.link.AddressBook;
 import io.mq.node.link.MemberAddress;
 import io.mq.node.loop.NodeLoop;
@@ -33,6 +34,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -158,11 +160,17 @@ final class Node {
             config.limits(),
             memory.transferBytes(),
             book::clientUrl,
-            monitor.beside(sqs::routes),
+            monitor.beside((replica, polling) -> besideAdmin(sqs.routes(replica, polling), book)),
             log);
     monitor.start(clientApi, ports.metrics(), log);
     config.sharedPort().ifPresent(this::listenAtShared);
     tls.ifPresent(files -> files.watch(parts.tlsPoll()));
+  }
+
+  private List<Route> besideAdmin(List<Route> others, AddressBook book) {
+    Route redirect =
+        AdminApi.redirect(() -> book.peerUrl(config.self()).orElse(config.selfAddress().peerUrl()));
+    return Stream.concat(others.stream(), Stream.of(redirect)).toList();
   }
 
   private PeerIdentity identity(Options options) {

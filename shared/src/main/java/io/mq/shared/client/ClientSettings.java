@@ -8,6 +8,7 @@ package io.mq.shared.client;
  * @param deadlineMillis timeout of a request with all its attempts
  * @param asksForLeader find the leader with {@code GET /status}, for programs that do not redirect
  * @param credentials for TLS, and for nodes that have users
+ * @param dialer for nodes behind a tunnel or a port mapping
  */
 public record ClientSettings(
     int connectTimeoutMillis,
@@ -16,7 +17,8 @@ public record ClientSettings(
     boolean followsRedirects,
     int maxIdleConnections,
     boolean asksForLeader,
-    Credentials credentials) {
+    Credentials credentials,
+    Dialer dialer) {
 
   /** 300 ms to connect, 700 ms for the first attempt, 10 s for a request; follows redirects. */
   public static final ClientSettings DEFAULT = new ClientSettings(300, 700, 10_000, true, 5, false);
@@ -36,7 +38,8 @@ public record ClientSettings(
         followsRedirects,
         maxIdleConnections,
         asksForLeader,
-        Credentials.NONE);
+        Credentials.NONE,
+        Dialer.DIRECT);
   }
 
   /** Returns a copy with other credentials. */
@@ -48,7 +51,34 @@ public record ClientSettings(
         followsRedirects,
         maxIdleConnections,
         asksForLeader,
+        other,
+        dialer);
+  }
+
+  /** Returns a copy with another dialer. */
+  public ClientSettings withDialer(Dialer other) {
+    return new ClientSettings(
+        connectTimeoutMillis,
+        tryTimeoutMillis,
+        deadlineMillis,
+        followsRedirects,
+        maxIdleConnections,
+        asksForLeader,
+        credentials,
         other);
+  }
+
+  /** Returns a copy that gives each connection and each first attempt more time. */
+  public ClientSettings withExtraMillis(int millis) {
+    return new ClientSettings(
+        connectTimeoutMillis + millis,
+        tryTimeoutMillis + millis,
+        deadlineMillis,
+        followsRedirects,
+        maxIdleConnections,
+        asksForLeader,
+        credentials,
+        dialer);
   }
 
   /** Returns a copy with another deadline. */
@@ -60,7 +90,8 @@ public record ClientSettings(
         followsRedirects,
         maxIdleConnections,
         asksForLeader,
-        credentials);
+        credentials,
+        dialer);
   }
 
   /** Returns a copy with another timeout of the first attempt. */
@@ -72,7 +103,8 @@ public record ClientSettings(
         followsRedirects,
         maxIdleConnections,
         asksForLeader,
-        credentials);
+        credentials,
+        dialer);
   }
 
   /** Returns a copy that only uses the given nodes. */
@@ -84,7 +116,8 @@ public record ClientSettings(
         false,
         maxIdleConnections,
         false,
-        credentials);
+        credentials,
+        dialer);
   }
 
   /** Returns a copy that keeps more idle connections. */
@@ -96,7 +129,8 @@ public record ClientSettings(
         followsRedirects,
         connections,
         asksForLeader,
-        credentials);
+        credentials,
+        dialer);
   }
 
   /** Returns a copy that finds the leader with {@code GET /status}. */
@@ -108,6 +142,7 @@ public record ClientSettings(
         followsRedirects,
         maxIdleConnections,
         true,
-        credentials);
+        credentials,
+        dialer);
   }
 }

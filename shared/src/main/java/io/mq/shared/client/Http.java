@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,11 +55,16 @@ public final class Http implements AutoCloseable {
 
   /** A client that keeps up to {@code maxIdleConnections} idle connections. */
   public Http(int connectTimeoutMillis, int maxIdleConnections, Credentials credentials) {
+    this(connectTimeoutMillis, maxIdleConnections, credentials, Dialer.DIRECT);
+  }
+
+  /** A client whose connections go where a dialer says. */
+  public Http(
+      int connectTimeoutMillis, int maxIdleConnections, Credentials credentials, Dialer dialer) {
     this.credentials = credentials;
     client =
-        new OkHttpClient.Builder()
+        NoDelaySocketFactory.install(new OkHttpClient.Builder(), dialer)
             .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
-            .socketFactory(new NoDelaySocketFactory())
             .connectTimeout(connectTimeoutMillis, TimeUnit.MILLISECONDS)
             // Each call has a timeout of its own.
             .readTimeout(0, TimeUnit.MILLISECONDS)
@@ -240,6 +247,8 @@ public final class Http implements AutoCloseable {
   private static String describe(IOException e, long timeoutMillis) {
     return switch (e) {
       case TlsFileException unusable -> unusable.getMessage();
+      case UnknownHostException unknown -> "unknown host";
+      case NoRouteToHostException unrouted -> "no route to host";
       case ConnectException refused -> "connection refused";
       case InterruptedIOException late ->
           Thread.currentThread().isInterrupted()

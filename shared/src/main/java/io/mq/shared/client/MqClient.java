@@ -40,7 +40,10 @@ public final class MqClient implements AutoCloseable {
     this.settings = settings;
     this.http =
         new Http(
-            settings.connectTimeoutMillis(), settings.maxIdleConnections(), settings.credentials());
+            settings.connectTimeoutMillis(),
+            settings.maxIdleConnections(),
+            settings.credentials(),
+            settings.dialer());
     setUrls(urls);
   }
 

@@ -123,7 +123,9 @@ public record NodeReport(
 
   /** Returns true if the node runs but does nothing. */
   public boolean isDisturbed() {
-    return condition.equals("paused") || condition.equals("silent");
+    return condition.equals("paused")
+        || condition.equals("silent")
+        || condition.equals("unreachable");
   }
 
   private boolean hasStopped() {

@@ -39,9 +39,15 @@ public abstract class BaseCommand implements Callable<Integer> {
   public final Integer call() throws Exception {
     // A shell runs the same object many times, with different options.
     printer = null;
-    ExitCode code = run();
-    out().flush();
-    return code.status();
+    boolean outerConsent = context().consents();
+    context().setConsent(outerConsent || root().yes);
+    try {
+      ExitCode code = run();
+      out().flush();
+      return code.status();
+    } finally {
+      context().setConsent(outerConsent);
+    }
   }
 
   private Root root() {
@@ -109,7 +115,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   protected void passOptionsOn() {
     context().setDefaults(clusterName(), isQuiet(), isPlain());
     if (root().noInput) {
-      context().setPrompt(_ -> Optional.of("yes"));
+      context().setPrompt(Context.UNATTENDED);
     }
   }
 
@@ -120,9 +126,29 @@ public abstract class BaseCommand implements Callable<Integer> {
    * @throws ClusterException if the user declines
    */
   protected void confirm(String question) {
-    if (!root().noInput && !context().confirm(question + " [y/N] ")) {
+    if (!root().noInput && !context().consents() && !context().confirm(question + " [y/N] ")) {
       throw ClusterException.failed("cancelled; nothing was changed.");
     }
+  }
+
+  /**
+   * Asks the user before a cluster that may be in production is disturbed.
+   *
+   * @throws ClusterException if the user declines, or cannot be asked
+   */
+  public void confirmFaults(Cluster cluster) {
+    if (context().consents()
+        || cluster.state().attachment().filter(how -> !how.forTesting()).isEmpty()) {
+      return;
+    }
+    String name = cluster.folder().name();
+    if (root().noInput || !context().canAsk()) {
+      throw ClusterException.usage(
+          ("cluster %s is attached and may be in production, so nothing was done; confirm with"
+                  + " --yes, or attach it with --testing.")
+              .formatted(name));
+    }
+    confirm("Cluster " + name + " is attached and may be in production. Disturb it on purpose?");
   }
 
   /** Prints a message on stderr, unless {@code --quiet} is given. */
@@ -198,7 +224,7 @@ public abstract class BaseCommand implements Callable<Integer> {
 
   protected NodeSelector selectors(Cluster cluster) {
     return new NodeSelector(
-        cluster.state().nodeIds(),
+        cluster.currentState().nodeIds(),
         () -> SystemStatus.of(cluster.health()),
         () -> cluster.leader().id(),
         RandomGenerator.getDefault());

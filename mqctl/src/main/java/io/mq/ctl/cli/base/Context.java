@@ -35,6 +35,9 @@ public final class Context implements AutoCloseable {
   /** How deep scripts may run other scripts. */
   public static final int MAX_NESTING = 32;
 
+  /** The prompt of commands that nobody watches. It is no consent to faults in production. */
+  public static final Function<String, Optional<String>> UNATTENDED = _ -> Optional.of("yes");
+
   private final Map<String, String> environment;
   private final InputStream in;
   private final PrintWriter out;
@@ -46,6 +49,7 @@ public final class Context implements AutoCloseable {
   private boolean shared;
   private boolean quiet;
   private boolean plain;
+  private boolean consents;
   private Tty tty;
   private Function<String, Optional<String>> prompt;
   private volatile Connection connection;
@@ -163,9 +167,23 @@ public final class Context implements AutoCloseable {
     return previous;
   }
 
+  /** Makes {@code --yes} count for the commands that the current one runs. */
+  void setConsent(boolean given) {
+    consents = given;
+  }
+
+  boolean consents() {
+    return consents;
+  }
+
+  /** Returns true if there is a user who could answer a question. */
+  boolean canAsk() {
+    return prompt == null ? terminals.in() && terminals.err() : !prompt.equals(UNATTENDED);
+  }
+
   /** Asks the user a question. Returns true without asking if there is no terminal. */
   boolean confirm(String question) {
-    if (prompt == null && !(terminals.in() && terminals.err())) {
+    if (!canAsk()) {
       return true;
     }
     Optional<String> answer = prompt == null ? askOnStdin(question) : prompt.apply(question);
@@ -199,6 +217,7 @@ public final class Context implements AutoCloseable {
     copy.setDefaults(cluster, quiet, plain);
     copy.setPrompt(prompt);
     copy.nesting = nesting;
+    copy.consents = consents;
     return copy;
   }
 
@@ -206,7 +225,7 @@ public final class Context implements AutoCloseable {
   public Context copy(Cluster of) {
     Context copy = copy();
     copy.setDefaults(Optional.of(of.folder().name()), false, true);
-    copy.setPrompt(_ -> Optional.of("yes"));
+    copy.setPrompt(UNATTENDED);
     return copy;
   }
 
@@ -218,7 +237,8 @@ public final class Context implements AutoCloseable {
     List<String> urls = state.clientUrls();
     if (connection == null || !connection.urls().equals(urls)) {
       close();
-      MqClient client = new MqClient(urlsRunningFirst(state), withToken(state.clientSettings()));
+      MqClient client =
+          new MqClient(urlsRunningFirst(state), withToken(Host.clientSettings(state)));
       connection = new Connection(urls, client, client.session());
     }
     return connection.session();

@@ -47,6 +47,12 @@ public final class Root {
   boolean noInput;
 
   @Option(
+      names = {"-y", "--yes"},
+      scope = ScopeType.INHERIT,
+      description = "Answer yes to all questions, even about faults in an attached cluster")
+  boolean yes;
+
+  @Option(
       names = {"-q", "--quiet"},
       scope = ScopeType.INHERIT,
       description = "Print only results and errors")

@@ -43,6 +43,9 @@ public final class ChaosCommand extends CommandGroup {
   /** Returns a launcher of runs for a command. */
   static ChaosLauncher launcher(
       BaseCommand command, RunSpec spec, ChaosRun.Settings settings, Consumer<String> log) {
+    if (!spec.startsCluster()) {
+      command.confirmFaults(command.cluster());
+    }
     return new ChaosLauncher(
         command.context().clusters(), command::cluster, spec, settings, log, command::warn);
   }

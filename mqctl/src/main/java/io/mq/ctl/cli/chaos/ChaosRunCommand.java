@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.ChaosLauncher;
 import io.mq.ctl.chaos.ChaosRun;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.nemesis.FaultKind;
 import io.mq.ctl.chaos.nemesis.ScheduleGenerator;
 import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.schedule.Schedule;
@@ -257,6 +258,13 @@ final class ChaosRunCommand extends BaseCommand {
     return cluster().state().nodes().size();
   }
 
+  private boolean isAttached() {
+    return nodes == null
+        && file == null
+        && maelstrom == null
+        && cluster().state().attachment().isPresent();
+  }
+
   private void checkOptions() {
     workload = Workloads.named(workload).name();
     for (String option : List.of("--faults", "--interval", "--for")) {
@@ -357,6 +365,12 @@ final class ChaosRunCommand extends BaseCommand {
       return ScheduleGenerator.partitionsOfMaelstrom(seedOfRun, system, millis.orElseThrow());
     }
     List<String> kinds = faults.equals(List.of("none")) ? List.of() : faults;
+    if (!isGiven("--faults") && isAttached()) {
+      List<String> possible =
+          system.faults().stream().map(FaultKind::name).filter(kinds::contains).toList();
+      kinds =
+          possible.isEmpty() ? List.of("partition") : possible; // Its error says what is missing.
+    }
     return ScheduleGenerator.generate(
         seedOfRun,
         kinds,

@@ -18,6 +18,8 @@ public final class ClusterCommand extends CommandGroup {
         new ClusterCommand(),
         new ClusterUpCommand(),
         new ClusterDownCommand(),
+        new ClusterAttachCommand(),
+        new ClusterDetachCommand(),
         new ClusterListCommand(),
         new ClusterUseCommand(),
         new ClusterBackupCommand(),

@@ -3,6 +3,8 @@ package io.mq.ctl.cli.cluster;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Host.Ability;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +25,12 @@ final class ClusterDownCommand extends BaseCommand {
   protected ExitCode run() {
     Cluster cluster = cluster();
     String name = cluster.folder().name();
+    if (!cluster.host().can(Ability.PROCESSES)) {
+      throw ClusterException.usage(
+          ("cluster %s is attached, so mqctl neither stops its nodes nor deletes their data; mqctl"
+                  + " cluster detach %s forgets it.")
+              .formatted(name, name));
+    }
     if (purge) {
       List<String> elsewhere =
           cluster.folder().dataElsewhere(cluster.state()).stream().map(Path::toString).toList();

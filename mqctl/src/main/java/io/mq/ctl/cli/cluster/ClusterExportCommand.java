@@ -2,6 +2,8 @@ package io.mq.ctl.cli.cluster;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.state.ClusterExport;
 import io.mq.ctl.cluster.state.ClusterState;
 import picocli.CommandLine.Command;
@@ -34,10 +36,13 @@ final class ClusterExportCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() {
-    ClusterState state = cluster().state();
+    ClusterState state = cluster().currentState();
     String text =
         switch (format) {
-          case YAML -> ClusterExport.yaml(state);
+          case YAML -> {
+            Host.of(state).require(Ability.LOCAL_FILES, "export the settings");
+            yield ClusterExport.yaml(state);
+          }
           case RRMQ -> ClusterExport.rrmq(state);
         };
     out().print(text);

@@ -5,8 +5,10 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
+import java.util.Collection;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl cluster list}. */
@@ -21,7 +23,7 @@ final class ClusterListCommand extends BaseCommand {
     forgetMissingCluster();
     StateHome home = context().clusters().home();
     String inUse = home.inUse().map(ClusterFolder::name).orElse("");
-    Table table = new Table("cluster", "in_use", "nodes", "running", "folder");
+    Table table = new Table("cluster", "in_use", "nodes", "running", "folder", "host");
     for (ClusterFolder folder : home.folders()) {
       Host.load(folder)
           .ifPresent(
@@ -31,13 +33,18 @@ final class ClusterListCommand extends BaseCommand {
                       inUse.equals(folder.name()),
                       state.nodes().size(),
                       running(state),
-                      folder.path().toString()));
+                      folder.path().toString(),
+                      Host.of(state).name()));
     }
     printer().rows(table);
     return ExitCode.OK;
   }
 
-  private static long running(ClusterState state) {
-    return Host.of(state).alive(state.nodes()).size();
+  /** Returns null if the host cannot tell. */
+  private static Long running(ClusterState state) {
+    Collection<RunState> states = Host.of(state).states(state.nodes()).values();
+    return states.contains(RunState.UNKNOWN)
+        ? null
+        : states.stream().filter(each -> each != RunState.DOWN).count();
   }
 }

@@ -5,6 +5,7 @@ import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.Membership;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -16,7 +17,8 @@ import picocli.CommandLine.Option;
     description = {
       "Remove nodes from the cluster and delete their data",
       "",
-      "Nodes that are down can be removed, too. Ids of removed nodes are not reused."
+      "Nodes that are down can be removed, too. Ids of removed nodes are not reused.",
+      "The nodes of an attached cluster keep running, and keep their data."
     },
     footer = "  mqctl cluster remove n4 n5")
 final class ClusterRemoveCommand extends NodesCommand {
@@ -27,7 +29,15 @@ final class ClusterRemoveCommand extends NodesCommand {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
     new Membership(cluster).remove(selected, STOP_MILLIS, timeout.millis(), progress());
-    note("Removed " + names(selected) + ".");
+    note(describe(cluster, selected));
     return ExitCode.OK;
+  }
+
+  static String describe(Cluster cluster, List<NodeId> removed) {
+    return "Removed "
+        + names(removed)
+        + (cluster.host().can(Ability.DELETE_DATA)
+            ? "."
+            : " from the members; no process was stopped, and no data was deleted.");
   }
 }

@@ -3,6 +3,7 @@ package io.mq.ctl.cli.cluster;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.Membership;
 import io.mq.ctl.config.ClusterFile;
 import picocli.CommandLine.Command;
@@ -29,10 +30,11 @@ final class ClusterScaleCommand extends BaseCommand {
   @Override
   protected ExitCode run() {
     requireRange("N", wanted, 1, ClusterFile.MAX_NODES);
+    Cluster cluster = cluster();
     Membership.Scaled done =
-        new Membership(cluster()).scale(wanted, STOP_MILLIS, timeout.millis(), progress());
+        new Membership(cluster).scale(wanted, STOP_MILLIS, timeout.millis(), progress());
     if (!done.removed().isEmpty()) {
-      note("Removed " + names(done.removed()) + ".");
+      note(ClusterRemoveCommand.describe(cluster, done.removed()));
     }
     if (!done.added().isEmpty()) {
       note("Added " + names(done.added()) + ".");

@@ -283,7 +283,7 @@ final class FaultAddCommand extends CommandGroup {
             damage(this, cluster, selected, FileDamage.BIT_FLIP, seed);
         case NodeKind.Mqnode _, NodeKind.Other _ ->
             inject(
-                cluster.state(),
+                cluster,
                 FaultPlan.ofNodes(effect, selected, options(Set.of())),
                 "Injected " + effect.describe() + " on " + names(selected));
       };
@@ -378,14 +378,14 @@ final class FaultAddCommand extends CommandGroup {
               ? count(links.size(), "link")
               : String.join(", ", links.stream().map(Link::toString).toList());
       return inject(
-          cluster.state(),
+          cluster,
           FaultPlan.ofLinks(effect, links, options),
           "Injected " + effect.describe() + " on " + where);
     }
 
     private SortedSet<Link> links(Cluster cluster) {
       if (shape != null) {
-        List<NodeId> all = cluster.state().nodeIds();
+        List<NodeId> all = cluster.currentState().nodeIds();
         RandomGenerator random =
             seed == null ? RandomGenerator.getDefault() : new SplittableRandom(seed);
         return shape.links(List.of(), all, random);

@@ -17,7 +17,7 @@ final class FaultListCommand extends BaseCommand {
   @Override
   protected ExitCode run() {
     Table table = new Table("node", "id", "effect", "fault", "lease_ms", "remaining_ms");
-    try (Faults faults = new Faults(cluster().state())) {
+    try (Faults faults = new Faults(cluster().currentState())) {
       Faults.Outcome result = faults.list();
       result.succeeded().forEach((node, views) -> views.forEach(view -> add(table, node, view)));
       printer().rows(table);

@@ -4,7 +4,6 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Faults;
 import io.mq.ctl.fault.Link;
@@ -24,8 +23,9 @@ abstract class InjectingCommand extends BaseCommand {
       description = "Time after which the nodes clear the fault (default: 10m, maximum: 60m)")
   TimeSpan lease = TimeSpan.parse("10m");
 
-  final ExitCode inject(ClusterState cluster, FaultPlan plan, String done) {
-    try (Faults faults = new Faults(cluster)) {
+  final ExitCode inject(Cluster cluster, FaultPlan plan, String done) {
+    confirmFaults(cluster);
+    try (Faults faults = new Faults(cluster.state())) {
       Faults.Outcome result = faults.apply(plan);
       List<NodeId> missing = plan.missing(result.failed().keySet());
       missing.forEach(
@@ -53,6 +53,6 @@ abstract class InjectingCommand extends BaseCommand {
       throw ClusterException.usage("a cluster of one node has no links to cut.");
     }
     FaultPlan plan = FaultPlan.ofLinks(new Block(), links, FaultPlan.Options.lease(lease.millis()));
-    return inject(cluster.state(), plan, "Isolated " + names(nodes));
+    return inject(cluster, plan, "Isolated " + names(nodes));
   }
 }

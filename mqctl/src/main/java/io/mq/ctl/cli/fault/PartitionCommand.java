@@ -28,9 +28,9 @@ public final class PartitionCommand extends InjectingCommand {
   @Override
   protected ExitCode run() {
     Cluster cluster = cluster();
-    List<NodeId> all = cluster.state().nodeIds();
+    List<NodeId> all = cluster.currentState().nodeIds();
     String text = String.join(" ", groups);
     Partition partition = Partition.parse(text, all, selectors(cluster)::resolve);
-    return inject(cluster.state(), partition.plan(lease.millis()), "Cut " + partition.describe());
+    return inject(cluster, partition.plan(lease.millis()), "Cut " + partition.describe());
   }
 }

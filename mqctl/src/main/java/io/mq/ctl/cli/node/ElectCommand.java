@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
 public final class ElectCommand extends NodesCommand {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
+    confirmFaults(cluster);
     Map<NodeId, String> failed = cluster.startElections(selected);
     failed.forEach((node, why) -> warn(node + " did not start an election: " + why + "."));
     List<NodeId> started = selected.stream().filter(node -> !failed.containsKey(node)).toList();

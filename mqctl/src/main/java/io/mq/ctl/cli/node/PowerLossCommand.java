@@ -41,6 +41,7 @@ public final class PowerLossCommand extends NodesCommand {
     if (seed != null) {
       throw ClusterException.usage("mqnode always discards all unsynced data; omit --seed.");
     }
+    confirmFaults(cluster);
     return report("Cut the power of", selected, cluster.losePower(selected));
   }
 

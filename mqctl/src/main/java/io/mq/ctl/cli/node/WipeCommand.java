@@ -3,6 +3,7 @@ package io.mq.ctl.cli.node;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -20,6 +21,8 @@ import picocli.CommandLine.Command;
 public final class WipeCommand extends NodesCommand {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
+    cluster.host().require(Ability.DELETE_DATA, "wipe nodes");
+    confirmFaults(cluster);
     confirm("Delete all data of " + names(selected) + "?");
     cluster.wipe(selected, progress());
     note("Wiped " + names(selected) + ".");

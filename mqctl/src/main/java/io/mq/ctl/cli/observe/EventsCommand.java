@@ -2,6 +2,7 @@ package io.mq.ctl.cli.observe;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.events.EventFeed;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
@@ -64,7 +65,9 @@ public final class EventsCommand extends BaseCommand {
         }
       }
     }
-    try (EventFeed feed = new EventFeed(cluster()::state)) {
+    Cluster cluster = cluster();
+    var _ = cluster.currentState();
+    try (EventFeed feed = new EventFeed(cluster::state)) {
       if (!follow) {
         List<NodeEvent> events = feed.recall().stream().filter(this::matches).toList();
         events.subList(Math.max(0, events.size() - lines), events.size()).forEach(this::print);

@@ -3,6 +3,7 @@ package io.mq.ctl.cli.observe;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.explain.Diagnosis;
 import io.mq.ctl.fault.Faults;
 import io.mq.shared.json.Json;
@@ -23,8 +24,9 @@ public final class ExplainCommand extends BaseCommand {
   protected ExitCode run() {
     Cluster cluster = cluster();
     Diagnosis diagnosis;
+    ClusterHealth health = cluster.health();
     try (Faults faults = new Faults(cluster.state())) {
-      diagnosis = Diagnosis.of(cluster.health(), faults.list().succeeded());
+      diagnosis = Diagnosis.of(health, faults.list().succeeded());
     }
     if (isTable()) {
       out().println(diagnosis.verdict());

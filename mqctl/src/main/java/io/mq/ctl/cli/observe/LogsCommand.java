@@ -3,6 +3,7 @@ package io.mq.ctl.cli.observe;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.state.NodeLog;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ public final class LogsCommand extends BaseCommand {
   protected ExitCode run() {
     requireLines(lines);
     Cluster cluster = cluster();
+    cluster.host().require(Ability.LOGS, "show the log of a node");
     NodeLog log = cluster.log(selectOne(cluster, node));
     long size = log.size();
     List<String> tail = log.tail(0, lines);

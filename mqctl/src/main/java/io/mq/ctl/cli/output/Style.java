@@ -48,7 +48,7 @@ public record Style(boolean colored, boolean terminal) {
   public String state(String word) {
     return switch (word) {
       case "leader", "ok" -> color("\u001b[32m", word);
-      case "down", "silent", "problem" -> color("\u001b[31m", word);
+      case "down", "silent", "unreachable", "problem" -> color("\u001b[31m", word);
       case "paused", "candidate", "pre-candidate", "warning" -> color("\u001b[33m", word);
       default -> word;
     };

@@ -10,6 +10,7 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.RequestException;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
@@ -107,7 +108,7 @@ abstract class BenchmarkCommand extends BaseCommand {
         urls != null ? Optional.empty() : Optional.of(cluster().state());
     ClientSettings settings =
         context()
-            .withToken(cluster.map(ClusterState::clientSettings).orElseGet(this::settingsForUrls))
+            .withToken(cluster.map(Host::clientSettings).orElseGet(this::settingsForUrls))
             .withMaxIdleConnections(plan.clients());
     BenchResult result;
     try (ShutdownGuard _ = new ShutdownGuard();

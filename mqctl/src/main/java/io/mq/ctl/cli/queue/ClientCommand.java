@@ -4,6 +4,7 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.ClientSettings;
@@ -44,7 +45,7 @@ abstract class ClientCommand extends BaseCommand {
     // There is no other node to try before the deadline.
     ClientSettings settings =
         context()
-            .withToken(cluster.state().clientSettings())
+            .withToken(Host.clientSettings(cluster.state()))
             .withoutRedirects()
             .withTryTimeoutMillis(deadlineMillis)
             .withDeadlineMillis(deadlineMillis);

@@ -1,6 +1,7 @@
 package io.mq.ctl.cli.script;
 
 import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ScriptCluster;
 import io.mq.ctl.script.Interpreter;
@@ -94,7 +95,7 @@ public final class RunCommand extends BaseCommand {
     Optional<PrintWriter> echo = isQuiet() && !step ? Optional.empty() : Optional.of(err);
     Script.Pause pause = line -> !step || waitForEnter(in, err, line);
     // Scripts run without confirmation.
-    Function<String, Optional<String>> outerPrompt = context().setPrompt(_ -> Optional.of("yes"));
+    Function<String, Optional<String>> outerPrompt = context().setPrompt(Context.UNATTENDED);
     Optional<ScriptCluster> outerCluster = context().scriptCluster();
     try (ScriptCluster cluster = new ScriptCluster(context());
         LineReader lines = new TextLines(file, script);

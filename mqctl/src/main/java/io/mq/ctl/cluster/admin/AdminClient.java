@@ -99,7 +99,12 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private AdminClient(String token, Host host, Credentials credentials) {
-    this.http = new Http(CONNECT_TIMEOUT_MILLIS, MAX_IDLE_CONNECTIONS, credentials);
+    this.http =
+        new Http(
+            CONNECT_TIMEOUT_MILLIS + host.extraMillis(),
+            MAX_IDLE_CONNECTIONS,
+            credentials,
+            host.dialer());
     this.token = token;
     this.host = host;
   }
@@ -143,6 +148,16 @@ public final class AdminClient implements AutoCloseable {
   public List<FaultView> addFaults(NodeRecord node, List<FaultSpec> faults) throws IOException {
     String body = FaultJson.request(faults);
     return FaultJson.readAnswer(act(node, HttpRequest.json("PUT", "/admin/faults", body)));
+  }
+
+  /** Returns true if a node answers that it runs without {@code --allow-faults}. */
+  public boolean refusesFaults(NodeRecord node) {
+    try {
+      var _ = addFaults(node, List.of());
+      return false;
+    } catch (IOException e) {
+      return e instanceof RefusedException refused && refused.status == 404;
+    }
   }
 
   /** Renews the leases of faults, and returns those that were still active. */
@@ -279,7 +294,8 @@ public final class AdminClient implements AutoCloseable {
 
   private JsonObject exchange(NodeRecord node, HttpRequest call, int timeoutMillis)
       throws IOException {
-    int extraMillis = node.secure() && !hasHadAnswer ? FIRST_HANDSHAKE_MILLIS : 0;
+    int extraMillis =
+        host.extraMillis() + (node.secure() && !hasHadAnswer ? FIRST_HANDSHAKE_MILLIS : 0);
     HttpResponse answer =
         http.send(
             node.adminUrl(),

@@ -31,23 +31,34 @@ public record ClusterHealth(List<NodeHealth> nodes) {
     try (ExecutorService threads = CallThreads.open()) {
       for (NodeRecord node : cluster.nodes()) {
         views.add(
-            CompletableFuture.supplyAsync(() -> ask(node, states.get(node.id()), admin), threads));
+            CompletableFuture.supplyAsync(
+                () -> ask(cluster, node, states.get(node.id()), admin), threads));
       }
     }
     return new ClusterHealth(views.stream().map(CompletableFuture::join).toList());
   }
 
-  private static NodeHealth ask(NodeRecord node, RunState state, AdminClient admin) {
+  private static NodeHealth ask(
+      ClusterState cluster, NodeRecord node, RunState state, AdminClient admin) {
     if (state == RunState.DOWN) {
       return new NodeHealth(node, Condition.DOWN, Optional.empty(), "not running");
     }
     if (state == RunState.PAUSED) {
       return new NodeHealth(node, Condition.PAUSED, Optional.empty(), "paused");
     }
+    Condition without = state == RunState.UNKNOWN ? Condition.UNREACHABLE : Condition.SILENT;
     try {
-      return new NodeHealth(node, Condition.UP, Optional.of(admin.state(node)), "");
+      AdminState said = admin.state(node);
+      // Where others hand out the addresses, a successor or a stranger may have this one by now.
+      if (cluster.attachment().isPresent()
+          && !(said.node().equals(node.id().toString())
+              && said.clusterId().equals(cluster.clusterId()))) {
+        String other = "%s of cluster %s has its address".formatted(said.node(), said.clusterId());
+        return new NodeHealth(node, without, Optional.empty(), other);
+      }
+      return new NodeHealth(node, Condition.UP, Optional.of(said), "");
     } catch (IOException e) {
-      return new NodeHealth(node, Condition.SILENT, Optional.empty(), e.getMessage());
+      return new NodeHealth(node, without, Optional.empty(), e.getMessage());
     }
   }
 

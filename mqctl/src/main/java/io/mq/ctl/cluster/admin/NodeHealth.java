@@ -26,7 +26,9 @@ public record NodeHealth(
     /** Runs but does not answer. */
     SILENT,
     /** Does not run. */
-    DOWN;
+    DOWN,
+    /** Does not answer, and its host cannot tell whether it runs. */
+    UNREACHABLE;
 
     /** Returns the name in lower case. */
     public String word() {

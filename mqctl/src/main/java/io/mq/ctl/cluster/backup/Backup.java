@@ -50,7 +50,7 @@ public final class Backup {
   public static BackupSummary save(
       Cluster cluster, Path file, long timeoutMillis, Progress progress) {
     cluster.requireMqnode("back up the queues");
-    return new Backup(cluster.state(), cluster.admin(), progress).save(file, timeoutMillis);
+    return new Backup(cluster.currentState(), cluster.admin(), progress).save(file, timeoutMillis);
   }
 
   /**

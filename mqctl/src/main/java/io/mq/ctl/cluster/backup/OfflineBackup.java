@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.backup;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.MqnodeCommands;
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.backup.BackupSummary;
@@ -27,6 +28,7 @@ public record OfflineBackup(BackupSummary summary, boolean isComplete, List<Stri
    */
   public static OfflineBackup save(Cluster cluster, Path file) {
     cluster.requireMqnode("back up the queues");
+    cluster.host().require(Ability.LOCAL_FILES, "make an offline backup");
     try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
       return saveLocked(cluster, file);
     }

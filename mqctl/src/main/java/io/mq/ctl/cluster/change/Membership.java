@@ -2,11 +2,19 @@ package io.mq.ctl.cluster.change;
 
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.NodeProcesses;
+import io.mq.ctl.cluster.change.NodeFinder.Found;
+import io.mq.ctl.cluster.host.Host.Ability;
+import io.mq.ctl.cluster.state.AddressMapping.Address;
 import io.mq.ctl.cluster.state.ClusterLock;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.AdminState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,6 +35,7 @@ public final class Membership {
    *     call continues then
    */
   public List<NodeId> add(int count, long timeoutMillis, Progress progress) {
+    var _ = cluster.currentState();
     try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
       MembershipChange change = change(timeoutMillis, progress);
       cluster.leader();
@@ -36,7 +45,90 @@ public final class Membership {
   }
 
   /**
-   * Removes nodes and deletes their data.
+   * Adds nodes that somebody else has started with {@code --join} to an attached cluster. Returns
+   * when all are voters.
+   *
+   * @throws ClusterException like {@link #add}, or if no new node of this cluster answers at a URL
+   */
+  public List<NodeId> join(List<String> urls, long timeoutMillis, Progress progress) {
+    if (cluster.host().can(Ability.PROCESSES)) {
+      throw ClusterException.usage(
+          "mqctl starts the nodes of cluster %s itself; give their number with -n, not URLs."
+              .formatted(cluster.folder().name()));
+    }
+    ClusterState state = cluster.currentState();
+    NodeFinder finder = new NodeFinder(state.access(), state.adminToken());
+    List<NodeRecord> nodes = new ArrayList<>();
+    for (Address address : urls.stream().map(finder::address).distinct().toList()) {
+      try {
+        nodes.add(requireJoining(finder.find(address), state));
+      } catch (IOException e) {
+        throw ClusterException.unreachable("cannot add a node: " + e.getMessage() + ".");
+      }
+    }
+    try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
+      cluster.folder().save(cluster.state().with(finder.access()));
+      List<NodeId> added = change(timeoutMillis, progress).admit(nodes);
+      save(added, nodes);
+      return added;
+    }
+  }
+
+  /** A node that was started without {@code --join} has a log of its own, which would be lost. */
+  private static NodeRecord requireJoining(Found found, ClusterState cluster) {
+    AdminState node = found.state();
+    if (!node.clusterId().equals(cluster.clusterId())) {
+      throw ClusterException.usage(
+          "%s belongs to cluster %s; start it with the cluster_id %s and an empty data directory."
+              .formatted(node.node(), node.clusterId(), cluster.clusterId()));
+    }
+    if (!node.membership().equals("joining") && !cluster.nodeIds().contains(found.record().id())) {
+      throw ClusterException.usage(
+          node.node()
+              + " does not wait to join; start it with --join and an empty data directory.");
+    }
+    return found.record();
+  }
+
+  private void save(List<NodeId> gone, List<NodeRecord> added) {
+    ClusterState state = cluster.state().without(gone).plus(added);
+    cluster
+        .folder()
+        .save(
+            state.withNodes(
+                state.nodes().stream().sorted(Comparator.comparing(NodeRecord::id)).toList()));
+  }
+
+  /** Replaces a node of an attached cluster by the new one that waits at its address. */
+  private NodeId replace(NodeRecord old, long timeoutMillis, Progress progress) {
+    ClusterState state = cluster.state();
+    NodeFinder finder = new NodeFinder(state.access(), state.adminToken());
+    Optional<Found> there;
+    try {
+      there = Optional.of(finder.find(new Address(old.ip(), old.internalPort())));
+    } catch (IOException e) {
+      there = Optional.empty();
+    }
+    NodeRecord successor =
+        there
+            .filter(found -> found.record().id().number() > state.lastNumber())
+            .map(found -> requireJoining(found, state))
+            .orElseThrow(
+                () ->
+                    ClusterException.usage(
+                        ("cluster %s is attached, so start the successor of %s yourself: at the"
+                                + " same address, with the name n%d, --join and an empty data"
+                                + " directory; then run this command again.")
+                            .formatted(state.name(), old.id(), state.lastNumber() + 1)));
+    MembershipChange change = change(timeoutMillis, progress);
+    change.removeMembers(List.of(old.id()));
+    change.admit(List.of(successor));
+    save(List.of(old.id()), List.of(successor));
+    return successor.id();
+  }
+
+  /**
+   * Removes nodes, and deletes their data unless the cluster is attached.
    *
    * @throws ClusterException if there is no leader or the removal is refused
    */
@@ -51,6 +143,7 @@ public final class Membership {
 
   /** Adds or removes nodes. Removes nodes that are down first, then those with high numbers. */
   public Scaled scale(int size, long graceMillis, long timeoutMillis, Progress progress) {
+    var _ = cluster.currentState();
     try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
       cluster.leader();
       int missing = size - cluster.state().nodes().size();
@@ -80,6 +173,9 @@ public final class Membership {
         throw ClusterException.usage(
             node + " is the only node, so no other node could restore its data.");
       }
+      if (!cluster.host().can(Ability.PROCESSES)) {
+        return replace(record, timeoutMillis, progress);
+      }
       change(timeoutMillis, progress).removeMembers(List.of(node));
       new NodeProcesses(cluster, progress).stop(List.of(node), graceMillis);
       cluster.deleteData(List.of(node), progress);
@@ -97,7 +193,7 @@ public final class Membership {
    * @return the new node; empty if there is nothing to continue
    */
   public Optional<NodeId> resumeRejoin(NodeId node, long timeoutMillis, Progress progress) {
-    if (node.number() > cluster.state().lastNumber()
+    if (node.number() > cluster.currentState().lastNumber()
         || cluster.state().nodes().stream().anyMatch(record -> record.id().equals(node))) {
       return Optional.empty();
     }

@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.NodeProcesses;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.DataFolder;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -97,7 +98,15 @@ final class MembershipChange {
     if (added.isEmpty()) {
       return List.of();
     }
-    new NodeProcesses(cluster, progress).start(added, timeoutMillis);
+    if (cluster.host().can(Ability.PROCESSES)) {
+      new NodeProcesses(cluster, progress).start(added, timeoutMillis);
+    }
+    return admit(added);
+  }
+
+  /** Adds running nodes as learners unless they are members, and promotes them. */
+  List<NodeId> admit(List<NodeRecord> added) {
+    AdminState leader = cluster.leader().state().orElseThrow();
     List<NodeRecord> learners =
         added.stream()
             .filter(node -> leader.suffrage(node.id().toString()).equals("none"))
@@ -128,15 +137,17 @@ final class MembershipChange {
     return nodes.stream().limit(nodes.size() - size).map(NodeHealth::id).sorted().toList();
   }
 
-  /** Removes nodes from the members, stops them and deletes their data. */
+  /** Removes nodes from the members. Stops them and deletes their data, if their host can. */
   void remove(List<NodeId> nodes, long graceMillis) {
     if (nodes.size() >= cluster.state().nodes().size()) {
       throw ClusterException.usage(
           "at least one node must stay; mqctl cluster down stops the whole cluster.");
     }
     removeMembers(nodes);
-    new NodeProcesses(cluster, progress).stop(nodes, graceMillis);
-    cluster.deleteData(nodes, progress);
+    if (cluster.host().can(Ability.DELETE_DATA)) {
+      new NodeProcesses(cluster, progress).stop(nodes, graceMillis);
+      cluster.deleteData(nodes, progress);
+    }
     cluster.folder().write(cluster.state().without(nodes));
   }
 

@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.OldData;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
@@ -61,10 +62,12 @@ public final class RollingRestart {
   }
 
   private List<NodeId> run() {
+    cluster.host().require(Ability.PROCESSES, "restart nodes");
     List<NodeId> order = leaderLast();
     switch (cluster.state().kind()) {
-      case NodeKind.Mqnode _ -> requireCompatible(order.getFirst());
-      case NodeKind.Other _ -> {} // Nothing tells which data its versions can read.
+      case NodeKind.Mqnode _ when cluster.host().can(Ability.LOCAL_FILES) ->
+          requireCompatible(order.getFirst());
+      case NodeKind.Mqnode _, NodeKind.Other _ -> {} // Nothing tells what the program can read.
     }
     for (NodeId node : order) {
       restart(node);

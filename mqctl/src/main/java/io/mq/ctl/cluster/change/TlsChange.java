@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.MqnodeCommands;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.state.CertificateAuthority;
 import io.mq.ctl.cluster.state.ClusterAccess.Tls;
 import io.mq.ctl.cluster.state.ClusterLock;
@@ -41,6 +42,7 @@ public final class TlsChange {
    */
   public TlsChange(Cluster cluster, long timeoutMillis, Progress progress) {
     cluster.requireMqnode("manage certificates");
+    cluster.host().require(Ability.LOCAL_FILES, "manage certificates");
     this.cluster = cluster;
     this.files = cluster.folder().tls();
     this.timeoutMillis = timeoutMillis;

@@ -1,6 +1,6 @@
 /**
  * Job: changes of a running cluster that take several steps: of its members, rolling restarts, and
- * the adoption of nodes.
+ * the adoption or attachment of running nodes.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code ctl.cluster} and what it uses.
  */

@@ -2,11 +2,14 @@ package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
+import io.mq.shared.client.ClientSettings;
+import io.mq.shared.client.Dialer;
 import io.mq.shared.id.NodeId;
 import java.util.Collection;
 import java.util.List;
@@ -27,7 +30,23 @@ public interface Host {
   enum RunState {
     RUNNING,
     PAUSED,
-    DOWN
+    DOWN,
+    /** The host cannot tell, so the node must be treated as if it ran. */
+    UNKNOWN
+  }
+
+  /** What a host may offer besides the HTTP endpoints of the nodes. */
+  enum Ability {
+    /** Starts, stops and kills nodes, including new ones. */
+    PROCESSES,
+    /** Pauses and resumes nodes. */
+    PAUSE,
+    /** Deletes the data of nodes. */
+    DELETE_DATA,
+    /** Shows the output of nodes. */
+    LOGS,
+    /** The configuration, data and program of the nodes are files of this machine. */
+    LOCAL_FILES
   }
 
   /** Signals that nodes are sent. */
@@ -45,7 +64,7 @@ public interface Host {
 
   /** Returns where the nodes of a cluster run. */
   static Host of(ClusterState cluster) {
-    return local();
+    return cluster.attachment().isPresent() ? new AttachedHost(cluster) : local();
   }
 
   /**
@@ -57,9 +76,63 @@ public interface Host {
     return folder.read().map(saved -> of(saved).recover(folder, saved));
   }
 
-  /** Returns true if any node of a cluster runs or is paused. */
+  /** Returns true if any node of a cluster is known to run or to be paused. */
   static boolean isRunning(ClusterState cluster) {
+    return of(cluster).states(cluster.nodes()).values().stream()
+        .anyMatch(state -> state == RunState.RUNNING || state == RunState.PAUSED);
+  }
+
+  /** Returns true unless all nodes of a cluster are known to be down. */
+  static boolean mayRun(ClusterState cluster) {
     return !of(cluster).alive(cluster.nodes()).isEmpty();
+  }
+
+  /** Returns the settings with which clients on this machine reach a cluster. */
+  static ClientSettings clientSettings(ClusterState cluster) {
+    Host host = of(cluster);
+    return cluster.clientSettings().withDialer(host.dialer()).withExtraMillis(host.extraMillis());
+  }
+
+  /** Returns a word for lists of clusters, such as {@code local}. */
+  String name();
+
+  /** Returns why the host lacks an ability, and what to do instead; empty if it has it. */
+  Optional<String> lacks(Ability ability);
+
+  default boolean can(Ability ability) {
+    return lacks(ability).isEmpty();
+  }
+
+  /**
+   * Rejects an action, such as {@code kill nodes}, unless the host has the ability for it.
+   *
+   * @throws ClusterException if it lacks it
+   */
+  default void require(Ability ability, String action) {
+    Optional<String> reason = lacks(ability);
+    if (reason.isPresent()) {
+      throw ClusterException.usage("cannot " + action + ": " + reason.get() + ".");
+    }
+  }
+
+  /** Returns how this machine connects to the addresses of the nodes. */
+  default Dialer dialer() {
+    return Dialer.DIRECT;
+  }
+
+  /** Returns how much longer a connection or an answer may take than on this machine. */
+  default int extraMillis() {
+    return 0;
+  }
+
+  /** Returns true if others change the members, so that the saved ones must follow the leader's. */
+  default boolean followsMembers() {
+    return false;
+  }
+
+  /** Returns the output of a node, which is empty without {@link Ability#LOGS}. */
+  default NodeLog log(ClusterFolder folder, NodeId node) {
+    return new NodeLog(folder.logFile(node));
   }
 
   /** Returns the states of many nodes in one call, which may be a request to another machine. */

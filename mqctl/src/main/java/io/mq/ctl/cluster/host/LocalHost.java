@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ClusterFolder;
@@ -34,6 +35,16 @@ final class LocalHost implements Host {
   private static final long PORT_RELEASE_MILLIS = 2_000;
 
   private LocalHost() {}
+
+  @Override
+  public String name() {
+    return "local";
+  }
+
+  @Override
+  public Optional<String> lacks(Ability ability) {
+    return Optional.empty();
+  }
 
   @Override
   public Map<NodeId, RunState> states(Collection<NodeRecord> nodes) {

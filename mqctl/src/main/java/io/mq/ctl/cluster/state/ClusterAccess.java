@@ -13,8 +13,9 @@ import java.util.Optional;
  * How mqctl reaches the nodes of a cluster, on both of their ports.
  *
  * @param credentials with absolute paths
+ * @param attachment empty if the nodes are processes that mqctl starts on this machine
  */
-public record ClusterAccess(Tls tls, Credentials credentials) {
+public record ClusterAccess(Tls tls, Credentials credentials, Optional<Attachment> attachment) {
 
   /** Plain text, and no credentials but the admin token. */
   public static final ClusterAccess PLAIN = new ClusterAccess(Tls.OFF, Credentials.NONE);
@@ -40,12 +41,21 @@ public record ClusterAccess(Tls tls, Credentials credentials) {
     }
   }
 
+  /** Describes a cluster on this machine. */
+  public ClusterAccess(Tls tls, Credentials credentials) {
+    this(tls, credentials, Optional.empty());
+  }
+
+  public ClusterAccess with(Attachment other) {
+    return new ClusterAccess(tls, credentials, Optional.of(other));
+  }
+
   public ClusterAccess with(Tls other) {
-    return new ClusterAccess(other, credentials);
+    return new ClusterAccess(other, credentials, attachment);
   }
 
   public ClusterAccess with(Credentials other) {
-    return new ClusterAccess(tls, other);
+    return new ClusterAccess(tls, other, attachment);
   }
 
   Map<String, Object> fields() {
@@ -54,6 +64,7 @@ public record ClusterAccess(Tls tls, Credentials credentials) {
     credentials.certificate().ifPresent(file -> fields.put("certificate", file.toString()));
     credentials.key().ifPresent(file -> fields.put("key", file.toString()));
     credentials.token().ifPresent(token -> fields.put("token", token));
+    attachment.ifPresent(how -> fields.put("attached", how.fields()));
     return fields;
   }
 
@@ -65,7 +76,10 @@ public record ClusterAccess(Tls tls, Credentials credentials) {
               text(json, "ca").map(Path::of),
               text(json, "certificate").map(Path::of),
               text(json, "key").map(Path::of),
-              text(json, "token")));
+              text(json, "token")),
+          json.has("attached")
+              ? Optional.of(Attachment.read(json.object("attached")))
+              : Optional.empty());
     } catch (IllegalArgumentException e) {
       throw json.wrong("tls", "a TLS mode with valid credentials");
     }

@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The files of one cluster. Only their owner can read them.
@@ -78,6 +79,12 @@ public final class ClusterFolder {
   /** Returns true if the cluster exists. */
   public boolean exists() {
     return Files.exists(stateFile());
+  }
+
+  /** Returns true if the directory is missing, or holds nothing but the lock. */
+  public boolean isEmpty() {
+    String[] names = folder.toFile().list();
+    return names == null || Stream.of(names).map(folder::resolve).allMatch(lockFile()::equals);
   }
 
   private Path stateFile() {
@@ -153,8 +160,10 @@ public final class ClusterFolder {
 
   /** Writes the state and the configuration of all nodes, and creates their directories. */
   public void write(ClusterState state) {
-    prepare(state);
-    writeConfig(state);
+    if (state.attachment().isEmpty()) {
+      prepare(state);
+      writeConfig(state);
+    }
     save(state);
   }
 

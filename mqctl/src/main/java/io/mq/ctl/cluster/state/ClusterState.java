@@ -78,6 +78,34 @@ public record ClusterState(
         NodeSetup.NONE);
   }
 
+  /** Returns the state of a cluster that runs elsewhere, whose settings only its nodes know. */
+  public static ClusterState attached(
+      String name,
+      String clusterId,
+      String adminToken,
+      List<NodeRecord> nodes,
+      ClusterAccess access) {
+    return new ClusterState(
+            name,
+            clusterId,
+            "",
+            adminToken,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            0,
+            nodes,
+            0)
+        .with(access);
+  }
+
+  /** Returns empty if the nodes are processes that mqctl starts on this machine. */
+  public Optional<Attachment> attachment() {
+    return access.attachment();
+  }
+
   public ClusterState with(ClusterAccess other) {
     return with(other, setup);
   }
@@ -171,6 +199,10 @@ public record ClusterState(
 
   public ClusterState without(Collection<NodeId> gone) {
     return with(program, nodes.stream().filter(node -> !gone.contains(node.id())).toList());
+  }
+
+  public ClusterState withNodes(List<NodeRecord> others) {
+    return with(program, others);
   }
 
   private ClusterState with(Optional<ProgramState> program, List<NodeRecord> nodes) {

@@ -22,14 +22,18 @@ final class ClusterStateJson {
 
   private static final long VERSION = 1;
 
-  /** Earlier releases must refuse a cluster with TLS: they would start its nodes in plain text. */
+  /** Earlier releases would start nodes with TLS in plain text, and attached ones here. */
   private static final long VERSION_WITH_TLS = 2;
 
   private ClusterStateJson() {}
 
   static String write(ClusterState state) {
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("version", state.access().tls() == ClusterAccess.Tls.OFF ? VERSION : VERSION_WITH_TLS);
+    json.put(
+        "version",
+        state.access().tls() == ClusterAccess.Tls.OFF && state.attachment().isEmpty()
+            ? VERSION
+            : VERSION_WITH_TLS);
     json.put("name", state.name());
     json.put("clusterId", state.clusterId());
     json.put("secret", state.secret());

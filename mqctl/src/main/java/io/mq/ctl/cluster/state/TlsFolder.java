@@ -135,7 +135,7 @@ public record TlsFolder(Path path) {
           case STARTING, OPTIONAL, REQUIRED -> Credentials.NONE.withCa(caFile());
         };
     Optional<String> token = state.access().credentials().token();
-    return state.with(new ClusterAccess(tls, token.map(files::withToken).orElse(files)));
+    return state.with(state.access().with(tls).with(token.map(files::withToken).orElse(files)));
   }
 
   /** Creates the files that a node needs to start, and mqctl to reach it, unless they exist. */

@@ -7,6 +7,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.PauseGuard;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeLog;
@@ -95,7 +96,9 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final void start(List<NodeId> nodes) {
-    cluster.launch(startable(nodes));
+    if (cluster.host().can(Ability.PROCESSES)) {
+      cluster.launch(startable(nodes));
+    }
   }
 
   @Override
@@ -111,8 +114,10 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final void resume(List<NodeId> nodes) {
-    List<NodeId> present = nodes();
-    cluster.resume(nodes.stream().filter(present::contains).toList());
+    if (cluster.host().can(Ability.PAUSE)) {
+      List<NodeId> present = nodes();
+      cluster.resume(nodes.stream().filter(present::contains).toList());
+    }
   }
 
   @Override

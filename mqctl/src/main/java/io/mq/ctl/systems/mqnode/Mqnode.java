@@ -1,9 +1,13 @@
 package io.mq.ctl.systems.mqnode;
 
+import io.mq.ctl.chaos.load.Connector.Client;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest.Selectable;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.systems.base.ClusterSystem;
 import io.mq.shared.client.MqClient;
@@ -27,6 +31,7 @@ public class Mqnode extends ClusterSystem {
   private static final int DELETE_TIMEOUT_MILLIS = 10_000;
 
   private final Members members;
+  private final boolean allowsFaults;
   private final Map<String, String> nodesByUrl = new ConcurrentHashMap<>();
 
   /** The clients, and the index of the node that each tries first. */
@@ -40,6 +45,9 @@ public class Mqnode extends ClusterSystem {
   Mqnode(Cluster cluster) {
     super(cluster);
     members = new Members(cluster, this::setNodes);
+    allowsFaults =
+        cluster.state().attachment().isEmpty()
+            || cluster.state().nodes().stream().noneMatch(cluster.admin()::refusesFaults);
   }
 
   public static Traits traits(int nodes) {
@@ -48,7 +56,12 @@ public class Mqnode extends ClusterSystem {
 
   @Override
   public Traits traits() {
-    return traits(members.initialSize());
+    return possible(traits(members.initialSize()));
+  }
+
+  /** Leaves out the faults that this cluster does not allow. */
+  final Traits possible(Traits all) {
+    return MqnodeFaults.possible(all, cluster().host(), allowsFaults);
   }
 
   Members members() {
@@ -68,14 +81,14 @@ public class Mqnode extends ClusterSystem {
 
   @Override
   public Client connect(String name, int firstNode, boolean withSession) {
-    MqClient client = new MqClient(urls(firstNode), cluster().state().clientSettings());
+    MqClient client = new MqClient(urls(firstNode), Host.clientSettings(cluster().state()));
     clients.put(client, firstNode);
     return new QueueClient(client, withSession ? client.session() : client.withoutSession(), false);
   }
 
   @Override
   public Optional<Client> connectReader() {
-    MqClient client = new MqClient(urls(0), cluster().state().clientSettings());
+    MqClient client = new MqClient(urls(0), Host.clientSettings(cluster().state()));
     clients.put(client, 0);
     return Optional.of(new QueueClient(client, client.withoutSession(), true));
   }
@@ -194,7 +207,7 @@ public class Mqnode extends ClusterSystem {
     try (MqClient client =
         new MqClient(
             urls(0),
-            cluster().state().clientSettings().withDeadlineMillis(DELETE_TIMEOUT_MILLIS))) {
+            Host.clientSettings(cluster().state()).withDeadlineMillis(DELETE_TIMEOUT_MILLIS))) {
       MqSession session = client.session();
       for (String topic : topics) {
         Outcome<Boolean> outcome = session.deleteTopic(topic);

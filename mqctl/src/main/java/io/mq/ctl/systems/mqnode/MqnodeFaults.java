@@ -6,9 +6,12 @@ import io.mq.ctl.chaos.nemesis.FaultKind.Injected;
 import io.mq.ctl.chaos.nemesis.FaultKinds;
 import io.mq.ctl.chaos.nemesis.RandomFault;
 import io.mq.ctl.chaos.nemesis.SystemUnderTest;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.nemesis.Target;
 import io.mq.ctl.chaos.schedule.PlannedFault;
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.Direction;
@@ -27,6 +30,7 @@ import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -85,7 +89,58 @@ final class MqnodeFaults {
 
   static final List<FaultKind> ALL = Stream.of(FaultKinds.ALL, OWN).flatMap(List::stream).toList();
 
+  /** The faults that need more than the admin API: those that end a process, or start one. */
+  private static final Map<Ability, List<String>> NEED =
+      Map.of(
+          Ability.PROCESSES,
+          List.of(
+              "kill",
+              "terminate",
+              "restart",
+              "crash-loop",
+              "power-loss",
+              "fail-force",
+              "torn-tail",
+              "bit-flip",
+              "wipe",
+              "membership"),
+          Ability.PAUSE,
+          List.of("pause"),
+          Ability.DELETE_DATA,
+          List.of("wipe", "membership"));
+
   private MqnodeFaults() {}
+
+  /** Returns traits without the faults that the host or the nodes of a cluster rule out. */
+  static Traits possible(Traits all, Host host, boolean allowsFaults) {
+    List<FaultKind> kinds = new ArrayList<>(all.faults());
+    String reason = "";
+    for (Ability ability : Ability.values()) {
+      if (!host.can(ability)
+          && kinds.removeIf(kind -> NEED.getOrDefault(ability, List.of()).contains(kind.name()))) {
+        reason = "mqctl cannot do that to the processes of this cluster";
+      }
+    }
+    if (!allowsFaults) {
+      List<String> plain =
+          List.of(
+              "transfer",
+              "election",
+              "kill",
+              "terminate",
+              "restart",
+              "crash-loop",
+              "pause",
+              "wipe",
+              "membership");
+      kinds.removeIf(kind -> !plain.contains(kind.name()) && !FaultKinds.isOfClients(kind.name()));
+      reason =
+          (reason.isEmpty() ? "" : "it needs their processes, or ")
+              + "they must run with --allow-faults";
+    }
+    return new Traits(
+        all.nodes(), kinds, all.keepsData(), all.messages(), reason, all.firstNumber());
+  }
 
   private interface Injector {
     Injected inject(PlannedFault plan, Target target, Mqnode system);

@@ -1,6 +1,8 @@
 package io.mq.ctl.systems.mqnode;
 
+import io.mq.ctl.chaos.load.Connector.Client;
 import io.mq.ctl.chaos.nemesis.FaultKind;
+import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -75,7 +77,7 @@ public final class MqnodeSqs extends Mqnode {
 
   @Override
   public Traits traits() {
-    return traits(members().initialSize());
+    return possible(traits(members().initialSize()));
   }
 
   private static List<ProxyConfig.Node> address(Cluster cluster) {
