@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Needs;
 import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.cluster.state.ClusterAccess.Tls;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -77,7 +78,13 @@ public final class Clusters {
         file.flatMap(ClusterFile::program).ifPresent(Needs::requireModules);
         ClusterFile settings = file.orElse(ClusterFile.ofSize(DEFAULT_SIZE));
         ClusterState state =
-            new NewCluster(home).create(name, settings).with(NodeSetup.of(settings, environment));
+            folder
+                .tls()
+                .with(
+                    new NewCluster(home)
+                        .create(name, settings)
+                        .with(NodeSetup.of(settings, environment)),
+                    tls(settings));
         NodeProcesses.requireOwnSharedPort(state);
         DataFolder.requireUnused(state, home.folders());
         file.ifPresent(folder::writeInitial);
@@ -115,7 +122,12 @@ public final class Clusters {
     ClusterFile settings = file.orElse(ClusterFile.ofSize(DEFAULT_SIZE));
     ClusterState state =
         existing.orElseGet(
-            () -> NewCluster.draft(name, settings).with(NodeSetup.of(settings, environment)));
+            () ->
+                folder
+                    .tls()
+                    .with(
+                        NewCluster.draft(name, settings).with(NodeSetup.of(settings, environment)),
+                        tls(settings)));
     if (existing.isEmpty()) {
       DataFolder.requireUnused(state, home.folders());
     }
@@ -125,6 +137,30 @@ public final class Clusters {
         .plan(existing.isPresent() ? Optional.empty() : Optional.of(settings), fromBackup);
   }
 
+  private static Tls tls(ClusterFile file) {
+    return switch (file.clients().tls()) {
+      case OFF -> Tls.OFF;
+      case ON -> Tls.REQUIRED;
+      case MUTUAL -> Tls.MUTUAL;
+    };
+  }
+
+  /** Other settings of an existing cluster are ignored, but this one would be a false promise. */
+  private static void checkTls(Optional<ClusterState> existing, ClusterFile file) {
+    Tls wanted = tls(file);
+    if (wanted != Tls.OFF && file.program().isPresent()) {
+      throw ClusterException.usage("--tls only applies to mqnode, but the file sets command.");
+    }
+    if (existing.isPresent() && existing.get().access().tls().compareTo(wanted) < 0) {
+      throw ClusterException.usage(
+          "cluster %s exists with TLS %s; change that with mqctl tls enable%s."
+              .formatted(
+                  existing.get().name(),
+                  existing.get().access().tls().word(),
+                  wanted == Tls.MUTUAL ? " --mutual" : ""));
+    }
+  }
+
   private static void check(
       String name, Optional<ClusterState> existing, Optional<ClusterFile> file, boolean backup) {
     if (existing.isPresent() && !Host.of(existing.get()).can(Ability.PROCESSES)) {
@@ -132,6 +168,7 @@ public final class Clusters {
           "cannot start cluster %s, which is attached; choose another --name for one on this machine."
               .formatted(name));
     }
+    file.ifPresent(settings -> checkTls(existing, settings));
     if (backup && existing.isPresent()) {
       throw ClusterException.usage(
           ("cluster %s exists, but a backup can only start a new cluster: choose "

@@ -39,7 +39,7 @@ final class DeclaredTopics {
     if (topics.isEmpty()) {
       return;
     }
-    try (Http http = new Http(CONNECT_MILLIS, 1)) {
+    try (Http http = new Http(CONNECT_MILLIS, 1, cluster.state().credentials())) {
       topics.forEach(new DeclaredTopics(cluster, http, timeoutMillis)::apply);
     }
   }

@@ -21,10 +21,19 @@ public record ClientSetup(
     Optional<Integer> sharedPort,
     List<String> hostNames,
     Optional<String> sqsCredentials,
-    Map<String, Map<String, Object>> topics) {
+    Map<String, Map<String, Object>> topics,
+    Tls tls) {
+
+  /** The values of the field {@code tls}: false, true and mutual. */
+  public enum Tls {
+    OFF,
+    ON,
+    MUTUAL
+  }
+
   /** The set-up of a file without these fields. */
   public static final ClientSetup NONE =
-      new ClientSetup(Optional.empty(), List.of(), Optional.empty(), Map.of());
+      new ClientSetup(Optional.empty(), List.of(), Optional.empty(), Map.of(), Tls.OFF);
 
   private static final int MAX_PORT = 65_535;
   private static final int MAX_TOPICS = 1_000;
@@ -50,7 +59,24 @@ public record ClientSetup(
         sharedPort(root, nodes),
         hostNames,
         credentials.map(pair -> (String) pair.value()),
-        topics.isPresent() ? topics(topics.get()) : Map.of());
+        topics.isPresent() ? topics(topics.get()) : Map.of(),
+        tls(root));
+  }
+
+  private static Tls tls(ConfigValue root) throws ConfigException {
+    Optional<ConfigValue> field = root.field("tls");
+    return switch (field.isPresent() ? String.valueOf(field.get().value()) : "false") {
+      case "false" -> Tls.OFF;
+      case "true" -> Tls.ON;
+      case "mutual" -> Tls.MUTUAL;
+      default -> throw field.get().wrong("expected true, false or mutual");
+    };
+  }
+
+  /** Returns a copy with TLS. */
+  ClientSetup withTls() {
+    return new ClientSetup(
+        sharedPort, hostNames, sqsCredentials, topics, tls == Tls.OFF ? Tls.ON : tls);
   }
 
   private static Optional<Integer> sharedPort(ConfigValue root, List<ClusterFile.Node> nodes)
@@ -119,7 +145,7 @@ public record ClientSetup(
 
   /** Returns the set-up of a temporary cluster, which must not take the port of one in use. */
   ClientSetup temporary() {
-    return new ClientSetup(Optional.empty(), hostNames, sqsCredentials, topics);
+    return new ClientSetup(Optional.empty(), hostNames, sqsCredentials, topics, tls);
   }
 
   /** Returns the fields of a file, without empty ones. */
@@ -130,6 +156,9 @@ public record ClientSetup(
       fields.put("host_names", hostNames);
     }
     sqsCredentials.ifPresent(pair -> fields.put("sqs_credentials", pair));
+    if (tls != Tls.OFF) {
+      fields.put("tls", tls == Tls.MUTUAL ? "mutual" : true);
+    }
     if (!topics.isEmpty()) {
       fields.put("topics", topics);
     }

@@ -160,6 +160,12 @@ public record ClusterFile(
         clients.temporary());
   }
 
+  /** Returns a copy with TLS. */
+  public ClusterFile withTls() {
+    return new ClusterFile(
+        name, nodes, timing, snapshots, heap, jvmOptions, data, program, clients.withTls());
+  }
+
   /** Returns a copy with another program. */
   public ClusterFile with(OtherProgram other) {
     return new ClusterFile(

@@ -45,6 +45,7 @@ public final class ClusterFileReader {
           "shared_port",
           "host_names",
           "sqs_credentials",
+          "tls",
           "topics",
           "command",
           "peers_dial",

@@ -89,7 +89,8 @@ class ClusterFileReaderTest {
                 "orders",
                 Map.of("leaseMillis", 500L, "ordered", true, "deadLetterTopic", "1.10"),
                 "1.10",
-                Map.of())),
+                Map.of()),
+            ClientSetup.Tls.OFF),
         file.clients());
     assertEquals(file, yaml(file.toYaml()));
   }

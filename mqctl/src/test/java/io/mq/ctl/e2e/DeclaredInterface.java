@@ -41,7 +41,7 @@ import picocli.CommandLine.Model.OptionSpec;
 final class DeclaredInterface implements AutoCloseable {
 
   private static final List<String> JAVA_API =
-      List.of("MqClient", "MqSession", "ClientSettings", "Outcome");
+      List.of("MqClient", "MqSession", "ClientSettings", "Credentials", "Outcome");
   private static final Pattern OWN_TYPE = Pattern.compile("io\\.mq\\.[\\w.$]+");
 
   private final URLClassLoader jars;

@@ -32,6 +32,7 @@ final class ObservedInterface {
       cluster list
       cluster use
       status
+      tls status
       version
       doctor
       explain

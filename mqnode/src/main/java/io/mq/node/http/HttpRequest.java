@@ -48,6 +48,10 @@ public final class HttpRequest {
     return isSecure() ? "https" : "http";
   }
 
+  Optional<PortTls> portTls() {
+    return Optional.ofNullable(jetty.getConnectionMetaData().getConnector().getBean(PortTls.class));
+  }
+
   /** Returns true if the connection uses TLS. */
   public boolean isSecure() {
     return jetty.getConnectionMetaData().isSecure();
@@ -60,7 +64,11 @@ public final class HttpRequest {
    */
   public String urlOf(String nodeUrl) {
     String host = HostPort.normalizeHost(Request.getServerName(jetty));
-    String url = WILDCARD_HOST.matcher(nodeUrl).replaceFirst(Matcher.quoteReplacement(host));
+    return withScheme(WILDCARD_HOST.matcher(nodeUrl).replaceFirst(Matcher.quoteReplacement(host)));
+  }
+
+  /** Returns a URL with TLS, if this request has it. */
+  String withScheme(String url) {
     return isSecure() ? url.replaceFirst("^http:", "https:") : url;
   }
 

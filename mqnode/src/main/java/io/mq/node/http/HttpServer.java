@@ -141,6 +141,7 @@ public final class HttpServer implements AutoCloseable {
     ConnectionFactory[] protocols =
         tls.isPresent() ? tls.get().around(plain) : new ConnectionFactory[] {plain};
     ServerConnector connector = new ServerConnector(server, 1, 1, protocols);
+    tls.ifPresent(connector::addBean);
     connector.setIdleTimeout(IDLE_MILLIS);
     connector.setAcceptedSendBufferSize(SEND_BUFFER_BYTES);
     try {

@@ -1,11 +1,13 @@
 package io.mq.node.http;
 
+import io.mq.node.tls.NodeTls;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.client.BytesRequestContent;
 import org.eclipse.jetty.client.CompletableResponseListener;
 import org.eclipse.jetty.client.ContentResponse;
@@ -14,6 +16,7 @@ import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
 import org.eclipse.jetty.http.HttpCookieStore;
 import org.eclipse.jetty.util.component.LifeCycle;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
 /** Passes requests on to another node as they are. A request holds no thread. Thread-safe. */
@@ -49,8 +52,13 @@ public final class ProxyClient implements AutoCloseable {
 
   private final HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(1));
 
-  /** Starts a client. Requests beyond {@code maxConnections} to one node wait for a free one. */
-  public ProxyClient(int maxConnections) {
+  /**
+   * Starts a client. Requests beyond {@code maxConnections} to one node wait for a free one.
+   *
+   * @param first any request of the port, whose certificates the client uses
+   */
+  public ProxyClient(int maxConnections, HttpRequest first) {
+    first.portTls().map(tls -> contexts(tls.node())).ifPresent(client::setSslContextFactory);
     QueuedThreadPool threads = new QueuedThreadPool(THREADS, 2);
     threads.setName("proxy");
     threads.setDaemon(true);
@@ -68,8 +76,20 @@ public final class ProxyClient implements AutoCloseable {
     client.getProtocolHandlers().clear();
   }
 
+  private static SslContextFactory.Client contexts(NodeTls tls) {
+    SslContextFactory.Client contexts =
+        new SslContextFactory.Client() {
+          @Override
+          public SSLContext getSslContext() {
+            return tls.context().ssl();
+          }
+        };
+    contexts.setSslContext(tls.context().ssl());
+    return contexts;
+  }
+
   /**
-   * Sends a request with its own host, headers and body. Cancelling the result closes the
+   * Sends a request with its own scheme, host, headers and body. Cancelling the result closes the
    * connection, which the other node sees as a client that has left.
    *
    * @param more headers to add or replace
@@ -78,7 +98,7 @@ public final class ProxyClient implements AutoCloseable {
       HttpRequest request, String nodeUrl, Map<String, String> more, long timeoutMillis) {
     Request call =
         client
-            .newRequest(nodeUrl)
+            .newRequest(request.withScheme(nodeUrl))
             .method(request.method())
             .path(request.target())
             .timeout(timeoutMillis, TimeUnit.MILLISECONDS)

@@ -105,7 +105,7 @@ final class Forwarder implements AutoCloseable {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     CompletableFuture<ProxyClient.Reply> reply =
-        client()
+        client(http)
             .send(
                 http,
                 leaderUrl,
@@ -127,9 +127,9 @@ final class Forwarder implements AutoCloseable {
         });
   }
 
-  private synchronized ProxyClient client() {
+  private synchronized ProxyClient client(HttpRequest http) {
     if (client == null) {
-      client = new ProxyClient(maxReceives + CONNECTIONS_OF_OTHERS);
+      client = new ProxyClient(maxReceives + CONNECTIONS_OF_OTHERS, http);
     }
     return client;
   }

@@ -6,6 +6,7 @@ import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.observe.StatusCommand;
 import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.cluster.UpPlan;
 import io.mq.ctl.cluster.backup.Backup;
@@ -58,6 +59,9 @@ final class ClusterUpCommand extends BaseCommand {
       description = "Start a new cluster with the data of a backup (see mqctl cluster backup)")
   Path backup;
 
+  @Option(names = "--tls", description = "Encrypt all traffic, with a new CA and certificates")
+  boolean tls;
+
   @Option(names = "--name", paramLabel = "NAME", description = "Name of the cluster")
   String name;
 
@@ -78,6 +82,9 @@ final class ClusterUpCommand extends BaseCommand {
   protected ExitCode run() throws ConfigException {
     Optional<ClusterFile> settings = settings().map(read -> temporary ? read.temporary() : read);
     String cluster = chooseName(settings);
+    if (tls) {
+      settings = Optional.of(settings.orElseGet(() -> ClusterFile.ofSize(size(cluster))).withTls());
+    }
     Optional<Path> from = Optional.ofNullable(backup);
     Optional<BackupSummary> restored = from.map(Backup::verify);
     if (dryRun) {
@@ -102,6 +109,7 @@ final class ClusterUpCommand extends BaseCommand {
         .sharedUrl()
         .ifPresent(
             url -> note("Clients and AWS SDKs for SQS reach any running node at " + url + "."));
+    started.state().credentials().ca().ifPresent(ca -> note("Clients must trust " + ca + "."));
     restored.ifPresent(
         data ->
             note(
@@ -115,6 +123,16 @@ final class ClusterUpCommand extends BaseCommand {
     return file != null
         ? Optional.of(new ClusterFileReader(this::warn).read(file))
         : Optional.ofNullable(nodes).map(ClusterFile::ofSize);
+  }
+
+  private int size(String cluster) {
+    return context()
+        .clusters()
+        .home()
+        .folder(cluster)
+        .read()
+        .map(state -> state.nodes().size())
+        .orElse(Clusters.DEFAULT_SIZE);
   }
 
   private String chooseName(Optional<ClusterFile> settings) {

@@ -129,7 +129,8 @@ public final class TlsCommand extends CommandGroup {
         throw ClusterException.usage("--mutual cannot be combined with --optional.");
       }
       Cluster cluster = cluster();
-      Tls strict = mutual ? Tls.MUTUAL : Tls.REQUIRED;
+      Tls strict =
+          mutual || cluster.state().access().tls() == Tls.MUTUAL ? Tls.MUTUAL : Tls.REQUIRED;
       Tls target = optional ? Tls.OPTIONAL : strict;
       change(cluster).moveTo(target, STOP_MILLIS);
       note(

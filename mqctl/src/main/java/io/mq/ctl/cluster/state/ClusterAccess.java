@@ -20,7 +20,10 @@ public record ClusterAccess(Tls tls, Credentials credentials, Optional<Attachmen
   /** Plain text, and no credentials but the admin token. */
   public static final ClusterAccess PLAIN = new ClusterAccess(Tls.OFF, Credentials.NONE);
 
-  /** How far a cluster uses TLS. Nodes that mqctl starts get the matching options. */
+  /**
+   * How far a cluster uses TLS, in ascending order. Nodes that mqctl starts get the matching
+   * options.
+   */
   public enum Tls {
     OFF,
     /** Nodes start with optional TLS, but some may still run without, so mqctl uses plain text. */

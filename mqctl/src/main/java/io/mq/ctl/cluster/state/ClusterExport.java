@@ -52,7 +52,12 @@ public final class ClusterExport {
             Optional.of(state.sharedPort()).filter(_ -> state.setup().hasFixedPort()),
             state.setup().hostNames(),
             Optional.empty(),
-            Map.of()));
+            Map.of(),
+            switch (state.access().tls()) {
+              case OFF -> ClientSetup.Tls.OFF;
+              case STARTING, OPTIONAL, REQUIRED -> ClientSetup.Tls.ON;
+              case MUTUAL -> ClientSetup.Tls.MUTUAL;
+            }));
   }
 
   /** Returns the addresses of all nodes, in the format of the RRMQ course. */

@@ -93,6 +93,7 @@ public record TlsFolder(Path path) {
   /** Issues the certificate of a node. Its common name has a space, so no user can have it. */
   public void issue(ClusterState state, NodeRecord node) {
     List<String> hosts = new ArrayList<>(List.of(node.ip()));
+    hosts.addAll(state.setup().hostNames());
     if (node.ip().matches("127\\..*|0\\.0\\.0\\.0|\\[::1?]|localhost")) {
       hosts.addAll(List.of("localhost", "127.0.0.1", "::1"));
     }
