@@ -55,6 +55,7 @@ import io.mq.ctl.cli.script.ReplCommand;
 import io.mq.ctl.cli.script.RunCommand;
 import io.mq.ctl.cli.script.WaitCommand;
 import io.mq.ctl.cli.script.WhenCommand;
+import io.mq.ctl.cli.user.UserCommand;
 import io.mq.ctl.script.CommandRunner;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -78,8 +79,8 @@ public final class CommandTree implements Commands {
   /** All commands, in the order of the help. */
   private static final List<String> NAMES =
       List.of(
-          ("cluster start stop restart node tls topic put get consume peek status watch ui logs"
-               + " events explain doctor kill pause resume power-loss crash-loop wipe elect"
+          ("cluster start stop restart node tls user topic put get consume peek status watch ui"
+               + " logs events explain doctor kill pause resume power-loss crash-loop wipe elect"
                + " transfer-leader kill-leader pause-leader isolate-leader isolate partition fault"
                + " heal chaos maelstrom bench playground run repl wait when select help man"
                + " completion complete values proxies version")
@@ -130,6 +131,7 @@ public final class CommandTree implements Commands {
       case "node" -> NodeCommand.create();
       case "when" -> new CommandLine(new WhenCommand()).setStopAtPositional(true);
       case "select" -> new SelectCommand();
+      case "user" -> UserCommand.create();
       case "topic" -> TopicCommand.create();
       case "put" -> new PutCommand();
       case "get" -> new GetCommand();

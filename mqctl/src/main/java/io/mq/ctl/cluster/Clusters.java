@@ -87,6 +87,7 @@ public final class Clusters {
                     tls(settings));
         NodeProcesses.requireOwnSharedPort(state);
         DataFolder.requireUnused(state, home.folders());
+        ClusterUsers.prepare(folder, state);
         file.ifPresent(folder::writeInitial);
         backup.ifPresent(folder::keepBackup);
         folder.write(state);

@@ -2,6 +2,7 @@ package io.mq.ctl.config;
 
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,13 +17,15 @@ import java.util.stream.Stream;
  * @param hostNames that requests may be sent to, besides IP addresses and private names
  * @param sqsCredentials {@code ACCESS_KEY:SECRET_KEY}
  * @param topics the settings of each topic, with the names and values of {@code /v1}
+ * @param users the file of users, or {@link #OWN_USERS}
  */
 public record ClientSetup(
     Optional<Integer> sharedPort,
     List<String> hostNames,
     Optional<String> sqsCredentials,
     Map<String, Map<String, Object>> topics,
-    Tls tls) {
+    Tls tls,
+    Optional<String> users) {
 
   /** The values of the field {@code tls}: false, true and mutual. */
   public enum Tls {
@@ -31,9 +34,13 @@ public record ClientSetup(
     MUTUAL
   }
 
+  /** Stands for a file of users in the cluster's folder, which is empty at first. */
+  public static final String OWN_USERS = "";
+
   /** The set-up of a file without these fields. */
   public static final ClientSetup NONE =
-      new ClientSetup(Optional.empty(), List.of(), Optional.empty(), Map.of(), Tls.OFF);
+      new ClientSetup(
+          Optional.empty(), List.of(), Optional.empty(), Map.of(), Tls.OFF, Optional.empty());
 
   private static final int MAX_PORT = 65_535;
   private static final int MAX_TOPICS = 1_000;
@@ -60,7 +67,8 @@ public record ClientSetup(
         hostNames,
         credentials.map(pair -> (String) pair.value()),
         topics.isPresent() ? topics(topics.get()) : Map.of(),
-        tls(root));
+        tls(root),
+        users(root));
   }
 
   private static Tls tls(ConfigValue root) throws ConfigException {
@@ -76,7 +84,28 @@ public record ClientSetup(
   /** Returns a copy with TLS. */
   ClientSetup withTls() {
     return new ClientSetup(
-        sharedPort, hostNames, sqsCredentials, topics, tls == Tls.OFF ? Tls.ON : tls);
+        sharedPort, hostNames, sqsCredentials, topics, tls == Tls.OFF ? Tls.ON : tls, users);
+  }
+
+  private static Optional<String> users(ConfigValue root) throws ConfigException {
+    Optional<ConfigValue> field = root.field("users");
+    return switch (field.map(ConfigValue::value).orElse(false)) {
+      case Boolean hasUsers -> Optional.of(OWN_USERS).filter(_ -> hasUsers);
+      case String file when !file.isBlank() -> Optional.of(file);
+      default -> throw field.orElseThrow().wrong("expected true, or the name of a file of users");
+    };
+  }
+
+  /** Returns a copy with other users. */
+  public ClientSetup withUsers(Optional<String> file) {
+    return new ClientSetup(sharedPort, hostNames, sqsCredentials, topics, tls, file);
+  }
+
+  /** Returns a copy with paths relative to {@code folder}. */
+  public ClientSetup at(Path folder) {
+    return withUsers(
+        users.map(
+            file -> file.equals(OWN_USERS) ? file : folder.resolve(file).normalize().toString()));
   }
 
   private static Optional<Integer> sharedPort(ConfigValue root, List<ClusterFile.Node> nodes)
@@ -145,7 +174,7 @@ public record ClientSetup(
 
   /** Returns the set-up of a temporary cluster, which must not take the port of one in use. */
   ClientSetup temporary() {
-    return new ClientSetup(Optional.empty(), hostNames, sqsCredentials, topics, tls);
+    return new ClientSetup(Optional.empty(), hostNames, sqsCredentials, topics, tls, users);
   }
 
   /** Returns the fields of a file, without empty ones. */
@@ -159,6 +188,7 @@ public record ClientSetup(
     if (tls != Tls.OFF) {
       fields.put("tls", tls == Tls.MUTUAL ? "mutual" : true);
     }
+    users.ifPresent(file -> fields.put("users", file.equals(OWN_USERS) ? (Object) true : file));
     if (!topics.isEmpty()) {
       fields.put("topics", topics);
     }

@@ -140,7 +140,7 @@ public record ClusterFile(
         jvmOptions,
         data.map(each -> folder.resolve(each).normalize().toString()),
         program.map(each -> each.at(folder)),
-        clients);
+        clients.at(folder));
   }
 
   /**
@@ -170,6 +170,11 @@ public record ClusterFile(
   public ClusterFile with(OtherProgram other) {
     return new ClusterFile(
         name, nodes, timing, snapshots, heap, jvmOptions, data, Optional.of(other), clients);
+  }
+
+  /** Returns a copy with another set-up for clients. */
+  public ClusterFile with(ClientSetup other) {
+    return new ClusterFile(name, nodes, timing, snapshots, heap, jvmOptions, data, program, other);
   }
 
   /** Returns the file as YAML, without empty settings. */

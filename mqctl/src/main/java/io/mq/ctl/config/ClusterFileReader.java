@@ -46,6 +46,7 @@ public final class ClusterFileReader {
           "host_names",
           "sqs_credentials",
           "tls",
+          "users",
           "topics",
           "command",
           "peers_dial",

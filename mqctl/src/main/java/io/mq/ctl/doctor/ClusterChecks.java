@@ -30,7 +30,7 @@ final class ClusterChecks {
 
   private static final String LOOPBACK = "127.0.0.1";
   private static final List<String> SECRET_FILES =
-      List.of("cluster.json", "cluster.json.new", "proxies.json", "proxies.json.new");
+      List.of("cluster.json", "cluster.json.new", "proxies.json", "proxies.json.new", "users.yaml");
   private static final Set<PosixFilePermission> OWNER =
       PosixFilePermissions.fromString("rwx------");
 

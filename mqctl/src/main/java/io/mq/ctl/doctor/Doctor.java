@@ -37,6 +37,7 @@ public final class Doctor {
     results.addAll(ClusterChecks.pinnedPorts(clusters));
     results.addAll(ClusterChecks.states(home));
     results.addAll(ClusterChecks.leftovers(home));
+    results.addAll(AccessChecks.users(clusters));
     results.addAll(ClusterChecks.faults(clusters));
     return results;
   }

@@ -90,7 +90,8 @@ class ClusterFileReaderTest {
                 Map.of("leaseMillis", 500L, "ordered", true, "deadLetterTopic", "1.10"),
                 "1.10",
                 Map.of()),
-            ClientSetup.Tls.OFF),
+            ClientSetup.Tls.OFF,
+            Optional.empty()),
         file.clients());
     assertEquals(file, yaml(file.toYaml()));
   }

@@ -36,6 +36,10 @@ final class ObservedInterface {
       version
       doctor
       explain
+      user add|u --produce t --file STATE/users.yaml
+      user list|--file STATE/users.yaml
+      user secret|u --file STATE/users.yaml
+      user rotate|u --file STATE/users.yaml
       topic create|t
       put|t a b c d e f g h
       get|t

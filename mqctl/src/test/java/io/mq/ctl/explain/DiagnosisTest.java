@@ -95,7 +95,9 @@ class DiagnosisTest {
             damage,
             damagedFiles,
             repairedDamage,
-            Optional.empty());
+            Optional.empty(),
+            Optional.empty(),
+            false);
     put(number, Condition.UP, Optional.of(state), "");
   }
 

@@ -68,7 +68,9 @@ class FrameTest {
         null,
         List.of(),
         null,
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   static NodeHealth view(NodeId node, Condition condition, Optional<AdminState> state) {

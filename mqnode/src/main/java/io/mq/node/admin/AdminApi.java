@@ -5,6 +5,7 @@ import static io.mq.node.http.Route.Method.GET;
 import static io.mq.node.http.Route.Method.POST;
 import static io.mq.node.http.Route.Method.PUT;
 
+import io.mq.node.auth.UserDirectory;
 import io.mq.node.http.ApiException;
 import io.mq.node.http.ErrorResponses;
 import io.mq.node.http.HttpRequest;
@@ -65,6 +66,8 @@ public final class AdminApi implements Route.Api {
    * @param maxQueueBytes approximate limit of the queues' memory while this node leads
    * @param lost the data found missing from the disk at the start, if any
    * @param allowsFaults whether faults can be injected
+   * @param users empty if the node has none
+   * @param isOpenToAll true if it has none, and other machines can reach it
    */
   public record NodeInfo(
       NodeId node,
@@ -74,7 +77,9 @@ public final class AdminApi implements Route.Api {
       String dataDirectory,
       long maxQueueBytes,
       Optional<String> lost,
-      boolean allowsFaults) {}
+      boolean allowsFaults,
+      Optional<UserDirectory> users,
+      boolean isOpenToAll) {}
 
   /** The state of the connections to the other nodes. Thread-safe. */
   public interface Links {
@@ -91,6 +96,7 @@ public final class AdminApi implements Route.Api {
   }
 
   private final boolean allowsFaults;
+  private final Optional<UserDirectory> users;
   private final AddressBook addresses;
   private final ReplicaPort replica;
   private final FaultTable faults;
@@ -119,6 +125,7 @@ public final class AdminApi implements Route.Api {
       EventLog events,
       Optional<String> token) {
     this.allowsFaults = info.allowsFaults();
+    this.users = info.users();
     this.addresses = addresses;
     this.replica = replica;
     this.faults = faults;
@@ -138,6 +145,7 @@ public final class AdminApi implements Route.Api {
         route(GET, "/admin/backup", this::backUp),
         route(POST, "/admin/snapshot", this::takeSnapshot),
         route(POST, "/admin/members", this::changeMembers),
+        route(POST, "/admin/users", this::reloadUsers),
         route(POST, "/admin/transfer", this::transferLeadership),
         route(POST, "/admin/election", this::startElection),
         route(POST, "/admin/power-loss", this::losePower),
@@ -183,6 +191,11 @@ public final class AdminApi implements Route.Api {
   }
 
   @Override
+  public boolean needsCredentials() {
+    return true;
+  }
+
+  @Override
   public void authenticate(HttpRequest request) throws ApiException {
     String authorization = request.header("Authorization");
     boolean valid =
@@ -193,7 +206,6 @@ public final class AdminApi implements Route.Api {
                 token.get(),
                 authorization.substring("Bearer ".length()).getBytes(StandardCharsets.UTF_8));
     if (!valid) {
-      request.setResponseHeader("WWW-Authenticate", "Bearer");
       throw new ApiException(
           ErrorCode.UNAUTHORIZED,
           token.isPresent()
@@ -223,6 +235,15 @@ public final class AdminApi implements Route.Api {
   private HttpResponse takeSnapshot(HttpRequest request) throws ApiException {
     LogIndex index = await(replica.takeSnapshot(), SNAPSHOT_TIMEOUT_MILLIS);
     return respond(200, Map.of("index", index.value()));
+  }
+
+  /** Reloads the file of users without waiting for the next poll. */
+  private HttpResponse reloadUsers(HttpRequest request) throws ApiException {
+    UserDirectory directory =
+        users.orElseThrow(
+            () -> new ApiException(ErrorCode.NOT_FOUND, "this node was started without --users"));
+    directory.reload();
+    return respond(200, Json.fields(StateView.users(directory)));
   }
 
   /** Responds when the change is committed. Repeating a change has no effect. */

@@ -1,5 +1,6 @@
 package io.mq.node.admin;
 
+import io.mq.node.auth.UserDirectory;
 import io.mq.node.link.AddressBook;
 import io.mq.node.link.MemberAddress;
 import io.mq.node.loop.ReplicaPort;
@@ -86,7 +87,14 @@ final class StateView {
             .lastRepaired()
             .or(() -> info.lost().filter(_ -> !raft.repairing()))
             .orElse(null),
-        links.tls());
+        links.tls(),
+        info.users().map(StateView::users),
+        info.isOpenToAll());
+  }
+
+  static AdminState.Users users(UserDirectory directory) {
+    UserDirectory.Status status = directory.status();
+    return new AdminState.Users(status.users(), status.error().orElse(null));
   }
 
   private AdminState.Link link(NodeId peer) {

@@ -1,5 +1,6 @@
 package io.mq.node.api;
 
+import io.mq.node.auth.Authenticator;
 import io.mq.node.http.HttpServer;
 import io.mq.node.http.Limits;
 import io.mq.node.http.ListeningPort;
@@ -23,6 +24,7 @@ public final class ClientApi implements AutoCloseable {
   private final Limits portLimits;
   private final Deadlines deadlines = new Deadlines();
   private final LongPolling polling;
+  private final List<Route> routes;
   private final HttpServer server;
   private final AtomicReference<Shared> shared = new AtomicReference<>();
 
@@ -38,6 +40,7 @@ public final class ClientApi implements AutoCloseable {
   public ClientApi(
       ListeningPort port,
       Set<String> hostNames,
+      Authenticator users,
       ReplicaPort replica,
       NodeLimits limits,
       long maxTransferBytes,
@@ -54,9 +57,11 @@ public final class ClientApi implements AutoCloseable {
     routes.addAll(new RrmqRoutes(client, limits.maxBodyBytes()).routes());
     routes.addAll(new V1Routes(client, polling, subscriptions, limits.maxBodyBytes()).routes());
     routes.add(OpenApi.route(routes));
-    routes.addAll(others.routes(client, polling));
+    routes.addAll(others.routes(client, polling, users));
+    this.routes = List.copyOf(routes);
     this.server =
-        HttpServer.start("client", port, hostNames, routes, portLimits, others.observer(), log);
+        HttpServer.start(
+            "client", port, hostNames, users, routes, portLimits, others.observer(), log);
   }
 
   /**
@@ -69,7 +74,7 @@ public final class ClientApi implements AutoCloseable {
   /** The other APIs on the client port. */
   public interface OtherApis {
     /** Returns their routes. Called once, at the start. */
-    List<Route> routes(ReplicaClient replica, LongPolling polling);
+    List<Route> routes(ReplicaClient replica, LongPolling polling, Authenticator users);
 
     /** Returns who is told about the responses of all routes of the port. */
     default RequestObserver observer() {
@@ -89,6 +94,11 @@ public final class ClientApi implements AutoCloseable {
       left.end().run();
     }
     return left != null;
+  }
+
+  /** Returns the table of routes. */
+  public List<Route> routes() {
+    return routes;
   }
 
   /** Returns the port number. */

@@ -1,5 +1,6 @@
 package io.mq.node.api;
 
+import io.mq.node.http.Access;
 import io.mq.node.http.Description;
 import io.mq.node.http.ErrorResponses;
 import io.mq.node.http.HttpResponse;
@@ -22,6 +23,8 @@ final class OpenApi {
   private static final List<ErrorCode> OF_ALL_ROUTES =
       List.of(
           ErrorCode.BAD_REQUEST,
+          ErrorCode.UNAUTHORIZED,
+          ErrorCode.FORBIDDEN,
           ErrorCode.SITE_REFUSED,
           ErrorCode.TOO_LARGE,
           ErrorCode.UNSUPPORTED_MEDIA_TYPE,
@@ -35,6 +38,22 @@ final class OpenApi {
           ErrorCode.BUSY,
           ErrorCode.STOPPING,
           ErrorCode.OUTCOME_UNKNOWN);
+
+  private static final Map<String, Object> SECURITY_SCHEMES =
+      Json.object(
+          "token",
+          Json.object("type", "http", "scheme", "bearer", "description", "The secret of a user."),
+          "signature",
+          Json.object(
+              "type",
+              "http",
+              "scheme",
+              "AWS4-HMAC-SHA256",
+              "description",
+              "AWS Signature Version 4, with the name of a user as access key."),
+          "certificate",
+          Json.object(
+              "type", "mutualTLS", "description", "Its common name is the name of a user."));
 
   private OpenApi() {}
 
@@ -50,7 +69,8 @@ final class OpenApi {
         Route.Handler.blocking(_ -> HttpResponse.json(200, Json.writePretty(document(table)))),
         Optional.of(
             Description.of("describe", 200, "Show this description")
-                .returns(Map.of("application/json", Map.of("type", "object")))));
+                .returns(Map.of("application/json", Map.of("type", "object")))),
+        Access.ANY_USER);
   }
 
   private static Map<String, Object> document(List<Route> routes) {
@@ -83,11 +103,15 @@ final class OpenApi {
         "servers",
         List.of(Map.of("url", "/")),
         "security",
-        List.of(),
+        // The empty requirement is for nodes without users.
+        Stream.concat(
+                SECURITY_SCHEMES.keySet().stream().map(scheme -> Map.of(scheme, List.of())),
+                Stream.of(Map.of()))
+            .toList(),
         "paths",
         paths,
         "components",
-        Map.of("schemas", Schemas.all()));
+        Json.object("schemas", Schemas.all(), "securitySchemes", SECURITY_SCHEMES));
   }
 
   private static Map<String, Object> operation(Route route, Description description) {
@@ -98,6 +122,8 @@ final class OpenApi {
             description.id(),
             "summary",
             description.summary(),
+            "description",
+            describe(route.access()),
             "tags",
             List.of(isV1 ? "v1" : "rrmq"),
             "parameters",
@@ -137,6 +163,17 @@ final class OpenApi {
         .forEach((status, codes) -> responses.put(status.toString(), error(codes, errorBody)));
     operation.put("responses", responses);
     return operation;
+  }
+
+  private static String describe(Access access) {
+    return "On a node with users, needs "
+        + switch (access) {
+          case Access.Probe _ -> "no user.";
+          case Access.AnyUser _ -> "any user.";
+          case Access.AllRights _ -> "all rights on all topics.";
+          case Access.OnTopic needed -> "the right " + needed.right().word() + " on the topic.";
+          case Access.AnyRight _ -> "any right on the topic.";
+        };
   }
 
   private static Map<String, Object> error(List<ErrorCode> codes, Map<String, Object> body) {

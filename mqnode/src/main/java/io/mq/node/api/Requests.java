@@ -256,7 +256,7 @@ final class Requests {
     long number = positive(Headers.SEQUENCE, sequence);
     String confirmed = request.header(Headers.CONFIRMED);
     return new Command.InSession(
-        positive(Headers.SESSION, session),
+        request.caller().sessionId(positive(Headers.SESSION, session)),
         number,
         confirmed == null ? 0 : confirmed(confirmed, number),
         Long.MAX_VALUE,

@@ -158,4 +158,9 @@ final class Responses {
   static String text(Receipt receipt) {
     return receipt.messageId() + "-" + receipt.attempt();
   }
+
+  /** Returns the topics on which the caller has a right. */
+  static List<Result.TopicInfo> visible(HttpRequest request, Result.Topics all) {
+    return all.topics().stream().filter(topic -> request.caller().sees(topic.topic())).toList();
+  }
 }

@@ -8,6 +8,7 @@ import static io.mq.node.http.Route.Method.PUT;
 import static io.mq.node.http.Route.Serving.HOT;
 import static io.mq.node.http.Route.Serving.JAVALIN;
 
+import io.mq.node.http.Access;
 import io.mq.node.http.ApiException;
 import io.mq.node.http.Description;
 import io.mq.node.http.ErrorResponses;
@@ -20,10 +21,10 @@ import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.replica.ReplicaStatus;
+import io.mq.shared.config.Right;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
-import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
 import java.util.List;
 import java.util.Optional;
@@ -43,10 +44,14 @@ final class RrmqRoutes implements Route.Api {
   }
 
   List<Route> routes() {
+    Access manage = new Access.OnTopic(Right.MANAGE, RrmqRoutes::topicInBody);
+    Access produce = new Access.OnTopic(Right.PRODUCE, RrmqRoutes::topicInBody);
+    Access consume = new Access.OnTopic(Right.CONSUME, Requests::topic);
     return List.of(
         route(
             PUT,
             "/topic",
+            manage,
             COUNTED,
             JAVALIN,
             blocking(this::createTopic),
@@ -54,24 +59,41 @@ final class RrmqRoutes implements Route.Api {
         route(
             GET,
             "/topic",
+            Access.ANY_USER,
             COUNTED,
             JAVALIN,
             blocking(this::listTopics),
             RrmqDescriptions.LIST_TOPICS),
-        route(PUT, "/message", COUNTED, HOT, this::put, RrmqDescriptions.PUT),
-        route(GET, "/message/{topic}", COUNTED, HOT, this::take, RrmqDescriptions.TAKE),
-        route(GET, "/status", EXEMPT, JAVALIN, blocking(this::status), RrmqDescriptions.STATUS));
+        route(PUT, "/message", produce, COUNTED, HOT, this::put, RrmqDescriptions.PUT),
+        route(GET, "/message/{topic}", consume, COUNTED, HOT, this::take, RrmqDescriptions.TAKE),
+        route(
+            GET,
+            "/status",
+            Access.ANY_USER,
+            EXEMPT,
+            JAVALIN,
+            blocking(this::status),
+            RrmqDescriptions.STATUS));
   }
 
   private Route route(
       Route.Method method,
       String path,
+      Access access,
       Route.Admission admission,
       Route.Serving serving,
       Route.Handler handler,
       Description description) {
     return new Route(
-        method, path, this, maxBytes, admission, serving, handler, Optional.of(description));
+        method,
+        path,
+        this,
+        maxBytes,
+        admission,
+        serving,
+        handler,
+        Optional.of(description),
+        access);
   }
 
   @Override
@@ -79,16 +101,21 @@ final class RrmqRoutes implements Route.Api {
 
   @Override
   public HttpResponse error(HttpRequest request, ApiException error) {
-    // The header Mq-Error cannot say which setting helps against a refused site.
+    // The header Mq-Error cannot say which credentials, right or setting would help.
+    int status = error.code().httpStatus();
     String body =
-        error.code() == ErrorCode.SITE_REFUSED
+        status == 401 || status == 403
             ? Json.write(Json.object("success", false, "detail", error.getMessage()))
             : "{\"success\":false}";
     return ErrorResponses.of(request, error, "application/json", body);
   }
 
+  private static String topicInBody(HttpRequest request) throws ApiException, JsonException {
+    return Requests.topic(Requests.json(request).text("topic"));
+  }
+
   private HttpResponse createTopic(HttpRequest request) throws ApiException, JsonException {
-    String topic = Requests.topic(Requests.json(request).text("topic"));
+    String topic = topicInBody(request);
     replica.execute(request, new Command.CreateTopic(topic), Result.TopicChanged.class);
     return HttpResponse.json(201, SUCCESS);
   }
@@ -122,15 +149,16 @@ final class RrmqRoutes implements Route.Api {
   }
 
   private HttpResponse listTopics(HttpRequest request) throws ApiException {
-    Result.Topics topics = replica.query(new Query.ListTopics(), Result.Topics.class);
+    List<Result.TopicInfo> topics =
+        Responses.visible(request, replica.query(new Query.ListTopics(), Result.Topics.class));
     return Responses.topics(
         request,
-        topics.topics(),
+        topics,
         out -> {
           out.writeStartObject();
           out.writeBooleanField("success", true);
           out.writeArrayFieldStart("topics");
-          for (Result.TopicInfo topic : topics.topics()) {
+          for (Result.TopicInfo topic : topics) {
             out.writeString(topic.topic());
           }
           out.writeEndArray();

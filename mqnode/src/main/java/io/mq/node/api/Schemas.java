@@ -246,7 +246,7 @@ final class Schemas {
   private static Map<String, Object> ofRrmq() {
     Map<String, Object> success = flag("False in errors, whose code is in the header Mq-Error.");
     return Json.object(
-        "RrmqOutcome", object("success", success, "detail?", text("Why a site was refused.")),
+        "RrmqOutcome", object("success", success, "detail?", text("Why access was denied.")),
         "RrmqTopics", object("success", success, "topics", list(text("In order of creation."))),
         "RrmqPut",
             object("topic", topicName("The name of the topic."), "message", text("Any text.")),

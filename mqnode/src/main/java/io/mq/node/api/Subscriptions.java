@@ -52,7 +52,7 @@ final class Subscriptions {
     this.client = client;
   }
 
-  /** Streams messages until the client disconnects or this node cannot lease any. */
+  /** Streams messages until the client disconnects or loses its right, or none can be leased. */
   HttpResponse subscribe(HttpRequest request) throws ApiException {
     String topic = Requests.topic(request);
     // Answers with an error or a redirect if there is one, before the stream begins.
@@ -115,8 +115,9 @@ final class Subscriptions {
       }
     }
 
-    private void disconnect() {
+    private synchronized void disconnect() {
       disconnected = true;
+      notifyAll();
       next.complete(EMPTY); // Takes no more messages.
     }
 
@@ -141,7 +142,7 @@ final class Subscriptions {
           expiries.remove();
         }
         int room = lease.max() - unacknowledged.size();
-        if (room > 0 || end - now <= 0) {
+        if (room > 0 || end - now <= 0 || disconnected) {
           return room;
         }
         wait(TimeUnit.NANOSECONDS.toMillis(wakeUp - now) + 1);
@@ -150,6 +151,9 @@ final class Subscriptions {
 
     /** Waits for messages and sends them. Returns false if the stream must end. */
     private boolean sendNext(OutputStream out, int room) throws IOException {
+      if (disconnected) {
+        return false;
+      }
       Command command = new Command.Lease(lease.topic(), room, lease.leaseMillis());
       next = replica.execute(command, ReplicaClient.memory(request), KEEP_ALIVE_MILLIS);
       if (disconnected) {

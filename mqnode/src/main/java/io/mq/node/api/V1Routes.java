@@ -1,5 +1,6 @@
 package io.mq.node.api;
 
+import static io.mq.node.http.Access.ANY_USER;
 import static io.mq.node.http.Route.Handler.blocking;
 import static io.mq.node.http.Route.Method.DELETE;
 import static io.mq.node.http.Route.Method.GET;
@@ -9,6 +10,7 @@ import static io.mq.node.http.Route.Method.PUT;
 import static io.mq.node.http.Route.Serving.HOT;
 import static io.mq.node.http.Route.Serving.JAVALIN;
 
+import io.mq.node.http.Access;
 import io.mq.node.http.ApiException;
 import io.mq.node.http.Description;
 import io.mq.node.http.ErrorResponses;
@@ -20,6 +22,7 @@ import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.TopicSettings;
+import io.mq.shared.config.Right;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
@@ -41,6 +44,9 @@ final class V1Routes {
   static final long MIN_IDLE_MILLIS = 1_000;
   static final long MAX_IDLE_MILLIS = 86_400_000;
 
+  /** No node is behind by so many log entries, whose indexes are the ids of sessions. */
+  private static final long MAX_LAG = 1L << 36;
+
   private final ReplicaClient replica;
   private final LongPolling polling;
   private final Subscriptions subscriptions;
@@ -55,47 +61,95 @@ final class V1Routes {
   }
 
   List<Route> routes() {
+    return Stream.concat(sessionAndTopicRoutes().stream(), messageRoutes().stream()).toList();
+  }
+
+  private List<Route> sessionAndTopicRoutes() {
     String topic = "/v1/topics/{topic}";
-    String messages = topic + "/messages";
+    Access manage = new Access.OnTopic(Right.MANAGE, Requests::topic);
+    Access anyRight = new Access.AnyRight(Requests::topic);
     return List.of(
         route(
             POST,
             "/v1/sessions",
+            ANY_USER,
             JAVALIN,
             blocking(this::openSession),
             V1Descriptions.OPEN_SESSION),
         route(
             DELETE,
             "/v1/sessions/{session}",
+            ANY_USER,
             JAVALIN,
             blocking(this::closeSession),
             V1Descriptions.CLOSE_SESSION),
-        route(GET, "/v1/topics", JAVALIN, blocking(this::listTopics), V1Descriptions.LIST_TOPICS),
-        route(GET, topic, JAVALIN, blocking(this::showTopic), V1Descriptions.SHOW_TOPIC),
-        route(PUT, topic, JAVALIN, blocking(this::createTopic), V1Descriptions.CREATE_TOPIC),
-        route(PATCH, topic, JAVALIN, blocking(this::changeTopic), V1Descriptions.CHANGE_TOPIC),
-        route(DELETE, topic, JAVALIN, blocking(this::deleteTopic), V1Descriptions.DELETE_TOPIC),
+        route(
+            GET,
+            "/v1/topics",
+            ANY_USER,
+            JAVALIN,
+            blocking(this::listTopics),
+            V1Descriptions.LIST_TOPICS),
+        route(GET, topic, anyRight, JAVALIN, blocking(this::showTopic), V1Descriptions.SHOW_TOPIC),
+        route(
+            PUT, topic, manage, JAVALIN, blocking(this::createTopic), V1Descriptions.CREATE_TOPIC),
+        route(
+            PATCH,
+            topic,
+            manage,
+            JAVALIN,
+            blocking(this::changeTopic),
+            V1Descriptions.CHANGE_TOPIC),
+        route(
+            DELETE,
+            topic,
+            manage,
+            JAVALIN,
+            blocking(this::deleteTopic),
+            V1Descriptions.DELETE_TOPIC));
+  }
+
+  private List<Route> messageRoutes() {
+    String topic = "/v1/topics/{topic}";
+    String messages = topic + "/messages";
+    Access produce = new Access.OnTopic(Right.PRODUCE, Requests::topic);
+    Access consume = new Access.OnTopic(Right.CONSUME, Requests::topic);
+    Access manage = new Access.OnTopic(Right.MANAGE, Requests::topic);
+    return List.of(
         route(
             GET,
             topic + "/subscribe",
+            consume,
             HOT,
             blocking(subscriptions::subscribe),
             V1Descriptions.SUBSCRIBE),
-        route(GET, messages, JAVALIN, blocking(this::peek), V1Descriptions.PEEK),
-        route(POST, messages, HOT, this::put, V1Descriptions.PUT),
-        route(DELETE, messages, JAVALIN, this::purge, V1Descriptions.PURGE),
-        route(POST, messages + "/take", HOT, this::take, V1Descriptions.TAKE),
-        route(POST, messages + "/lease", HOT, this::lease, V1Descriptions.LEASE),
-        route(POST, messages + "/acknowledge", HOT, this::acknowledge, V1Descriptions.ACKNOWLEDGE),
-        route(POST, messages + "/return", JAVALIN, this::giveBack, V1Descriptions.RETURN),
-        route(POST, messages + "/extend", JAVALIN, this::extend, V1Descriptions.EXTEND),
+        route(GET, messages, consume, JAVALIN, blocking(this::peek), V1Descriptions.PEEK),
+        route(POST, messages, produce, HOT, this::put, V1Descriptions.PUT),
+        route(DELETE, messages, manage, JAVALIN, this::purge, V1Descriptions.PURGE),
+        route(POST, messages + "/take", consume, HOT, this::take, V1Descriptions.TAKE),
+        route(POST, messages + "/lease", consume, HOT, this::lease, V1Descriptions.LEASE),
         route(
-            POST, messages + "/redrive", JAVALIN, blocking(this::redrive), V1Descriptions.REDRIVE));
+            POST,
+            messages + "/acknowledge",
+            consume,
+            HOT,
+            this::acknowledge,
+            V1Descriptions.ACKNOWLEDGE),
+        route(POST, messages + "/return", consume, JAVALIN, this::giveBack, V1Descriptions.RETURN),
+        route(POST, messages + "/extend", consume, JAVALIN, this::extend, V1Descriptions.EXTEND),
+        route(
+            POST,
+            messages + "/redrive",
+            consume,
+            JAVALIN,
+            blocking(this::redrive),
+            V1Descriptions.REDRIVE));
   }
 
   private Route route(
       Route.Method method,
       String path,
+      Access access,
       Route.Serving serving,
       Route.Handler handler,
       Description description) {
@@ -111,7 +165,8 @@ final class V1Routes {
           UnknownFields.checkQuery(request, parameters);
           return handler.handle(request);
         },
-        Optional.of(description));
+        Optional.of(description),
+        access);
   }
 
   private HttpResponse openSession(HttpRequest request) throws ApiException, JsonException {
@@ -123,27 +178,36 @@ final class V1Routes {
         idleMillis = json.number("idleMillis", MIN_IDLE_MILLIS, MAX_IDLE_MILLIS);
       }
     }
-    long session =
+    long id =
         replica.execute(new Command.OpenSession(idleMillis), Result.SessionOpened.class).session();
+    long session = request.caller().sessionNumber(id);
     return json(201, "session", session, "idleMillis", idleMillis)
         .header("Location", "/v1/sessions/" + session);
   }
 
   private HttpResponse closeSession(HttpRequest request) throws ApiException {
     long session = Requests.positive("session", request.pathParam("session"));
-    replica.execute(new Command.CloseSession(session), Result.SessionClosed.class);
+    long id = request.caller().sessionId(session);
+    // Closing an unknown session succeeds, which would look like closing that of another user.
+    if (request.caller().isUser() && id - replica.status().appliedIndex().value() > MAX_LAG) {
+      throw new ApiException(
+          ErrorCode.SESSION_UNKNOWN, "this user has not opened the session " + session);
+    }
+    replica.execute(new Command.CloseSession(id), Result.SessionClosed.class);
     return HttpResponse.empty(204);
   }
 
   private HttpResponse listTopics(HttpRequest request) throws ApiException {
-    Result.Topics topics = replica.query(request, new Query.ListTopics(), Result.Topics.class);
+    List<Result.TopicInfo> topics =
+        Responses.visible(
+            request, replica.query(request, new Query.ListTopics(), Result.Topics.class));
     return Responses.topics(
         request,
-        topics.topics(),
+        topics,
         out -> {
           out.writeStartObject();
           out.writeArrayFieldStart("topics");
-          for (Result.TopicInfo topic : topics.topics()) {
+          for (Result.TopicInfo topic : topics) {
             Responses.writeTopic(out, topic);
           }
           out.writeEndArray();
@@ -162,6 +226,7 @@ final class V1Routes {
     TopicSettings settings =
         request.body().length == 0 ? TopicSettings.DEFAULT : SettingsJson.create(request);
     requireOtherTopics(topic, TopicSettings.DEFAULT, settings);
+    IndirectRights.checkSettings(request.caller(), topic, TopicSettings.DEFAULT, settings);
     replica.execute(request, new Command.CreateTopic(topic, settings), Result.TopicChanged.class);
     warnOfMissingTopics(request, settings);
     return json(201, "topic", topic);
@@ -174,6 +239,7 @@ final class V1Routes {
         replica.query(new Query.ShowTopic(topic), Result.TopicInfo.class).settings();
     TopicSettings after = SettingsJson.read(changes, before);
     requireOtherTopics(topic, before, after);
+    IndirectRights.checkSettings(request.caller(), topic, before, after);
     replica.execute(
         request, new Command.ChangeSettings(topic, before, after), Result.TopicChanged.class);
     warnOfMissingTopics(request, after);
@@ -248,6 +314,7 @@ final class V1Routes {
     if (topic.equals(to)) {
       throw ApiException.badRequest("to must name another topic than " + topic);
     }
+    IndirectRights.checkRedrive(request.caller(), replica, topic, target);
     long moved =
         replica
             .execute(request, new Command.Redrive(topic, target, max), Result.Counted.class)

@@ -1,5 +1,6 @@
 package io.mq.node.http;
 
+import io.mq.node.auth.DeniedException;
 import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -28,6 +29,16 @@ public final class ApiException extends CompletionException {
     super(detail);
     this.code = code;
     this.leaderUrl = leaderUrl.orElse(null);
+  }
+
+  /** Returns an UNAUTHORIZED or FORBIDDEN error, whose cause tells more. */
+  static ApiException denied(DeniedException cause) {
+    boolean isKnown = cause.reason() == DeniedException.Reason.MISSING_RIGHT;
+    ApiException error =
+        new ApiException(
+            isKnown ? ErrorCode.FORBIDDEN : ErrorCode.UNAUTHORIZED, cause.getMessage());
+    error.initCause(cause);
+    return error;
   }
 
   /** Returns a BAD_REQUEST error. */

@@ -10,6 +10,16 @@ final class CrossSiteGuard {
 
   private CrossSiteGuard() {}
 
+  /**
+   * Accepts any host. A browser may send a client certificate for any page, so pages are checked.
+   */
+  static void checkAuthenticated(HttpRequest request) throws ApiException {
+    Optional<String> objection = CrossSite.pageObjection(request::header);
+    if (objection.isPresent()) {
+      throw new ApiException(ErrorCode.SITE_REFUSED, objection.get());
+    }
+  }
+
   /** Accepts IP addresses, private names and {@code hostNames} as host. */
   static void check(HttpRequest request, Set<String> hostNames) throws ApiException {
     Optional<String> objection = CrossSite.objection(request::header, hostNames);

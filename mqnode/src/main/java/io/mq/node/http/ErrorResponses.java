@@ -16,7 +16,7 @@ import org.eclipse.jetty.util.Callback;
 /** The error responses of the node's own APIs. */
 public final class ErrorResponses {
 
-  /** An API that needs no credentials, and whose errors are {@linkplain #problem problems}. */
+  /** An API without credentials of its own, and whose errors are {@linkplain #problem problems}. */
   public static final Route.Api OPEN_API =
       new Route.Api() {
         @Override
@@ -47,7 +47,9 @@ public final class ErrorResponses {
             .header(Headers.ERROR, code.name());
     Optional<String> leaderUrl = error.leaderUrl().map(request::urlOf);
     leaderUrl.ifPresent(leader -> response.header(Headers.LEADER, leader));
-    if (code == ErrorCode.NOT_LEADER) {
+    if (code == ErrorCode.UNAUTHORIZED) {
+      response.header("WWW-Authenticate", "Bearer");
+    } else if (code == ErrorCode.NOT_LEADER) {
       response.header("Location", leaderUrl.orElseThrow() + request.target());
     } else if (code.retryRule() == RetryRule.ALWAYS) {
       response.header("Retry-After", RETRY_AFTER_SECONDS);

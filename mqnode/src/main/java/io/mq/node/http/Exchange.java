@@ -1,5 +1,7 @@
 package io.mq.node.http;
 
+import io.mq.node.auth.Authenticator;
+import io.mq.node.auth.DeniedException;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
@@ -16,8 +18,9 @@ import org.eclipse.jetty.util.Callback;
 
 /**
  * The steps of every request on both ports, whichever route it has and whoever received it: check
- * the site, authenticate, read the body, admit, call the handler, send the response, release. No
- * step blocks. They run one after the other, each on the thread that ended the one before.
+ * the site, authenticate, read the body, authorize, admit, call the handler, send the response,
+ * release. No step blocks. They run one after the other, each on the thread that ended the one
+ * before.
  */
 final class Exchange {
 
@@ -26,6 +29,7 @@ final class Exchange {
   /** What all requests of a port share. */
   record Port(
       Set<String> hostNames,
+      Authenticator users,
       Limits limits,
       Executor threads,
       Executor selector,
@@ -38,6 +42,7 @@ final class Exchange {
   private final Response out;
   private final Callback done;
   private final HttpRequest request;
+  private final Permit permit;
   private final Transfer transfer;
   private byte[] body = EMPTY;
   private boolean isInFlight;
@@ -52,6 +57,7 @@ final class Exchange {
     this.out = out;
     this.done = done;
     this.request = new HttpRequest(this, jetty, match);
+    this.permit = new Permit(port.users(), route.access(), request);
     this.transfer = port.limits().transfers().begin(this::disconnect);
   }
 
@@ -59,7 +65,12 @@ final class Exchange {
     // A handler may take longer than the idle timeout, which still ends reads and writes.
     jetty.addIdleTimeoutListener(_ -> false);
     try {
-      CrossSiteGuard.check(request, port.hostNames());
+      if (port.users().isOpen() && !route.api().needsCredentials()) {
+        CrossSiteGuard.check(request, port.hostNames());
+      } else {
+        CrossSiteGuard.checkAuthenticated(request);
+      }
+      permit.checkHeaders();
       route.api().authenticate(request);
       requireNoEncoding();
     } catch (RuntimeException e) {
@@ -104,6 +115,10 @@ final class Exchange {
   private void handle() {
     CompletableFuture<HttpResponse> response;
     try {
+      // The body of a request without a route is not read, so its signature cannot be verified.
+      if (!RouteTable.isStandIn(route) || jetty.getLength() <= 0) {
+        permit.checkAll();
+      }
       // Only now, so that slow uploads do not keep other clients out.
       if (route.admission() == Route.Admission.COUNTED) {
         port.limits().inFlight().acquire();
@@ -119,17 +134,23 @@ final class Exchange {
   private Void respond(HttpResponse response, Throwable failure) {
     leaveFlight();
     try {
-      send(failure == null ? response : route.api().error(request, explain(failure)));
+      send(failure == null ? response : route.api().error(request, explain(cause(failure))));
     } catch (RuntimeException | Error e) {
       end(e);
     }
     return null;
   }
 
+  /** To its handler, a wait that lost its permit looks as if the client had disconnected. */
+  private Throwable cause(Throwable failure) {
+    return permit.revocation().map(Throwable.class::cast).orElse(failure);
+  }
+
   private ApiException explain(Throwable failure) {
     return switch (failure) {
       case ApiException e -> e;
       case CompletionException e when e.getCause() != null -> explain(e.getCause());
+      case DeniedException e -> ApiException.denied(e);
       case JsonException e -> ApiException.badRequest(e.getMessage());
       default -> {
         port.log()
@@ -224,6 +245,8 @@ final class Exchange {
   CompletableFuture<Void> watchForDisconnect() {
     if (watch == null) {
       watch = DisconnectWatch.start(jetty.getConnectionMetaData().getConnection());
+      CompletableFuture<Void> ended = watch.disconnected();
+      permit.watch(() -> ended.complete(null));
     }
     return watch.disconnected();
   }
@@ -259,6 +282,10 @@ final class Exchange {
 
   byte[] body() {
     return body;
+  }
+
+  Permit permit() {
+    return permit;
   }
 
   Transfer transfer() {

@@ -1,5 +1,8 @@
 package io.mq.node.http;
 
+import io.mq.node.auth.Caller;
+import io.mq.node.auth.DeniedException;
+import io.mq.node.auth.ReceivedRequest;
 import io.mq.node.tls.Certificates;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
@@ -22,7 +25,7 @@ import org.eclipse.jetty.util.HostPort;
  * A request as its handler sees it. Valid until the response is sent, and used by one thread at a
  * time.
  */
-public final class HttpRequest {
+public final class HttpRequest implements ReceivedRequest {
 
   private static final Pattern WILDCARD_HOST =
       Pattern.compile("(?<=//)(0\\.0\\.0\\.0|\\[[0:]+])(?=:)");
@@ -38,7 +41,7 @@ public final class HttpRequest {
     this.match = match;
   }
 
-  /** Returns the method, such as {@code GET}. */
+  @Override
   public String method() {
     return jetty.getMethod();
   }
@@ -81,16 +84,17 @@ public final class HttpRequest {
   }
 
   /** Returns the common name in the {@link #clientCertificate}. */
+  @Override
   public Optional<String> clientCertificateName() {
     return clientCertificate().flatMap(Certificates::commonName);
   }
 
-  /** Returns the path as it was sent, percent-encoded. */
+  @Override
   public String path() {
     return jetty.getHttpURI().getPath();
   }
 
-  /** Returns the query string as it was sent, or null. */
+  @Override
   public String query() {
     return jetty.getHttpURI().getQuery();
   }
@@ -126,7 +130,7 @@ public final class HttpRequest {
     }
   }
 
-  /** Returns the first value of a header, or null. */
+  @Override
   public String header(String name) {
     return jetty.getHeaders().get(name);
   }
@@ -139,8 +143,27 @@ public final class HttpRequest {
   }
 
   /** Returns the body. It is empty before the handler is called, and once the request waits. */
+  @Override
   public byte[] body() {
     return exchange.body();
+  }
+
+  /** Returns who sent the request. Its route's {@link Access} has been checked. */
+  public Caller caller() {
+    return exchange.permit().caller();
+  }
+
+  /**
+   * Checks rights that the route cannot state. If the request waits, they are checked again
+   * whenever the users change.
+   */
+  public void require(Access.Check check) throws DeniedException {
+    exchange.permit().require(check);
+  }
+
+  /** Returns the headers that tell another node who sent the request, besides its own. */
+  Map<String, String> forwardingHeaders() {
+    return exchange.permit().forwardingHeaders();
   }
 
   /** Returns true if the client connects from a loopback address. */
@@ -195,7 +218,8 @@ public final class HttpRequest {
    * Begins a wait that may be long. From now on the request is not in flight, holds no memory, and
    * ends if the client closes its half of the connection. Call this at most once.
    *
-   * @return completes if the client disconnects, on a thread that must not block
+   * @return completes if the client disconnects or loses its rights, on a thread that must not
+   *     block
    */
   public CompletableFuture<Void> startWaiting() {
     return exchange.startWaiting();

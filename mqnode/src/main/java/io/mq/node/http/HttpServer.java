@@ -3,6 +3,7 @@ package io.mq.node.http;
 import io.javalin.Javalin;
 import io.javalin.compression.CompressionStrategy;
 import io.javalin.config.JavalinConfig;
+import io.mq.node.auth.Authenticator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -58,14 +59,7 @@ public final class HttpServer implements AutoCloseable {
     this.tls = port.tls();
   }
 
-  /**
-   * Starts a server.
-   *
-   * @param name of its threads
-   * @param hostNames that requests may be sent to, besides IP addresses and private names
-   * @param routes all routes of the port
-   * @param log gets internal errors
-   */
+  /** Starts a server without users, whose APIs decide alone who may call them. */
   public static HttpServer start(
       String name,
       ListeningPort port,
@@ -73,14 +67,24 @@ public final class HttpServer implements AutoCloseable {
       List<Route> routes,
       Limits limits,
       Consumer<String> log) {
-    return start(name, port, hostNames, routes, limits, RequestObserver.NONE, log);
+    return start(
+        name, port, hostNames, Authenticator.OPEN, routes, limits, RequestObserver.NONE, log);
   }
 
-  /** Starts a server that reports its responses. */
+  /**
+   * Starts a server that reports its responses.
+   *
+   * @param name of its threads
+   * @param hostNames that requests may be sent to, besides IP addresses and private names
+   * @param users decide who may call the routes
+   * @param routes all routes of the port
+   * @param log gets internal errors
+   */
   public static HttpServer start(
       String name,
       ListeningPort port,
       Set<String> hostNames,
+      Authenticator users,
       List<Route> routes,
       Limits limits,
       RequestObserver observer,
@@ -89,7 +93,8 @@ public final class HttpServer implements AutoCloseable {
     ServerThreads threads = new ServerThreads(name, virtualThreads);
     RouteTable table = new RouteTable(routes);
     Exchange.Port shared =
-        new Exchange.Port(hostNames, limits, virtualThreads, threads::onSelector, observer, log);
+        new Exchange.Port(
+            hostNames, users, limits, virtualThreads, threads::onSelector, observer, log);
     boolean requiresTls = port.tls().filter(PortTls::isRequired).isPresent();
     Javalin javalin =
         Javalin.create(

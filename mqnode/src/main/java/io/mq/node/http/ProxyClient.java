@@ -113,6 +113,7 @@ public final class ProxyClient implements AutoCloseable {
                               headers.put(name, value);
                             }
                           });
+                  request.forwardingHeaders().forEach(headers::put);
                   more.forEach(headers::put);
                 });
     if (request.body().length > 0) {

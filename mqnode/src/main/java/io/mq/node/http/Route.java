@@ -8,14 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One row in the table of routes of a port. A row has no defaults: what every route must state is a
- * component of this record, and what must happen to every request is a step of {@link Exchange}.
+ * One row in the table of routes of a port. What every route must state is a component of this
+ * record, and what must happen to every request is a step of {@link Exchange}. The only default is
+ * to deny: on a port with users, a route needs all rights unless it is {@link #allowing} more.
  *
  * @param path with parameters in braces, such as {@code /v1/topics/{topic}}
  * @param api decides who may call the route, and writes its errors
  * @param maxBodyBytes the largest request body
  * @param description for OpenAPI; empty for routes that are not meant for programs of users, or
  *     that another specification defines
+ * @param access which users may call the route
  */
 public record Route(
     Method method,
@@ -25,11 +27,34 @@ public record Route(
     Admission admission,
     Serving serving,
     Handler handler,
-    Optional<Description> description) {
+    Optional<Description> description,
+    Access access) {
   /** The path of a hot route that gets all requests outside the paths of other APIs. */
   public static final String OTHER_PATHS = "/*";
 
-  /** Creates a route that OpenAPI does not describe. */
+  /** Creates a route that needs all rights. */
+  public Route(
+      Method method,
+      String path,
+      Api api,
+      int maxBodyBytes,
+      Admission admission,
+      Serving serving,
+      Handler handler,
+      Optional<Description> description) {
+    this(
+        method,
+        path,
+        api,
+        maxBodyBytes,
+        admission,
+        serving,
+        handler,
+        description,
+        Access.ALL_RIGHTS);
+  }
+
+  /** Creates a route that needs all rights, and that OpenAPI does not describe. */
   public Route(
       Method method,
       String path,
@@ -39,6 +64,12 @@ public record Route(
       Serving serving,
       Handler handler) {
     this(method, path, api, maxBodyBytes, admission, serving, handler, Optional.empty());
+  }
+
+  /** Returns a copy that other users may call. */
+  public Route allowing(Access other) {
+    return new Route(
+        method, path, api, maxBodyBytes, admission, serving, handler, description, other);
   }
 
   /** The HTTP methods that routes have. */
@@ -60,6 +91,11 @@ public record Route(
      * @throws ApiException if the caller may not use this API
      */
     void authenticate(HttpRequest request) throws ApiException;
+
+    /** Returns true if the API has credentials of its own, without which it does nothing. */
+    default boolean needsCredentials() {
+      return false;
+    }
 
     /** Returns the response to a request that failed, in a handler or at a limit before it. */
     HttpResponse error(HttpRequest request, ApiException error);

@@ -92,7 +92,14 @@ final class RouteTable {
                 : CompletableFuture.failedFuture(noRoute(request));
     return new Match(
         new Route(
-            Route.Method.GET, "", api, 0, Route.Admission.EXEMPT, Route.Serving.JAVALIN, handler),
+                Route.Method.GET,
+                "",
+                api,
+                0,
+                Route.Admission.EXEMPT,
+                Route.Serving.JAVALIN,
+                handler)
+            .allowing(Access.ANY_USER),
         Map.of());
   }
 

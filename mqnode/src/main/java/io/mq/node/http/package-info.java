@@ -3,7 +3,7 @@
  * one set of {@link io.mq.node.http.Limits}; {@link io.mq.node.http.Exchange} takes every request
  * through the same steps.
  *
- * <p>Import rule: the JDK, {@code shared.json}, {@code shared.wire}, {@code node.tls}, Javalin, and
- * the public API of Jetty.
+ * <p>Import rule: the JDK, {@code node.auth}, {@code node.tls}, {@code shared.config}, {@code
+ * shared.json}, {@code shared.wire}, Javalin, and the public API of Jetty.
  */
 package io.mq.node.http;

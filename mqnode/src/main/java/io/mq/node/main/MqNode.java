@@ -173,7 +173,8 @@ public final class MqNode implements Callable<Integer> {
             secret(TOKEN_VARIABLE),
             sqsCredentials(),
             tls,
-            NodeUsage.monitor(given));
+            NodeUsage.monitor(given),
+            Optional.ofNullable(given.matchedOptionValue(NodeUsage.USERS, null)));
     Node node = Node.start(options, log, parts);
     String serves = "serves " + address.clientUrl() + ", peers at " + address.peerUrl();
     log.accept(tls.isPresent() ? serves.replace("http:", "https:") : serves);

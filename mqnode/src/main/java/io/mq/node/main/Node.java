@@ -3,6 +3,7 @@ package io.mq.node.main;
 import io.mq.node.admin.AdminApi;
 import io.mq.node.admin.EventLog;
 import io.mq.node.api.ClientApi;
+import io.mq.node.auth.UserDirectory;
 import io.mq.node.http.HttpServer;
 import io.mq.node.http.Limits;
 import io.mq.node.http.ListeningPort;
@@ -55,6 +56,7 @@ final class Node {
    * @param joins if the node has no data, join an existing cluster
    * @param allowFaults allow fault injection through the admin API
    * @param sqsCredentials see {@link SqsApi}
+   * @param users the file of users; without one, clients need no credentials
    */
   record Options(
       NodeConfig config,
@@ -66,7 +68,8 @@ final class Node {
       Optional<String> adminToken,
       Optional<String> sqsCredentials,
       Optional<TlsSettings> tls,
-      MonitorOptions monitor) {
+      MonitorOptions monitor,
+      Optional<Path> users) {
 
     /** Omits the secrets. */
     @Override
@@ -92,6 +95,7 @@ final class Node {
   private final PeerConnections connections;
   private final NodeLoop loop;
   private final HttpServer peerServer;
+  private final NodeUsers users;
   private final SqsApi sqs;
   private final ClientApi clientApi;
   private final MemoryBudget memory;
@@ -101,6 +105,7 @@ final class Node {
   private Node(
       Options options,
       Ports ports,
+      NodeUsers users,
       EventLog events,
       AddressBook book,
       NodeFaults faults,
@@ -110,6 +115,7 @@ final class Node {
     this.config = options.config();
     this.log = log;
     this.memory = MemoryBudget.of(config);
+    this.users = users;
     this.data = data;
     this.events = events;
     this.faults = faults;
@@ -156,15 +162,19 @@ final class Node {
         new ClientApi(
             ports.clients(),
             config.hostNames(),
+            users.authenticator(),
             parts.replica(loop),
             config.limits(),
             memory.transferBytes(),
             book::clientUrl,
-            monitor.beside((replica, polling) -> besideAdmin(sqs.routes(replica, polling), book)),
+            monitor.beside(
+                (replica, polling, known) ->
+                    besideAdmin(sqs.routes(replica, polling, known), book)),
             log);
     monitor.start(clientApi, ports.metrics(), log);
     config.sharedPort().ifPresent(this::listenAtShared);
     tls.ifPresent(files -> files.watch(parts.tlsPoll()));
+    users.directory().ifPresent(UserDirectory::start);
   }
 
   private List<Route> besideAdmin(List<Route> others, AddressBook book) {
@@ -275,6 +285,7 @@ final class Node {
       if (options.clusterSecret().isEmpty()) {
         log.accept("started without a cluster secret: accepts peers from loopback addresses only");
       }
+      NodeUsers users = NodeUsers.load(options, clients.isLoopback(), log);
       EventLog events = new EventLog(config.self(), Clock.systemUTC());
       if (peers.isLoopback()) {
         warnOfLoopback(config, events, log);
@@ -290,7 +301,7 @@ final class Node {
               });
       DataDirectory data = openData(options, faults, log, parts);
       data.opened().lost().ifPresent(what -> events.storage("under repair: " + what));
-      return new Node(options, ports, events, book, faults, data, log, parts);
+      return new Node(options, ports, users, events, book, faults, data, log, parts);
     } catch (IOException e) {
       closeQuietly(clients);
       closeQuietly(peers);
@@ -339,6 +350,11 @@ final class Node {
     return joins ? Configuration.joining(members) : Configuration.of(members);
   }
 
+  /** Returns the table of routes of the client port. */
+  List<Route> clientRoutes() {
+    return clientApi.routes();
+  }
+
   /** Returns a future that completes with the reason if the node fails. */
   CompletableFuture<String> failure() {
     return failure;
@@ -371,6 +387,7 @@ final class Node {
     tls.ifPresent(NodeTls::close);
     connections.close();
     clientApi.close();
+    users.directory().ifPresent(UserDirectory::close);
     sqs.close();
     peerServer.close();
     monitor.close();
@@ -423,8 +440,7 @@ final class Node {
     failure.complete("thread " + thread.getName() + " failed: " + e);
   }
 
-  private static AdminApi.NodeInfo nodeInfo(
-      Options options, long maxQueueBytes, Optional<String> lost) {
+  private AdminApi.NodeInfo nodeInfo(Options options, long maxQueueBytes, Optional<String> lost) {
     return new AdminApi.NodeInfo(
         options.config().self(),
         options.config().clusterId(),
@@ -433,7 +449,9 @@ final class Node {
         options.data().toAbsolutePath().toString(),
         maxQueueBytes,
         lost,
-        options.allowFaults());
+        options.allowFaults(),
+        users.directory(),
+        users.isOpenToAll());
   }
 
   private static void closeQuietly(ListeningPort port) {

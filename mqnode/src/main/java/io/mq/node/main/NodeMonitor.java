@@ -3,6 +3,7 @@ package io.mq.node.main;
 import io.mq.node.api.ClientApi;
 import io.mq.node.api.LongPolling;
 import io.mq.node.api.ReplicaClient;
+import io.mq.node.auth.Authenticator;
 import io.mq.node.http.HttpServer;
 import io.mq.node.http.Limits;
 import io.mq.node.http.ListeningPort;
@@ -100,8 +101,9 @@ final class NodeMonitor implements AutoCloseable {
   ClientApi.OtherApis beside(ClientApi.OtherApis others) {
     return new ClientApi.OtherApis() {
       @Override
-      public List<Route> routes(ReplicaClient replica, LongPolling polling) {
-        return Stream.concat(routes.stream(), others.routes(replica, polling).stream()).toList();
+      public List<Route> routes(ReplicaClient replica, LongPolling polling, Authenticator users) {
+        return Stream.concat(routes.stream(), others.routes(replica, polling, users).stream())
+            .toList();
       }
 
       @Override

@@ -24,6 +24,7 @@ final class NodeUsage {
   static final String JOIN = "--join";
   static final String INITIAL = "--initial";
   static final String RESTORE = "--restore";
+  static final String USERS = "--users";
   static final String ALLOW_FAULTS = "--allow-faults";
 
   private static final String METRICS_PORT = "--metrics-port";
@@ -98,6 +99,12 @@ final class NodeUsage {
             "FILE",
             "Restore a backup. All initial nodes of the new cluster need the same file. Ignored",
             "if the node has data."));
+    spec.addOption(
+        path(
+            USERS,
+            "FILE",
+            "Serve only the users in this file, which mqctl user writes. It is reloaded when it",
+            "changes. Needs MQ_CLUSTER_SECRET."));
     addMonitorOptions(spec);
     spec.addOption(flag(ALLOW_FAULTS, "Allow fault injection through /admin (for tests)."));
     addTlsOptions(spec);

@@ -1,5 +1,6 @@
 package io.mq.node.monitor;
 
+import io.mq.node.http.Access;
 import io.mq.node.http.ApiException;
 import io.mq.node.http.ErrorResponses;
 import io.mq.node.http.HttpResponse;
@@ -60,13 +61,14 @@ public final class MetricsRoute {
   /** Returns the route. A node that admits no more clients still answers it. */
   public Route route() {
     return new Route(
-        Route.Method.GET,
-        "/metrics",
-        ErrorResponses.OPEN_API,
-        0,
-        Route.Admission.EXEMPT,
-        Route.Serving.JAVALIN,
-        Route.Handler.blocking(_ -> respond(_ -> true)));
+            Route.Method.GET,
+            "/metrics",
+            ErrorResponses.OPEN_API,
+            0,
+            Route.Admission.EXEMPT,
+            Route.Serving.JAVALIN,
+            Route.Handler.blocking(request -> respond(request.caller()::sees)))
+        .allowing(Access.ANY_USER);
   }
 
   private HttpResponse respond(Predicate<String> isVisible) throws IOException {

@@ -1,5 +1,6 @@
 package io.mq.node.monitor;
 
+import io.mq.node.http.Access;
 import io.mq.node.http.ErrorResponses;
 import io.mq.node.http.HttpResponse;
 import io.mq.node.http.Route;
@@ -60,13 +61,14 @@ public final class Probes {
     for (Route.Method method : List.of(Route.Method.GET, Route.Method.HEAD)) {
       routes.add(
           new Route(
-              method,
-              path,
-              ErrorResponses.OPEN_API,
-              0,
-              Route.Admission.EXEMPT,
-              Route.Serving.HOT,
-              _ -> objections.get().thenApply(Probes::respond)));
+                  method,
+                  path,
+                  ErrorResponses.OPEN_API,
+                  0,
+                  Route.Admission.EXEMPT,
+                  Route.Serving.HOT,
+                  _ -> objections.get().thenApply(Probes::respond))
+              .allowing(Access.PROBE));
     }
   }
 

@@ -249,6 +249,11 @@ public class QueueState {
     return switch (query) {
       case ListTopics _ ->
           new Result.Topics(topics.all().stream().map(t -> t.info(atMillis)).toList());
+      case Query.ListOrigins(String name) ->
+          withTopic(
+              name,
+              target ->
+                  new Result.Topics(topics.originsOf(target).map(t -> t.info(atMillis)).toList()));
       case Query.ShowTime _ -> new Result.Counted(atMillis);
       case ShowTopic(String name) -> withTopic(name, topic -> topic.info(atMillis));
       case Peek(String name, int max) -> withTopic(name, topic -> topic.peek(max, atMillis));

@@ -6,7 +6,9 @@ import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Receipt;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -34,6 +36,9 @@ final class TopicMessages {
   private long deliveredInGroups;
   private long deadLetters;
   private long deadLetterBytes;
+
+  /** The number of dead letters from each topic. Null without any, as in most topics. */
+  private Map<String, Long> origins;
 
   TopicMessages(long seed, boolean ordered) {
     this.seed = seed;
@@ -307,7 +312,23 @@ final class TopicMessages {
     }
     if (message.deadLetter().isPresent()) {
       deadLetters += sign;
-      deadLetterBytes += sign * HeapSizes.deadLetter(message.deadLetter().get().topic());
+      String origin = message.deadLetter().get().topic();
+      deadLetterBytes += sign * HeapSizes.deadLetter(origin);
+      countOrigin(origin, sign);
     }
+  }
+
+  private void countOrigin(String origin, long sign) {
+    if (origins == null) {
+      origins = new TreeMap<>();
+    }
+    origins.merge(origin, sign, (before, change) -> before + change == 0 ? null : before + change);
+    if (origins.isEmpty()) {
+      origins = null;
+    }
+  }
+
+  boolean hasDeadLettersOf(String topic) {
+    return origins != null && origins.containsKey(topic);
   }
 }

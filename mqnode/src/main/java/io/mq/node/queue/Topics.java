@@ -64,6 +64,19 @@ final class Topics {
     return topics.values();
   }
 
+  /** Returns the topics from which {@code target} has dead letters, or will get them. */
+  Stream<TopicQueue> originsOf(TopicQueue target) {
+    return all().stream()
+        .filter(
+            topic ->
+                target.messages().hasDeadLettersOf(topic.name())
+                    || topic
+                        .settings()
+                        .deadLetters()
+                        .filter(to -> to.topic().equals(target.name()))
+                        .isPresent());
+  }
+
   DeletedTopics deleted() {
     return deleted;
   }

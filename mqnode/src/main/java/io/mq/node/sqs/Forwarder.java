@@ -1,5 +1,8 @@
 package io.mq.node.sqs;
 
+import static io.mq.node.auth.Authenticator.FORWARDED;
+
+import io.mq.node.auth.Authenticator;
 import io.mq.node.http.HttpRequest;
 import io.mq.node.http.HttpResponse;
 import io.mq.node.http.ProxyClient;
@@ -23,11 +26,6 @@ import java.util.stream.Stream;
  * the client leaves. Thread-safe.
  */
 final class Forwarder implements AutoCloseable {
-  /**
-   * Marks a forwarded request, which is not forwarded again. The value is {@link
-   * Request#waitedMillis}; nodes of release 60fc8571 send {@code true}.
-   */
-  private static final String FORWARDED = "Mq-Forwarded";
 
   /** Longer than a receive may wait. */
   private static final long MAX_WAIT_MILLIS = 25_000;
@@ -51,11 +49,15 @@ final class Forwarder implements AutoCloseable {
     this.receives = new Semaphore(maxReceives);
   }
 
+  /** Such a request is not forwarded again. */
   static boolean isForwarded(HttpRequest http) {
     return http.header(FORWARDED) != null;
   }
 
-  /** Returns how long a request has waited before it was forwarded to this node. */
+  /**
+   * Returns how long a request has waited before it was forwarded to this node: the value of {@link
+   * Authenticator#FORWARDED}. Nodes of release 60fc8571 send {@code true} instead.
+   */
   static long waitedMillis(HttpRequest http) {
     String value = http.header(FORWARDED);
     return value != null && value.matches("[0-9]{1,9}") ? Long.parseLong(value) : 0;

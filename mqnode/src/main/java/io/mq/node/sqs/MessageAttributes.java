@@ -1,5 +1,6 @@
 package io.mq.node.sqs;
 
+import io.mq.node.auth.Digests;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonLimits;
 import java.math.BigDecimal;
@@ -26,7 +27,7 @@ record MessageAttributes(SortedMap<String, Attribute> all) {
   static final MessageAttributes NONE = new MessageAttributes(new TreeMap<>());
 
   /** Only copied, because the search for an algorithm takes longer than most digests. */
-  private static final MessageDigest MD5 = Signature.digest("MD5");
+  private static final MessageDigest MD5 = Digests.of("MD5");
 
   private static final int MAX_ATTRIBUTES = 10;
   private static final String TYPE = ":type";

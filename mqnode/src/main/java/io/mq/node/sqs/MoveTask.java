@@ -1,5 +1,6 @@
 package io.mq.node.sqs;
 
+import io.mq.node.api.IndirectRights;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.TopicSettings;
 import io.mq.shared.json.Json;
@@ -26,6 +27,9 @@ record MoveTask(Map<String, Object> fields) {
   static final String RATE = "MaxNumberOfMessagesPerSecond";
   static final String MOVED = "ApproximateNumberOfMessagesMoved";
   static final String TO_MOVE = "ApproximateNumberOfMessagesToMove";
+
+  /** The user who has started the task, if the node had users. Clients do not see it. */
+  static final String OWNER = "Owner";
 
   /** Returns a task that starts now, without a destination or a rate. */
   static MoveTask begin(String handle, String sourceArn, long messages) {
@@ -64,7 +68,7 @@ record MoveTask(Map<String, Object> fields) {
   }
 
   private static String attribute(int age) {
-    return age == 0 ? "MessageMoveTask" : "MessageMoveTask." + age;
+    return IndirectRights.MOVE_TASK_ATTRIBUTE + (age == 0 ? "" : "." + age);
   }
 
   boolean isRunning() {
@@ -90,6 +94,7 @@ record MoveTask(Map<String, Object> fields) {
   /** Returns the task as clients see it: only one that can be cancelled shows its handle. */
   Map<String, Object> listed() {
     Map<String, Object> listed = new LinkedHashMap<>(fields);
+    listed.remove(OWNER);
     if (!isRunning()) {
       listed.remove(HANDLE);
     }

@@ -1,6 +1,9 @@
 package io.mq.node.sqs;
 
+import io.mq.node.api.IndirectRights;
 import io.mq.node.api.ReplicaClient;
+import io.mq.node.auth.Authenticator;
+import io.mq.node.auth.DeniedException;
 import io.mq.node.http.ApiException;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Result;
@@ -25,9 +28,11 @@ final class MoveTaskRunner implements AutoCloseable {
 
   private volatile ReplicaClient replica;
   private volatile Queues queues;
+  private volatile Authenticator users;
   private volatile boolean isClosed;
 
-  void start(ReplicaClient replica, Queues queues) {
+  void start(ReplicaClient replica, Queues queues, Authenticator users) {
+    this.users = users;
     this.queues = queues;
     this.replica = replica;
     if (leads()) {
@@ -138,8 +143,11 @@ final class MoveTaskRunner implements AutoCloseable {
       long rate = task.number(MoveTask.RATE);
       // Later arrivals stay, or a consumer that fails again would keep the task running forever.
       long left = task.number(MoveTask.TO_MOVE) - task.number(MoveTask.MOVED) - uncounted;
+      Optional<String> denial = denial(task, target);
       long moved =
-          left <= 0 ? 0 : move(target, (int) Math.min(left, rate == 0 ? MESSAGES_PER_STEP : rate));
+          left <= 0 || denial.isPresent()
+              ? 0
+              : move(target, (int) Math.min(left, rate == 0 ? MESSAGES_PER_STEP : rate));
       uncounted += moved;
 
       Optional<Queue> after = queues.find(source);
@@ -150,6 +158,8 @@ final class MoveTaskRunner implements AutoCloseable {
       MoveTask next = task.with(MoveTask.MOVED, task.number(MoveTask.MOVED) + uncounted);
       if (moved >= left || rest.messages() == 0) {
         next = next.with(MoveTask.STATUS, "COMPLETED");
+      } else if (denial.isPresent()) {
+        next = failed(next, SqsError.ACCESS_DENIED.code() + ": " + denial.get());
       } else if (moved == 0 && target.isPresent() && queues.find(target.get()).isEmpty()) {
         next = failed(next, SqsError.QUEUE_UNKNOWN.code());
       } else if (moved == 0 && isAllReady(before.get().topic()) && isAllReady(rest)) {
@@ -163,6 +173,19 @@ final class MoveTaskRunner implements AutoCloseable {
         return Next.STOP;
       }
       return moved > 0 && rate == 0 ? Next.CONTINUE : Next.PAUSE;
+    }
+
+    /** Returns why the user who has started a task may not continue it. */
+    private Optional<String> denial(MoveTask task, Optional<String> target) throws ApiException {
+      String owner = task.text(MoveTask.OWNER);
+      try {
+        if (!owner.isEmpty()) {
+          IndirectRights.checkRedrive(users.owner(owner), replica, source, target);
+        }
+        return Optional.empty();
+      } catch (DeniedException e) {
+        return Optional.of(e.getMessage());
+      }
     }
 
     private long move(Optional<String> target, int max) throws ApiException {

@@ -1,6 +1,10 @@
 package io.mq.node.sqs;
 
+import io.mq.node.api.IndirectRights;
+import io.mq.node.api.ReplicaClient;
+import io.mq.node.http.Access;
 import io.mq.node.http.ApiException;
+import io.mq.shared.config.Right;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonLimits;
@@ -20,12 +24,36 @@ final class MoveTasks {
   /** A task without a rate that ends within this time is finished when its request returns. */
   private static final Duration SHORT_TASK = Duration.ofSeconds(2);
 
+  private final ReplicaClient replica;
   private final Queues queues;
   private final MoveTaskRunner runner;
 
-  MoveTasks(Queues queues, MoveTaskRunner runner) {
+  MoveTasks(ReplicaClient replica, Queues queues, MoveTaskRunner runner) {
+    this.replica = replica;
     this.queues = queues;
     this.runner = runner;
+  }
+
+  /** Returns the name of the queue whose tasks a request is for. */
+  static String source(Request request) throws SqsException {
+    return Queue.nameInArn(request.parameters().requiredText("SourceArn"));
+  }
+
+  /** Like {@link #source}, for a request that names a task. */
+  static String sourceOfHandle(Request request) throws SqsException {
+    return Queue.nameInArn(sourceArn(request.parameters().requiredText(MoveTask.HANDLE)));
+  }
+
+  /** Returns what the request itself shows; only the leader knows where dead letters came from. */
+  static Access.Check rightsToStart(Request request) throws SqsException {
+    String source = source(request);
+    Optional<String> arn = request.parameters().text(MoveTask.DESTINATION);
+    Optional<String> target =
+        arn.isPresent() ? Optional.of(Queue.nameInArn(arn.get())) : Optional.empty();
+    return caller -> {
+      caller.require(Right.CONSUME, source);
+      target.ifPresent(name -> caller.require(Right.PRODUCE, name));
+    };
   }
 
   Map<String, Object> start(Request request) throws SqsException, ApiException {
@@ -55,6 +83,11 @@ final class MoveTasks {
       }
       queues.adapt(target);
       task = task.with(MoveTask.DESTINATION, targetArn.get());
+    } else {
+      IndirectRights.checkRedrive(request.caller(), replica, source.name(), Optional.empty());
+    }
+    if (request.caller().isUser()) {
+      task = task.with(MoveTask.OWNER, request.caller().name().orElseThrow());
     }
     if (MoveTask.running(source).isPresent()) {
       throw new SqsException(

@@ -1,5 +1,6 @@
 package io.mq.node.sqs;
 
+import io.mq.node.api.IndirectRights;
 import io.mq.node.http.ApiException;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Result;
@@ -36,6 +37,11 @@ final class QueueOperations {
     this.queues = queues;
   }
 
+  /** Returns the name of the queue in a request that has no URL for it yet. */
+  static String nameParameter(Request request) throws SqsException {
+    return request.parameters().requiredText("QueueName");
+  }
+
   Map<String, Object> create(Request request) throws SqsException, ApiException {
     Parameters parameters = request.parameters();
     String name = parameters.text("QueueName").orElse("");
@@ -60,7 +66,7 @@ final class QueueOperations {
     } else {
       TopicSettings defaults =
           QueueAttributes.defaults(name, ThreadLocalRandom.current().nextLong());
-      TopicSettings settings = changed(name, defaults, attributes);
+      TopicSettings settings = changed(request, name, defaults, attributes);
       TreeMap<String, String> texts = new TreeMap<>(settings.attributes());
       texts.put(QueueAttributes.CREATED, now());
       texts.put(QueueAttributes.MODIFIED, now());
@@ -114,9 +120,11 @@ final class QueueOperations {
   }
 
   /** Changes attributes, and verifies the queue for dead letters if it is one of them. */
-  private TopicSettings changed(String name, TopicSettings before, Map<String, String> attributes)
+  private TopicSettings changed(
+      Request request, String name, TopicSettings before, Map<String, String> attributes)
       throws SqsException, ApiException {
     TopicSettings settings = QueueAttributes.change(name, before, attributes);
+    IndirectRights.checkSettings(request.caller(), name, before, settings);
     if (attributes.containsKey(QueueAttributes.REDRIVE_POLICY)
         && settings.deadLetters().isPresent()) {
       Optional<String> objection = objection(name, settings.deadLetters().get().topic());
@@ -165,7 +173,7 @@ final class QueueOperations {
   }
 
   Map<String, Object> url(Request request) throws SqsException, ApiException {
-    String name = request.parameters().requiredText("QueueName");
+    String name = nameParameter(request);
     return Map.of("QueueUrl", request.url(queues.find(name).orElseThrow(Queues::unknown).name()));
   }
 
@@ -190,6 +198,7 @@ final class QueueOperations {
         queues.all().stream()
             .filter(filter)
             .map(Queue::name)
+            .filter(request.caller()::sees)
             .filter(name -> name.compareTo(after) > 0)
             .sorted()
             .toList();
@@ -222,7 +231,8 @@ final class QueueOperations {
     if (attributes.isEmpty()) {
       throw Parameters.missing("Attributes");
     }
-    return change(queue, modified(changed(queue.name(), queue.topic().settings(), attributes)));
+    return change(
+        queue, modified(changed(request, queue.name(), queue.topic().settings(), attributes)));
   }
 
   private static TopicSettings modified(TopicSettings settings) {

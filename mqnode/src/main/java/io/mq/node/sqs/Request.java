@@ -1,5 +1,6 @@
 package io.mq.node.sqs;
 
+import io.mq.node.auth.Caller;
 import io.mq.node.http.HttpRequest;
 import io.mq.node.http.HttpResponse;
 import java.util.List;
@@ -51,6 +52,10 @@ record Request(
     String partition =
         region.startsWith("cn-") ? "aws-cn" : region.startsWith("us-gov-") ? "aws-us-gov" : "aws";
     return String.join(":", "arn", partition, "sqs", region, Queue.ACCOUNT, queue);
+  }
+
+  Caller caller() {
+    return http.caller();
   }
 
   Parameters parameters() {

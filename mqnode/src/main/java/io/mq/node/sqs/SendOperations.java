@@ -1,6 +1,7 @@
 package io.mq.node.sqs;
 
 import io.mq.node.api.ReplicaClient;
+import io.mq.node.auth.Digests;
 import io.mq.node.http.ApiException;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
@@ -215,7 +216,7 @@ final class SendOperations {
       return id;
     }
     return id.isEmpty()
-        ? Optional.of(Signature.sha256(body.bytes()))
+        ? Optional.of(Digests.sha256(body.bytes()))
         : requireId("MessageDeduplicationId", id);
   }
 

@@ -5,6 +5,10 @@ import static io.mq.node.http.Route.Method.POST;
 
 import io.mq.node.api.LongPolling;
 import io.mq.node.api.ReplicaClient;
+import io.mq.node.auth.Authenticator;
+import io.mq.node.auth.DeniedException;
+import io.mq.node.auth.Signature;
+import io.mq.node.http.Access;
 import io.mq.node.http.ApiException;
 import io.mq.node.http.ErrorResponses;
 import io.mq.node.http.HttpRequest;
@@ -37,7 +41,7 @@ public final class SqsApi implements Route.Api, AutoCloseable {
    *
    * @param timeoutMillis how long a request is repeated while there is no leader
    * @param maxForwardedReceives how many receives may wait for the leader at once
-   * @param credentials {@code ACCESS_KEY:SECRET_KEY} that clients must use
+   * @param credentials {@code ACCESS_KEY:SECRET_KEY} that clients of a node without users must use
    * @param isLoopback true if only this machine can reach the node, which makes credentials
    *     optional
    */
@@ -49,19 +53,14 @@ public final class SqsApi implements Route.Api, AutoCloseable {
     this.isLoopback = isLoopback;
     this.timeoutMillis = timeoutMillis;
     this.forwarder = new Forwarder(timeoutMillis, maxForwardedReceives);
-    this.credentials =
-        credentials.map(
-            pair -> {
-              int colon = pair.indexOf(':');
-              return new Signature(pair.substring(0, colon), pair.substring(colon + 1));
-            });
+    this.credentials = credentials.map(Signature::ofPair);
   }
 
   /** Returns the routes. Older SDKs send requests to the URL of the queue; scripts may use GET. */
   @SuppressWarnings("FutureReturnValueIgnored") // thenCompose unwraps the inner future.
-  public List<Route> routes(ReplicaClient replica, LongPolling polling) {
+  public List<Route> routes(ReplicaClient replica, LongPolling polling, Authenticator users) {
     Queues queues = new Queues(replica);
-    moveTasks.start(replica, queues);
+    moveTasks.start(replica, queues, users);
     Operations operations = new Operations(replica, polling, queues, moveTasks);
     Route.Handler handler =
         http ->
@@ -85,15 +84,24 @@ public final class SqsApi implements Route.Api, AutoCloseable {
     }
   }
 
-  /** Each attempt is admitted instead of the request: SDKs would give up on a busy node. */
+  /**
+   * Each attempt is admitted instead of the request: SDKs would give up on a busy node. The body
+   * names the operation, so {@link Operations} has the rights.
+   */
   private Route route(Route.Method method, String path, int maxBodyBytes, Route.Handler handler) {
     return new Route(
-        method, path, this, maxBodyBytes, Route.Admission.EXEMPT, Route.Serving.HOT, handler);
+            method, path, this, maxBodyBytes, Route.Admission.EXEMPT, Route.Serving.HOT, handler)
+        .allowing(Access.ANY_USER);
   }
 
   /** A signature covers the body, so {@link #handle} verifies it. */
   @Override
   public void authenticate(HttpRequest http) {}
+
+  @Override
+  public boolean needsCredentials() {
+    return credentials.isPresent();
+  }
 
   private CompletableFuture<HttpResponse> handle(
       HttpRequest http, Operations operations, InFlightLimit inFlight) throws ApiException {
@@ -105,42 +113,64 @@ public final class SqsApi implements Route.Api, AutoCloseable {
       return CompletableFuture.completedFuture(QueryProtocol.unknownOperation());
     }
     try {
-      byte[] body = http.body();
-      if (credentials.isPresent()) {
-        credentials
-            .get()
-            .verify(http.method(), http.path(), http.query(), http::header, body, Instant.now());
-      } else if (!isLoopback) {
-        throw new SqsException(
-            SqsError.ACCESS_DENIED,
-            "SQS needs credentials on a node that other machines can reach: set sqs_credentials in"
-                + " the cluster file, or start all nodes with"
-                + " MQ_SQS_CREDENTIALS=ACCESS_KEY:SECRET_KEY.");
+      if (!http.caller().isUser()) {
+        requireOwnKey(http);
       }
       Protocol.Call call = protocol.read(http);
       Request request =
           new Request(http, protocol, call, Request.idOf(http), Forwarder.waitedMillis(http));
       return new Attempts(
-              request, operations.find(call.operation()), inFlight, forwarder, timeoutMillis)
+              request, operations.authorize(request), inFlight, forwarder, timeoutMillis)
           .run();
     } catch (SqsException e) {
       return CompletableFuture.completedFuture(protocol.error(e));
     }
   }
 
+  /** Checks the one key that a node without users has. */
+  private void requireOwnKey(HttpRequest http) throws SqsException, DeniedException {
+    if (credentials.isPresent()) {
+      credentials.get().verify(http, Instant.now());
+    } else if (!isLoopback) {
+      throw new SqsException(
+          SqsError.ACCESS_DENIED,
+          "SQS needs credentials on a node that other machines can reach: give it users, set"
+              + " sqs_credentials in the cluster file, or start all nodes with"
+              + " MQ_SQS_CREDENTIALS=ACCESS_KEY:SECRET_KEY.");
+    }
+  }
+
   @Override
   public HttpResponse error(HttpRequest http, ApiException e) {
-    if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.METHOD_NOT_ALLOWED) {
+    boolean isPlainGet = http.method().equals("GET") && http.query() == null;
+    if (e.code() == ErrorCode.NOT_FOUND
+        || e.code() == ErrorCode.METHOD_NOT_ALLOWED
+        || (e.code() == ErrorCode.UNAUTHORIZED && isPlainGet)) {
       return ErrorResponses.problem(http, e); // No route of SQS was called.
     }
     HttpResponse response =
         Protocol.of(http)
-            .error(new SqsException(error(e.code()), e.getMessage()))
+            .error(
+                e.getCause() instanceof DeniedException denied
+                    ? denial(denied)
+                    : new SqsException(error(e.code()), e.getMessage()))
             .header(Headers.ERROR, e.code().name());
     // The next attempt opens a connection, at a shared port perhaps to another node.
     return e.code() == ErrorCode.STOPPING || e.code() == ErrorCode.NO_LEADER
         ? response.header("Connection", "close")
         : response;
+  }
+
+  /** AWS has the status 403 for all of these, and whole sentences. */
+  private static SqsException denial(DeniedException denied) {
+    SqsError error =
+        switch (denied.reason()) {
+          case UNAUTHENTICATED, MISSING_RIGHT -> SqsError.ACCESS_DENIED;
+          case UNKNOWN_KEY -> SqsError.UNKNOWN_KEY;
+          case INVALID_SIGNATURE -> SqsError.INVALID_SIGNATURE;
+        };
+    String text = denied.getMessage();
+    return new SqsException(error, Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".");
   }
 
   private static SqsError error(ErrorCode code) {

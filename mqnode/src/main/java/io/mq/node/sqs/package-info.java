@@ -5,7 +5,8 @@
  * <p>Both protocols of the SDKs, AWS JSON 1.0 and the older query protocol, turn a request into the
  * same {@link io.mq.node.sqs.Parameters} and write the same results.
  *
- * <p>Import rule: the JDK, {@code shared.*}, {@code node.api}, {@code node.http}, the commands and
- * results of {@code node.queue}, and the status of {@code node.raft}; no files.
+ * <p>Import rule: the JDK, {@code shared.*}, {@code node.api}, {@code node.auth}, {@code
+ * node.http}, the commands and results of {@code node.queue}, and the status of {@code node.raft};
+ * no files.
  */
 package io.mq.node.sqs;

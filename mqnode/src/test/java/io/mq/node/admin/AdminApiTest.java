@@ -123,7 +123,8 @@ final class AdminApiTest {
             + "\"links\":[{\"peer\":\"n2\",\"outgoing\":true,\"incoming\":false},"
             + "{\"peer\":\"n3\",\"outgoing\":false,\"incoming\":true}],"
             + "\"faults\":0,\"dataDirectory\":\"/data\",\"damage\":null,"
-            + "\"damagedFiles\":[],\"repairedDamage\":null,\"tls\":null}",
+            + "\"damagedFiles\":[],\"repairedDamage\":null,\"tls\":null,"
+            + "\"users\":null,\"openToAll\":false}",
         http.answer("GET", "/admin/state", null, TOKEN));
   }
 
@@ -526,7 +527,16 @@ final class AdminApiTest {
     book.replace(addresses);
     AdminApi.NodeInfo info =
         new AdminApi.NodeInfo(
-            N1, "blue", 77, Instant.ofEpochSecond(5), "/data", 1000, Optional.empty(), true);
+            N1,
+            "blue",
+            77,
+            Instant.ofEpochSecond(5),
+            "/data",
+            1000,
+            Optional.empty(),
+            true,
+            Optional.empty(),
+            false);
     AdminApi.Links links =
         new AdminApi.Links() {
           @Override

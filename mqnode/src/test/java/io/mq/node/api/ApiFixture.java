@@ -1,5 +1,6 @@
 package io.mq.node.api;
 
+import io.mq.node.auth.Authenticator;
 import io.mq.node.http.ListeningPort;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.id.NodeId;
@@ -37,12 +38,13 @@ final class ApiFixture implements AutoCloseable {
         new ClientApi(
             ListeningPort.bind("127.0.0.1", 0),
             Set.of("queue.example"),
+            Authenticator.OPEN,
             replica,
             limits,
             maxTransferBytes,
             node ->
                 node.equals(new NodeId(2)) ? Optional.of("http://leader:8001") : Optional.empty(),
-            (_, _) -> List.of(),
+            (_, _, _) -> List.of(),
             log::add);
     http = new HttpCaller(api.port());
   }

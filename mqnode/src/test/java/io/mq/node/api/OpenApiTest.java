@@ -58,6 +58,18 @@ final class OpenApiTest {
   }
 
   @Test
+  void the_description_says_how_to_authenticate_and_which_right_is_needed() throws Exception {
+    JsonObject schemes = description().object("components").object("securitySchemes");
+    JsonObject put =
+        description().object("paths").object("/v1/topics/{topic}/messages").object("post");
+
+    assertEquals("bearer", schemes.object("token").text("scheme"));
+    assertEquals(Set.of("token"), description().objects("security").getFirst().fields().keySet());
+    assertTrue(put.text("description").contains("the right produce"));
+    assertTrue(put.object("responses").has("401") && put.object("responses").has("403"));
+  }
+
+  @Test
   void responses_have_the_described_statuses_and_fields() throws Exception {
     String messages = "/v1/topics/{topic}/messages";
     List<List<String>> calls =

@@ -52,8 +52,11 @@ final class SlowClientsTest {
       beginUpload();
     }
 
+    // The uploads become slow one by one, so closing the first may not free enough memory.
     int created = 0;
-    while (!anyIsClosed()) {
+    boolean isServed = false;
+    while (!isServed) {
+      isServed = anyIsClosed() && createTopic("after" + created).startsWith("201");
       createTopic("before" + created++);
     }
 

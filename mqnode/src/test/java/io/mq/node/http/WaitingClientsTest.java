@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.mq.node.auth.Authenticator;
 import io.mq.node.tls.NodeTls;
 import io.mq.node.tls.TestCertificates;
 import io.mq.node.tls.TlsSettings;
@@ -91,6 +92,7 @@ final class WaitingClientsTest {
     Exchange.Port port =
         new Exchange.Port(
             Set.of(),
+            Authenticator.OPEN,
             Limits.of(1, 1 << 20),
             Thread::startVirtualThread,
             Runnable::run,

@@ -3,13 +3,16 @@ package io.mq.node.main;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.shared.config.NodeAddress;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
@@ -54,6 +57,32 @@ final class MqNodeTest {
     assertEquals(ExitCode.SOFTWARE, code);
     assertEquals(
         "mqnode: config " + missing + " does not exist" + System.lineSeparator(), err.toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', --users needs MQ_CLUSTER_SECRET", "secret, users.yaml does not exist"})
+  void a_node_does_not_start_open_if_it_cannot_use_its_users(
+      String secret, String reason, @TempDir Path folder) throws Exception {
+    try (TestCluster cluster = new TestCluster(folder, 1)) {
+      NodeAddress address = cluster.address(1);
+      Path config =
+          Files.writeString(
+              folder.resolve("c.json"),
+              "{\"addresses\":[{\"ip\":\"127.0.0.1\",\"port\":%d,\"internal_port\":%d}]}"
+                  .formatted(address.port(), address.internalPort()));
+      CommandLine command = MqNode.commandLine(Map.of(MqNode.SECRET_VARIABLE, secret)::get);
+      command.setErr(new PrintWriter(err, true));
+
+      int code =
+          command.execute(
+              config.toString(),
+              "0",
+              "--data=" + cluster.data(1),
+              "--users=" + folder.resolve("users.yaml"));
+
+      assertEquals(ExitCode.SOFTWARE, code);
+      assertTrue(err.toString().contains(reason), err.toString());
+    }
   }
 
   @Test

@@ -172,7 +172,9 @@ final class NodeTest {
       try (HttpCaller client = cluster.client(1);
           HttpCaller peer = cluster.admin(1)) {
         for (String path : List.of("/raft", "/admin/state", "/admin/faults")) {
-          assertEquals(404, client.call("GET", path, null).statusCode(), path);
+          // mqctl cluster attach follows this redirect to the peer port.
+          int expected = path.equals("/admin/state") ? 307 : 404;
+          assertEquals(expected, client.call("GET", path, null).statusCode(), path);
           assertEquals(401, peer.call("GET", path, null).statusCode(), path);
         }
         assertEquals(404, peer.call("GET", "/status", null).statusCode());
@@ -215,7 +217,8 @@ final class NodeTest {
                   two.adminToken(),
                   two.sqsCredentials(),
                   two.tls(),
-                  two.monitor()));
+                  two.monitor(),
+                  two.users()));
 
       assertTrue(otherCluster.contains("n1 of cluster test"), otherCluster);
       assertTrue(otherNode.contains("n1 of cluster test"), otherNode);

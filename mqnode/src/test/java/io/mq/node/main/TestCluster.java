@@ -73,6 +73,7 @@ final class TestCluster implements AutoCloseable {
   private final List<NodeAddress> addresses = new ArrayList<>();
   private final TreeMap<Integer, Node> running = new TreeMap<>();
   private final Map<Integer, HttpCaller> admins = new HashMap<>();
+  private Optional<Path> users = Optional.empty();
   private boolean hadLeader;
   private long nextElectionNanos;
 
@@ -95,6 +96,11 @@ final class TestCluster implements AutoCloseable {
     return new TestCluster(folder, size, NodeTiming.DEFAULT, NodeSnapshots.DEFAULT);
   }
 
+  /** Gives the nodes that start from now on a file of users. */
+  void useUsers(Path file) {
+    users = Optional.of(file);
+  }
+
   Node.Options options(int number) {
     return options(number, "test", false);
   }
@@ -114,7 +120,8 @@ final class TestCluster implements AutoCloseable {
             plain.adminToken(),
             plain.sqsCredentials(),
             plain.tls(),
-            plain.monitor());
+            plain.monitor(),
+            plain.users());
     running.put(number, Node.start(joining, line -> log.add("n" + number + " " + line)));
   }
 
@@ -140,7 +147,8 @@ final class TestCluster implements AutoCloseable {
         Optional.of("token"),
         Optional.empty(),
         Optional.ofNullable(tls.get(number)),
-        monitor);
+        monitor,
+        users);
   }
 
   Path data(int number) {

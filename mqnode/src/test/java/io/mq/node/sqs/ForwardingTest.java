@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.node.api.ClientApi;
 import io.mq.node.api.FakeReplica;
+import io.mq.node.auth.Authenticator;
 import io.mq.node.http.ListeningPort;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.id.NodeId;
@@ -45,6 +46,7 @@ final class ForwardingTest {
             new ClientApi(
                 ListeningPort.bind("127.0.0.1", 0),
                 Set.of(),
+                Authenticator.OPEN,
                 replica,
                 NodeLimits.DEFAULT,
                 64 << 20,

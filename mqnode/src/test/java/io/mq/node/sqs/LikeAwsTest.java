@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.ClientApi;
 import io.mq.node.api.HttpCaller;
+import io.mq.node.auth.Authenticator;
 import io.mq.node.http.ListeningPort;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.json.Json;
@@ -40,6 +41,7 @@ final class LikeAwsTest {
         new ClientApi(
             ListeningPort.bind("127.0.0.1", 0),
             Set.of(),
+            Authenticator.OPEN,
             replica,
             NodeLimits.DEFAULT,
             64 << 20,

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.ClientApi;
 import io.mq.node.api.HttpCaller;
+import io.mq.node.auth.Authenticator;
 import io.mq.node.http.ListeningPort;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.wire.Formats;
@@ -118,6 +119,7 @@ final class ParsersTest {
         new ClientApi(
             ListeningPort.bind("127.0.0.1", 0),
             Set.of(),
+            Authenticator.OPEN,
             new QueueReplica(Formats.NEWEST),
             NodeLimits.DEFAULT,
             transferBytes,

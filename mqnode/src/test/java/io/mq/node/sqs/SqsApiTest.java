@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.ClientApi;
 import io.mq.node.api.HttpCaller;
+import io.mq.node.auth.Authenticator;
 import io.mq.node.http.ListeningPort;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.json.Json;
@@ -47,6 +48,7 @@ final class SqsApiTest {
         new ClientApi(
             port,
             Set.of(),
+            Authenticator.OPEN,
             replica,
             NodeLimits.DEFAULT,
             64 << 20,

@@ -26,6 +26,8 @@ import java.util.Optional;
  *     files
  * @param repairedDamage the last damage that the node has repaired since its start
  * @param tls empty if the node runs in plain text
+ * @param users empty if the node has no file of users
+ * @param openToAll true if the node has no users, and other machines can reach it
  */
 public record AdminState(
     String node,
@@ -62,7 +64,9 @@ public record AdminState(
     String damage,
     List<String> damagedFiles,
     String repairedDamage,
-    Optional<Tls> tls) {
+    Optional<Tls> tls,
+    Optional<Users> users,
+    boolean openToAll) {
 
   /** Nodes of earlier releases list no damaged files. */
   public AdminState {
@@ -110,6 +114,13 @@ public record AdminState(
       String caExpiresAt,
       List<String> authorities,
       String problem) {}
+
+  /**
+   * The users of a node.
+   *
+   * @param error why the node keeps those of an earlier version of the file, or null
+   */
+  public record Users(int count, String error) {}
 
   /** The state of the connections to and from another node. */
   public record Link(String peer, boolean outgoing, boolean incoming) {}

@@ -31,6 +31,15 @@ public final class CrossSite {
     if (host != null && !isOwn(host, hostNames)) {
       return Optional.of("host " + host + " is neither an IP address nor a configured host name");
     }
+    return pageObjection(headers);
+  }
+
+  /**
+   * Like {@link #objection}, but accepts any host. This is enough for requests that need
+   * credentials, which a page does not get by DNS rebinding.
+   */
+  public static Optional<String> pageObjection(UnaryOperator<String> headers) {
+    String host = headers.apply("Host");
     String origin = headers.apply("Origin");
     if (origin != null && !origin.toLowerCase(Locale.ROOT).endsWith("://" + lower(host))) {
       return Optional.of("cross-site request from origin " + origin);

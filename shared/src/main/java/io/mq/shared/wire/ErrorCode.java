@@ -10,8 +10,10 @@ import static io.mq.shared.wire.ErrorCode.RetryRule.WITH_SESSION;
 public enum ErrorCode {
   /** Malformed body, a missing or wrongly typed field, a bad name or parameter. */
   BAD_REQUEST(400, true, NEVER),
-  /** The cluster secret or admin token is missing or wrong. */
+  /** The credentials of a user, the cluster secret or the admin token are missing or wrong. */
   UNAUTHORIZED(401, true, NEVER),
+  /** The user lacks a right. */
+  FORBIDDEN(403, true, NEVER),
   /** A web page of another site sent the request, or {@code Host} is not a configured name. */
   SITE_REFUSED(403, true, NEVER),
   /** No such resource on this port. */

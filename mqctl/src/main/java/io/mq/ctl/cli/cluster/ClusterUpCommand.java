@@ -6,11 +6,15 @@ import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.observe.StatusCommand;
 import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.ClusterUsers;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.cluster.UpPlan;
+import io.mq.ctl.cluster.admin.AccessFindings;
+import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.backup.Backup;
 import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.config.ClientSetup;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.ClusterFileReader;
 import io.mq.ctl.support.ClusterException;
@@ -65,6 +69,14 @@ final class ClusterUpCommand extends BaseCommand {
   @Option(names = "--name", paramLabel = "NAME", description = "Name of the cluster")
   String name;
 
+  @Option(
+      names = "--users",
+      paramLabel = "FILE",
+      arity = "0..1",
+      fallbackValue = ClientSetup.OWN_USERS,
+      description = "Serve only users: those in FILE, or those that mqctl user adds")
+  String users;
+
   @Option(names = "--timeout", paramLabel = "TIME", description = "Timeout (default: 60s)")
   TimeSpan timeout = TimeSpan.parse("60s");
 
@@ -85,6 +97,7 @@ final class ClusterUpCommand extends BaseCommand {
     if (tls) {
       settings = Optional.of(settings.orElseGet(() -> ClusterFile.ofSize(size(cluster))).withTls());
     }
+    settings = withUsers(cluster, settings);
     Optional<Path> from = Optional.ofNullable(backup);
     Optional<BackupSummary> restored = from.map(Backup::verify);
     if (dryRun) {
@@ -103,7 +116,9 @@ final class ClusterUpCommand extends BaseCommand {
     }
     Cluster started =
         context().clusters().up(cluster, settings, from, timeout.millis(), progress());
-    printer().rows(StatusCommand.table(started.health()));
+    ClusterHealth health = started.health();
+    printer().rows(StatusCommand.table(health));
+    AccessFindings.of(started.state(), health).forEach(finding -> warn(finding.sentence()));
     started
         .state()
         .sharedUrl()
@@ -133,6 +148,28 @@ final class ClusterUpCommand extends BaseCommand {
         .read()
         .map(state -> state.nodes().size())
         .orElse(Clusters.DEFAULT_SIZE);
+  }
+
+  /**
+   * Gives an existing cluster the users that the options or the file name, or else the settings.
+   */
+  private Optional<ClusterFile> withUsers(String cluster, Optional<ClusterFile> settings) {
+    ClientSetup clients = settings.map(ClusterFile::clients).orElse(ClientSetup.NONE);
+    ClientSetup wanted =
+        users == null
+            ? clients
+            : clients.withUsers(Optional.of(users)).at(Path.of("").toAbsolutePath());
+    if (wanted.users().isEmpty()) {
+      return settings;
+    }
+    ClusterFolder folder = context().clusters().home().folder(cluster);
+    if (!folder.exists()) {
+      return Optional.of(settings.orElse(ClusterFile.ofSize(Clusters.DEFAULT_SIZE)).with(wanted));
+    }
+    if (!dryRun && !temporary && backup == null) {
+      ClusterUsers.add(folder, wanted.users().get());
+    }
+    return settings;
   }
 
   private String chooseName(Optional<ClusterFile> settings) {

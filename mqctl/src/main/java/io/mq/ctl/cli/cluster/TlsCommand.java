@@ -110,7 +110,7 @@ public final class TlsCommand extends CommandGroup {
       description = {
         "Move a cluster from plain text to TLS, node by node",
         "",
-        "Makes a CA and certificates. The cluster keeps serving during two rolling restarts."
+        "Makes a CA and certificates. The cluster serves during two rolling restarts."
       },
       footer = {"  mqctl tls enable", "  mqctl tls enable --optional"})
   static final class Enable extends Change {

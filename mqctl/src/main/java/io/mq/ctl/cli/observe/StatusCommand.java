@@ -4,6 +4,7 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.AccessFindings;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.TlsWarnings;
@@ -42,6 +43,7 @@ public final class StatusCommand extends BaseCommand {
       TlsWarnings.of(saved, cluster.folder().tls(), health, Instant.now())
           .forEach(warning -> warn(warning.text() + "."));
     }
+    AccessFindings.of(saved, health).forEach(finding -> warn(finding.sentence()));
     if (health.leader().isEmpty()) {
       note("There is no leader.");
       return ExitCode.UNREACHABLE;

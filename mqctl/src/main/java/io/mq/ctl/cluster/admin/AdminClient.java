@@ -218,6 +218,15 @@ public final class AdminClient implements AutoCloseable {
     send(node, HttpRequest.of("POST", "/admin/pause"));
   }
 
+  /** Makes a node read its file of users now. */
+  public void reloadUsers(NodeRecord node) throws IOException {
+    String error =
+        act(node, HttpRequest.of("POST", "/admin/users")).as(AdminState.Users.class).error();
+    if (error != null) {
+      throw new IOException("answered: " + error);
+    }
+  }
+
   /** Asks the leader to add nodes as learners. */
   public void addLearners(NodeRecord leader, List<NodeRecord> nodes) throws IOException {
     List<Map<String, Object>> list = new ArrayList<>();

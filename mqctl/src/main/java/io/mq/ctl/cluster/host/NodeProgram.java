@@ -118,6 +118,9 @@ public interface NodeProgram {
       command.add("--data");
       command.add(folder.dataFolder(node.id()).toString());
       command.add("--allow-faults");
+      folder
+          .usersFile(state)
+          .ifPresent(file -> command.addAll(List.of("--users", file.toString())));
       if (node.hasData()) {
         command.add("--existing");
       }

@@ -57,7 +57,8 @@ public final class ClusterExport {
               case OFF -> ClientSetup.Tls.OFF;
               case STARTING, OPTIONAL, REQUIRED -> ClientSetup.Tls.ON;
               case MUTUAL -> ClientSetup.Tls.MUTUAL;
-            }));
+            },
+            state.setup().users()));
   }
 
   /** Returns the addresses of all nodes, in the format of the RRMQ course. */

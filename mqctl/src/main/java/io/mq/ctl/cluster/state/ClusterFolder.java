@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.state;
 
+import io.mq.ctl.config.ClientSetup;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
  * <pre>
  * cluster.json     {@link ClusterState}, with secrets
  * config.json      addresses of all mqnodes, in the format of the RRMQ course
+ * users.yaml       the users, with secrets, if the cluster has some and names no other file
  * lock             held while the state changes
  * backup           restored by the nodes of a new cluster, then deleted
  * proxies.json     configuration of the proxies between nodes of another program
@@ -97,6 +99,14 @@ public final class ClusterFolder {
 
   public TlsFolder tls() {
     return new TlsFolder(folder.resolve("tls"));
+  }
+
+  /** Returns the file of users that the nodes are started with, if any. */
+  public Optional<Path> usersFile(ClusterState state) {
+    return state
+        .setup()
+        .users()
+        .map(file -> folder.resolve(file.equals(ClientSetup.OWN_USERS) ? "users.yaml" : file));
   }
 
   public Path backupFile() {

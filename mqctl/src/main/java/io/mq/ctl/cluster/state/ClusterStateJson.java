@@ -22,18 +22,16 @@ final class ClusterStateJson {
 
   private static final long VERSION = 1;
 
-  /** Earlier releases would start nodes with TLS in plain text, and attached ones here. */
-  private static final long VERSION_WITH_TLS = 2;
+  /** Earlier releases would start nodes without their TLS or users, and attached ones here. */
+  private static final long SECURED_VERSION = 2;
 
   private ClusterStateJson() {}
 
   static String write(ClusterState state) {
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put(
-        "version",
-        state.access().tls() == ClusterAccess.Tls.OFF && state.attachment().isEmpty()
-            ? VERSION
-            : VERSION_WITH_TLS);
+    boolean isSecured =
+        state.access().tls() != ClusterAccess.Tls.OFF || state.setup().users().isPresent();
+    json.put("version", isSecured || state.attachment().isPresent() ? SECURED_VERSION : VERSION);
     json.put("name", state.name());
     json.put("clusterId", state.clusterId());
     json.put("secret", state.secret());
@@ -58,7 +56,7 @@ final class ClusterStateJson {
   static ClusterState parse(String text) throws IOException {
     JsonObject json = Json.parse(text);
     long version = json.number("version");
-    if (version != VERSION && version != VERSION_WITH_TLS) {
+    if (version != VERSION && version != SECURED_VERSION) {
       throw new IOException("expected version 1 or 2, got " + version);
     }
     Optional<ProgramState> program =

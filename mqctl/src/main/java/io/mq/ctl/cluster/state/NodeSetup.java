@@ -16,14 +16,17 @@ import java.util.TreeMap;
  * @param hasFixedPort whether the cluster file chose the shared port
  * @param sqsCredentials those of the cluster file
  * @param environment the variables of the first {@code cluster up}; a later command may set others
+ * @param users see {@link ClientSetup#users}
  */
 public record NodeSetup(
     boolean hasFixedPort,
     List<String> hostNames,
     Optional<String> sqsCredentials,
-    Map<String, String> environment) {
+    Map<String, String> environment,
+    Optional<String> users) {
   /** That of a cluster which has nothing to remember. */
-  public static final NodeSetup NONE = new NodeSetup(false, List.of(), Optional.empty(), Map.of());
+  public static final NodeSetup NONE =
+      new NodeSetup(false, List.of(), Optional.empty(), Map.of(), Optional.empty());
 
   public static final String SQS_VARIABLE = "MQ_SQS_CREDENTIALS";
   private static final List<String> REMEMBERED = List.of("MQ_HEAP", "MQ_JAVA_OPTS", SQS_VARIABLE);
@@ -40,7 +43,12 @@ public record NodeSetup(
         clients.sharedPort().isPresent(),
         clients.hostNames(),
         clients.sqsCredentials(),
-        environment);
+        environment,
+        clients.users());
+  }
+
+  public NodeSetup withUsers(String file) {
+    return new NodeSetup(hasFixedPort, hostNames, sqsCredentials, environment, Optional.of(file));
   }
 
   /** Returns a remembered variable, unless the running command has a value of its own. */
@@ -54,6 +62,7 @@ public record NodeSetup(
         Json.object(
             "hasFixedPort", hasFixedPort, "hostNames", hostNames, "environment", environment);
     sqsCredentials.ifPresent(pair -> fields.put("sqsCredentials", pair));
+    users.ifPresent(file -> fields.put("users", file));
     return fields;
   }
 
@@ -67,7 +76,8 @@ public record NodeSetup(
         json.truth("hasFixedPort", false),
         json.texts("hostNames"),
         Optional.ofNullable(json.text("sqsCredentials", null)),
-        environment);
+        environment,
+        Optional.ofNullable(json.text("users", null)));
   }
 
   /** Omits the secrets. */

@@ -9,6 +9,9 @@ public sealed interface Query {
   /** Returns the statistics of a topic. */
   record ShowTopic(String topic) implements Query {}
 
+  /** Lists the topics from which a topic has dead letters, or will get them. */
+  record ListOrigins(String topic) implements Query {}
+
   /** Returns the first {@code max} ready messages without removing them. */
   record Peek(String topic, int max) implements Query {}
 
@@ -27,6 +30,7 @@ public sealed interface Query {
       case ShowTime() -> "time";
       case ListTopics() -> "topics";
       case ShowTopic(String topic) -> "show " + topic;
+      case ListOrigins(String topic) -> "origins of " + topic;
       case Peek(String topic, int max) -> "peek " + topic + " up to " + max;
       case Oldest(String topic) -> "oldest of " + topic;
       case FindDelivered(String topic, long messageId) -> "find " + topic + " #" + messageId;

@@ -1,9 +1,9 @@
-package io.mq.node.sqs;
+package io.mq.node.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.nio.charset.StandardCharsets;
+import io.mq.node.auth.DeniedException.Reason;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -36,17 +36,18 @@ final class SignatureTest {
         "5fa00fa31553b73ebf1942676e86291e8372ff2a2260956d9b8aae1d763fbf31");
   }
 
-  private SqsError refused(Signature key, Instant now) {
+  private Reason refused(Signature key, Instant now) {
     return assertThrows(
-            SqsException.class, () -> key.verify("GET", "/", null, headers::get, new byte[0], now))
-        .error();
+            DeniedException.class,
+            () -> key.verify(new FakeRequest("GET", "/", null, headers, ""), now))
+        .reason();
   }
 
   @Test
   void the_example_of_aws_is_valid() throws Exception {
     signGet();
 
-    pair.verify("GET", "/", null, headers::get, new byte[0], SIGNED.plusSeconds(800));
+    pair.verify(new FakeRequest("GET", "/", null, headers, ""), SIGNED.plusSeconds(800));
   }
 
   @Test
@@ -58,20 +59,20 @@ final class SignatureTest {
         "content-type;host;x-amz-date",
         "41624ee0ffe83e61a17114f1b9ba6dd1d3762ba55becd851e2cad0a1a1b59e9d");
 
-    byte[] body = "Action=ListQueues".getBytes(StandardCharsets.UTF_8);
-    pair.verify("POST", "/000000000000/orders", "b=1&a=", headers::get, body, SIGNED);
+    pair.verify(
+        new FakeRequest("POST", "/000000000000/orders", "b=1&a=", headers, "Action=ListQueues"),
+        SIGNED);
   }
 
   @Test
   void other_requests_are_refused() {
-    assertEquals(SqsError.ACCESS_DENIED, refused(pair, SIGNED));
+    assertEquals(Reason.UNAUTHENTICATED, refused(pair, SIGNED));
     signGet();
-    assertEquals(SqsError.INVALID_SIGNATURE, refused(pair, SIGNED.plusSeconds(1_000)));
-    assertEquals(
-        SqsError.INVALID_SIGNATURE, refused(new Signature("AKIDEXAMPLE", "other"), SIGNED));
-    assertEquals(SqsError.UNKNOWN_KEY, refused(new Signature("OTHER", SECRET), SIGNED));
+    assertEquals(Reason.INVALID_SIGNATURE, refused(pair, SIGNED.plusSeconds(1_000)));
+    assertEquals(Reason.INVALID_SIGNATURE, refused(new Signature("AKIDEXAMPLE", "other"), SIGNED));
+    assertEquals(Reason.UNKNOWN_KEY, refused(new Signature("OTHER", SECRET), SIGNED));
     headers.put("host", "elsewhere");
-    assertEquals(SqsError.INVALID_SIGNATURE, refused(pair, SIGNED));
+    assertEquals(Reason.INVALID_SIGNATURE, refused(pair, SIGNED));
   }
 
   @Test
@@ -82,6 +83,6 @@ final class SignatureTest {
         "host;x-amz-date",
         "2e350ab394110031a90ce39a8d68c5fde133dfa7928f1981492fda13853890b4");
 
-    pair.verify("GET", "/", "Tag.10=x&Tag.1=y", headers::get, new byte[0], SIGNED);
+    pair.verify(new FakeRequest("GET", "/", "Tag.10=x&Tag.1=y", headers, ""), SIGNED);
   }
 }

@@ -1,0 +1,60 @@
+package io.mq.ctl.cluster;
+
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterLock;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.config.ClientSetup;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.config.ConfigException;
+import io.mq.shared.config.UsersFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Gives the nodes of a local cluster a file of users. */
+public final class ClusterUsers {
+
+  private ClusterUsers() {}
+
+  /**
+   * Makes the nodes of an existing cluster use a file from their next start on.
+   *
+   * @param file see {@link ClientSetup#users}; a cluster that has users keeps its file unless this
+   *     names another
+   */
+  public static void add(ClusterFolder folder, String file) {
+    try (ClusterLock _ = ClusterLock.take(folder)) {
+      ClusterState before = Host.load(folder).orElseThrow();
+      Host.of(before).require(Host.Ability.LOCAL_FILES, "give the nodes users");
+      if (before.setup().users().isEmpty() || !file.equals(ClientSetup.OWN_USERS)) {
+        ClusterState after = before.with(before.setup().withUsers(file));
+        prepare(folder, after);
+        folder.save(after);
+      }
+    }
+  }
+
+  /**
+   * Creates the cluster's own file, or checks another one, before a node fails to start with it.
+   */
+  static void prepare(ClusterFolder folder, ClusterState state) {
+    Optional<Path> file = folder.usersFile(state);
+    if (file.isEmpty()) {
+      return;
+    }
+    if (!state.kind().isMqnode()) {
+      throw ClusterException.usage("only mqnode has users, but this cluster runs another program.");
+    }
+    if (state.setup().users().orElseThrow().equals(ClientSetup.OWN_USERS)
+        && !Files.exists(file.get())) {
+      ClusterFolder.writePrivately(file.get(), UsersFile.write(List.of()));
+    }
+    try {
+      var _ = UsersFile.read(file.get());
+    } catch (ConfigException e) {
+      throw ClusterException.usage(e.getMessage() + ".");
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package io.mq.ctl.e2e;
+
+import static io.mq.ctl.Waits.waitFor;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.shared.client.MqClient;
+import io.mq.shared.json.Json;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Clusters with users, as mqctl, curl and boto3 use them. */
+@Timeout(900)
+class UsersIT {
+
+  /** Calls each node with a key or a certificate, and with too few rights. */
+  private static final String BOTO =
+      """
+      import sys, boto3, botocore.config, botocore.exceptions
+      folder, secret, urls = sys.argv[1], sys.argv[2], sys.argv[3:]
+      def client(url, key, secret, cert=None):
+          return boto3.client("sqs", endpoint_url=url, region_name="eu-west-1",
+              aws_access_key_id=key, aws_secret_access_key=secret, verify=folder + "/ca.pem",
+              config=botocore.config.Config(client_cert=cert, proxies={}))
+      def denied(call, **parameters):
+          try:
+              call(QueueUrl="orders", **parameters)
+          except botocore.exceptions.ClientError as e:
+              return e.response["Error"]["Code"]
+      for url in urls:
+          shop = client(url, "shop", secret)
+          billing = client(url, "dummy", "dummy", (folder + "/clients/billing.pem", folder + "/clients/billing.key"))
+          shop.send_message(QueueUrl="orders", MessageBody="paid")
+          message = billing.receive_message(QueueUrl="orders", WaitTimeSeconds=20)["Messages"][0]
+          billing.delete_message(QueueUrl="orders", ReceiptHandle=message["ReceiptHandle"])
+          print(message["Body"], denied(shop.receive_message), denied(billing.purge_queue),
+              denied(client(url, "shop", "wrong").purge_queue),
+              denied(client(url, "dummy", "dummy").purge_queue))
+      """;
+
+  private static String shell(Tool mqctl, String script) throws Exception {
+    RequiredProgram.find("curl");
+    String prelude =
+        "PATH=%s:$PATH; export AWS_EC2_METADATA_DISABLED=true no_proxy='*'\n"
+            .formatted(mqctl.launcher().getParent());
+    return mqctl.runProgram(Path.of("/bin/sh"), "-ec", prelude + script).done();
+  }
+
+  /** Returns the first script below a heading of the manual. */
+  private static String script(String heading) throws Exception {
+    String page = Files.readString(Tool.root().resolve("docs/security.md"));
+    int start = page.indexOf("```sh", page.indexOf("# " + heading + "\n")) + "```sh".length();
+    return page.substring(start, page.indexOf("```", start));
+  }
+
+  @Test
+  void the_commands_of_the_manual_work_and_leave_no_secret_behind() throws Exception {
+    try (Tool mqctl = new Tool()) {
+      String out = shell(mqctl, script("Users"));
+      assertTrue(out.contains("user shop lacks the right manage on topic orders"), out);
+      assertTrue(out.endsWith("hello"), out);
+
+      String old = mqctl.run("user secret shop").done();
+      shell(mqctl, script("Rotate a secret"));
+      String secret = mqctl.run("user secret shop").done();
+      assertEquals("401 401 401", statuses(mqctl, "-H 'Authorization: Bearer " + old + "'"));
+      assertEquals("200 200 200", statuses(mqctl, "--aws-sigv4 aws:amz:any:mq -u shop:" + secret));
+
+      Path file = mqctl.folder("default").resolve("users.yaml");
+      Files.writeString(file, "users: " + secret);
+      waitFor("the warning")
+          .until(() -> mqctl.run("status").err().contains("keeps its previous users"));
+      assertEquals("200 200 200", statuses(mqctl, "-H 'Authorization: Bearer " + secret + "'"));
+
+      String processes =
+          ProcessHandle.allProcesses()
+              .map(process -> process.info().commandLine().orElse(""))
+              .collect(Collectors.joining("\n"));
+      String shown =
+          processes
+              + List.of(
+                      "status",
+                      "doctor",
+                      "logs n1",
+                      "events",
+                      "explain",
+                      "cluster export",
+                      "cluster up --dry-run",
+                      "user list")
+                  .stream()
+                  .map(mqctl::run)
+                  .toList();
+      assertTrue(shown.contains("--users " + file) && shown.contains("users: true"), shown);
+      assertFalse(shown.contains(secret) || shown.contains(old), shown);
+    }
+  }
+
+  /** Returns the status with which each node answers curl. */
+  private static String statuses(Tool mqctl, String options) throws Exception {
+    return shell(
+        mqctl,
+        "for url in %s; do curl -s -o /dev/null -w '%%{http_code} ' %s $url/status; done"
+            .formatted(String.join(" ", state(mqctl).clientUrls()), options));
+  }
+
+  @Test
+  void a_cluster_that_is_open_to_all_says_so_until_it_has_users() throws Exception {
+    try (Tool mqctl = new Tool()) {
+      Path file =
+          Files.writeString(
+              mqctl.state().resolve("open.yaml"), "nodes: [{ip: 0.0.0.0}]\nsqs_credentials: a:b\n");
+      mqctl.run("cluster up -f " + file).done();
+      for (String command : List.of("status", "doctor", "logs n1")) {
+        String said = mqctl.run(command).toString();
+        assertTrue(said.contains("is open to all: "), said);
+      }
+
+      Tool.Ended added = mqctl.run("cluster up --users");
+      assertTrue(added.err().contains("run mqctl cluster restart"), added.toString());
+      mqctl.run("restart n1").done();
+
+      assertEquals(2, mqctl.written("default").number("version"), "older releases must refuse it");
+      assertEquals("401", statuses(mqctl, ""));
+      assertEquals("200", statuses(mqctl, "--aws-sigv4 aws:amz:any:sqs -u a:b"));
+      assertEquals("", mqctl.run("cluster up").err().replaceFirst("Clients and AWS.*\n", ""));
+    }
+  }
+
+  @Test
+  void keys_and_certificates_work_on_every_node_and_a_removed_user_on_none() throws Exception {
+    RequiredProgram.requirePythonModule("/usr/bin/python3", "boto3");
+    try (Tool mqctl = new Tool()) {
+      mqctl.run("cluster up --tls --users").done();
+      String secret = mqctl.run("user add shop --produce orders").done();
+      mqctl.run("user add billing --consume orders --no-secret").done();
+      mqctl.run("tls issue billing").done();
+      mqctl.run("topic create orders").done();
+      Path tls = mqctl.folder("default").resolve("tls");
+      String urls = String.join(" ", state(mqctl).clientUrls());
+      Path script = Files.writeString(mqctl.state().resolve("boto.py"), BOTO);
+
+      assertEquals(
+          "paid AccessDenied AccessDenied SignatureDoesNotMatch InvalidClientTokenId\n"
+              .repeat(3)
+              .strip(),
+          shell(mqctl, "/usr/bin/python3 %s %s %s %s".formatted(script, tls, secret, urls)));
+
+      String curl =
+          """
+          cd %s
+          for url in %s; do for path in v1/topics/orders/messages topic message/other; do
+            curl -sL -o /dev/null -w '%%{http_code} ' --cacert ca.pem --cert clients/billing.pem --key clients/billing.key $url/$path
+          done; done
+          """
+              .formatted(tls, urls);
+      assertEquals("200 200 403 ".repeat(3).strip(), shell(mqctl, curl));
+      mqctl.run("user remove billing").done();
+      assertEquals("401 ".repeat(9).strip(), shell(mqctl, curl));
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void under_load_the_ca_is_replaced_and_a_removed_user_is_out_within_five_seconds()
+      throws Exception {
+    try (Tool mqctl = new Tool()) {
+      // With --file, mqctl does not tell the nodes: they must notice the change by themselves.
+      Path file = mqctl.state().resolve("users.yaml");
+      String stays = mqctl.run("user add stays --produce a --consume * -f " + file).done();
+      String leaves = mqctl.run("user add leaves --produce b -f " + file).done();
+      mqctl.run("cluster up --tls --users " + file).done();
+      mqctl.run("topic create a b").done();
+      try (MqClient staying = client(mqctl, stays);
+          MqClient leaving = client(mqctl, leaves)) {
+        Producers others = Producers.start(staying, "a", 8);
+        Producers removed = Producers.start(leaving, "b", 8);
+        removed.awaitMorePuts(1_000);
+        List<String> before = termsAndPids(mqctl);
+        mqctl.run("tls rotate --ca").done();
+        removed.awaitMorePuts(1_000);
+
+        long startNanos = System.nanoTime();
+        mqctl.run("user remove leaves -f " + file).done();
+        String curl =
+            "--cacert %s -H 'Authorization: Bearer %s'"
+                .formatted(mqctl.run("tls ca").done(), leaves);
+        waitFor("the refusal").until(() -> statuses(mqctl, curl).equals("401 401 401"));
+        Duration taken = Duration.ofNanos(System.nanoTime() - startNanos);
+        System.out.println(
+            "The removed user was out on all nodes after " + taken.toMillis() + " ms.");
+        removed.stop();
+        others.awaitMorePuts(1_000);
+        others.stop();
+
+        assertTrue(taken.toSeconds() < 5, taken::toString);
+        assertTrue(removed.firstSentAfter(startNanos + taken.toNanos()).isEmpty());
+        assertEquals(List.of(), others.refusals());
+        assertEquals(before, termsAndPids(mqctl));
+        others.assertAllCameThrough(staying, "a");
+        removed.assertAllCameThrough(staying, "b");
+      }
+    }
+  }
+
+  private static ClusterState state(Tool mqctl) {
+    return new ClusterFolder(mqctl.folder("default")).read().orElseThrow();
+  }
+
+  private static MqClient client(Tool mqctl, String token) {
+    ClusterState state = state(mqctl);
+    return new MqClient(
+        state.clientUrls(),
+        state.clientSettings().withCredentials(state.credentials().withToken(token)));
+  }
+
+  private static List<String> termsAndPids(Tool mqctl) throws Exception {
+    return Json.parse("{\"rows\":" + mqctl.run("-o json status").done() + "}")
+        .objects("rows")
+        .stream()
+        .map(row -> row.fields().get("term") + " " + row.fields().get("pid"))
+        .toList();
+  }
+}
