@@ -44,8 +44,8 @@ class DeprecatedIT {
   }
 
   @Test
-  void a_node_that_was_started_by_hand_is_adopted_with_its_data() throws Exception {
-    try (RealCluster byHand = RealCluster.start(1);
+  void a_node_that_was_started_by_hand_is_adopted_with_its_data_and_names() throws Exception {
+    try (RealCluster byHand = RealCluster.start(1, "\"host_names\":[\"mq.example.com\"]");
         Tool mqctl = new Tool()) {
       long pid = byHand.state(byHand.nodes().getFirst()).orElseThrow().pid();
       assertEquals(2, mqctl.run("cluster adopt " + pid).status());
@@ -56,6 +56,8 @@ class DeprecatedIT {
       mqctl.run("put t m").done();
       mqctl.run("cluster restart").done();
       assertEquals("m", mqctl.run("get t").done());
+      String file = mqctl.run("cluster export").done();
+      assertTrue(file.contains("mq.example.com"), file);
     }
   }
 }

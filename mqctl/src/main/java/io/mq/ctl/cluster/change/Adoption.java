@@ -8,6 +8,7 @@ import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.config.ClusterFile.NodeOverrides;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
@@ -154,9 +155,18 @@ public final class Adoption {
             config.sharedPort().orElse(0),
             records,
             0);
-    state = folder.tls().with(state, tls(nodes, byHand));
+    state = folder.tls().with(state.with(setup(first)), tls(nodes, byHand));
     requireAllMembers(state, nodes);
     return state;
+  }
+
+  /** Returns what the clients of a node rely on, so that it is still there after a restart. */
+  private static NodeSetup setup(RunningNode node) throws IOException, ConfigException {
+    return new NodeSetup(
+        false,
+        node.config().hostNames().stream().sorted().toList(),
+        node.variable(NodeSetup.SQS_VARIABLE).filter(pair -> !pair.isEmpty()),
+        Map.of());
   }
 
   /** Returns the strictest mode of the nodes, or the step before it if some have no TLS yet. */
