@@ -148,13 +148,15 @@ public final class SqsApi implements Route.Api, AutoCloseable {
         || (e.code() == ErrorCode.UNAUTHORIZED && isPlainGet)) {
       return ErrorResponses.problem(http, e); // No route of SQS was called.
     }
-    HttpResponse response =
-        Protocol.of(http)
-            .error(
-                e.getCause() instanceof DeniedException denied
-                    ? denial(denied)
-                    : new SqsException(error(e.code()), e.getMessage()))
-            .header(Headers.ERROR, e.code().name());
+    SqsException error =
+        switch (e.getCause()) {
+          case DeniedException denied -> denial(denied);
+          case null, default ->
+              e.code() == ErrorCode.TOPIC_UNKNOWN
+                  ? Queues.unknown()
+                  : new SqsException(error(e.code()), e.getMessage());
+        };
+    HttpResponse response = Protocol.of(http).error(error).header(Headers.ERROR, e.code().name());
     // The next attempt opens a connection, at a shared port perhaps to another node.
     return e.code() == ErrorCode.STOPPING || e.code() == ErrorCode.NO_LEADER
         ? response.header("Connection", "close")
@@ -175,7 +177,6 @@ public final class SqsApi implements Route.Api, AutoCloseable {
 
   private static SqsError error(ErrorCode code) {
     return switch (code) {
-      case TOPIC_UNKNOWN -> SqsError.QUEUE_UNKNOWN;
       case BAD_REQUEST, TOO_LARGE, UNSUPPORTED_MEDIA_TYPE -> SqsError.INVALID_PARAMETER;
       case DISK_FULL, QUEUES_FULL, TOPIC_FULL, SESSIONS_FULL -> SqsError.THROTTLED;
       case BUSY, NOT_LEADER, NO_LEADER, OUTCOME_UNKNOWN, STOPPING -> SqsError.UNAVAILABLE;

@@ -249,6 +249,16 @@ final class LikeAwsTest {
   }
 
   @Test
+  void a_missing_queue_is_reported_in_the_words_of_aws_by_every_operation() throws Exception {
+    for (String operation : List.of("DeleteQueue", "PurgeQueue", "ListQueueTags")) {
+      assertEquals(
+          "The specified queue does not exist.",
+          call(operation, "{'QueueUrl':'none'}").text("message"),
+          operation);
+    }
+  }
+
+  @Test
   void the_first_receive_keeps_its_time_and_twelve_hours_count_from_the_receive() throws Exception {
     createWithDeadLetters();
     send("q", "m");
