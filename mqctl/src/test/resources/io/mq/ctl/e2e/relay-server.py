@@ -106,6 +106,8 @@ class Handler(socketserver.StreamRequestHandler):
                 # The request may still reach n1, so any definite answer would be a second bug.
                 self.is_alone = True
                 return {"code": 0}
+        if self.is_alone and body["type"] in ("write", "cas"):
+            return {"code": 11}  # Leaves stale reads as the only bug of a register.
         if self.is_alone and body["type"] == "echo":
             return {"echo": "no primary"}
         with data.lock:
