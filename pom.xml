@@ -385,6 +385,13 @@
       </properties>
     </profile>
     <profile>
+      <!-- Installs the archive on three throwaway servers; see docs/contributing.md. -->
+      <id>hosts</id>
+      <properties>
+        <e2e.tests>**/ServersOnHosts.java</e2e.tests>
+      </properties>
+    </profile>
+    <profile>
       <!-- Those of one class alone: mvn verify -Psoak -Dit.test=SoakIT -->
       <id>soak</id>
       <properties>

@@ -84,10 +84,17 @@ public final class ClusterFileReader {
   private static final Set<String> NODE_CONFIG_FIELDS = Set.of("cluster_id", "limits", "node");
 
   private final Consumer<String> warnings;
+  private final Set<String> readByCaller;
 
   /** A reader that reports ignored fields to {@code warnings}, one sentence each. */
   public ClusterFileReader(Consumer<String> warnings) {
+    this(warnings, Set.of());
+  }
+
+  /** A reader that does not report fields that its caller reads. */
+  ClusterFileReader(Consumer<String> warnings, Set<String> readByCaller) {
     this.warnings = warnings;
+    this.readByCaller = readByCaller;
   }
 
   /** Reads a file. Relative paths in it are relative to its folder. */
@@ -342,7 +349,7 @@ public final class ClusterFileReader {
 
   private void warnOfUnknown(ConfigValue value, List<String> known) throws ConfigException {
     for (Map.Entry<String, ConfigValue> field : value.fields().entrySet()) {
-      if (!known.contains(field.getKey())) {
+      if (!known.contains(field.getKey()) && !readByCaller.contains(field.getKey())) {
         boolean forNodes = NODE_CONFIG_FIELDS.contains(field.getKey());
         warnings.accept(
             field.getValue().place()

@@ -18,6 +18,7 @@ public final class ClusterCommand extends CommandGroup {
         new ClusterCommand(),
         new ClusterUpCommand(),
         new ClusterDownCommand(),
+        new ClusterConfigureCommand(),
         new ClusterAttachCommand(),
         new ClusterDetachCommand(),
         new ClusterListCommand(),

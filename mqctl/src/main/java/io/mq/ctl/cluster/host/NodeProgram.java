@@ -6,7 +6,6 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.cluster.state.ProcessIdentity;
-import io.mq.ctl.config.ClusterFile.NodeOverrides;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherProgram.PeerPort;
 import io.mq.ctl.proxy.ProxyConfig;
@@ -147,13 +146,7 @@ public interface NodeProgram {
             .variable(name, toolEnvironment)
             .ifPresent(value -> variables.put(name, value));
       }
-      NodeOverrides own = node.overrides();
-      own.heap().or(state::heap).ifPresent(heap -> variables.put("MQ_HEAP", heap));
-      List<String> options = new ArrayList<>(state.jvmOptions());
-      options.addAll(own.jvmOptions());
-      if (!options.isEmpty()) {
-        variables.put("MQ_JAVA_OPTS", String.join(" ", options));
-      }
+      variables.putAll(state.jvmVariables(node));
       return variables;
     }
 

@@ -7,8 +7,11 @@ import io.mq.shared.client.Credentials;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
 import io.mq.shared.id.NodeId;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -221,6 +224,18 @@ public record ClusterState(
         lastNumber,
         access,
         setup);
+  }
+
+  /** Returns the variables that give the JVM of an mqnode its heap and its flags. */
+  public Map<String, String> jvmVariables(NodeRecord node) {
+    Map<String, String> variables = new LinkedHashMap<>();
+    node.overrides().heap().or(this::heap).ifPresent(size -> variables.put("MQ_HEAP", size));
+    List<String> options = new ArrayList<>(jvmOptions);
+    options.addAll(node.overrides().jvmOptions());
+    if (!options.isEmpty()) {
+      variables.put("MQ_JAVA_OPTS", String.join(" ", options));
+    }
+    return variables;
   }
 
   /** Returns the position of a node in the configuration file. */

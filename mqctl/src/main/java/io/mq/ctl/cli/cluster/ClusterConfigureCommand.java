@@ -1,0 +1,71 @@
+package io.mq.ctl.cli.cluster;
+
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.output.Table;
+import io.mq.ctl.cluster.state.ServerFiles;
+import io.mq.ctl.config.ServersFile;
+import io.mq.shared.config.ConfigException;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code mqctl cluster configure}. */
+@Command(
+    name = "configure",
+    description = {
+      "Write the files for a cluster on servers",
+      "",
+      "Writes a folder for each node, with its configuration, certificates, secrets",
+      "and users, to be copied to /etc/mqnode on its server. Run it again after a",
+      "change: it keeps the secrets and the CA, and renews the certificates."
+    },
+    footer = "  mqctl cluster configure prod.yaml prod")
+final class ClusterConfigureCommand extends BaseCommand {
+
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "Cluster file with the ip of each server")
+  Path file;
+
+  @Parameters(index = "1", paramLabel = "DIR", description = "Folder to write")
+  Path folder;
+
+  @Override
+  protected ExitCode run() throws ConfigException {
+    ServersFile servers = ServersFile.read(requireFile(file), this::warn);
+    ServerFiles files = new ServerFiles(folder, servers);
+    List<ServerFiles.Written> written = files.write();
+    Table table = new Table("node", "url", "joins", "folder");
+    written.forEach(
+        each ->
+            table.add(
+                each.node().id().toString(),
+                each.node().clientUrl(),
+                each.joins(),
+                each.folder().toString()));
+    printer().rows(table);
+    if (!servers.cluster().clients().topics().isEmpty()) {
+      warn("topics is ignored for servers; create them with mqctl topic create.");
+    }
+    if (servers.servers().stream()
+        .anyMatch(each -> !Path.of(each.data()).startsWith(ServersFile.DATA))) {
+      note("For data outside of " + ServersFile.DATA + ", the systemd unit needs ReadWritePaths.");
+    }
+    note("Copy each folder to /etc/mqnode on its server, start the nodes, and run");
+    note(
+        "  mqctl cluster attach %s %s %s"
+            .formatted(
+                files.name(),
+                written.getFirst().node().adminUrl(),
+                String.join(" ", files.attachOptions())));
+    if (written.stream().anyMatch(ServerFiles.Written::joins)) {
+      note(
+          "A node that joins becomes a member with mqctl cluster add URL, or mqctl node rejoin. If"
+              + " the cluster has never run, write its files into a new folder instead.");
+    }
+    return ExitCode.OK;
+  }
+}

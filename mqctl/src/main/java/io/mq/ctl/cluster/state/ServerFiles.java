@@ -1,0 +1,294 @@
+package io.mq.ctl.cluster.state;
+
+import io.mq.ctl.cluster.state.ClusterAccess.Tls;
+import io.mq.ctl.config.ClientSetup;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ServersFile;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.client.Credentials;
+import io.mq.shared.config.ConfigException;
+import io.mq.shared.config.NodeAddress;
+import io.mq.shared.config.UsersFile;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The files for a cluster on servers. Only their owner can read them. Writing them again keeps the
+ * cluster's id, secrets and CA.
+ *
+ * <pre>
+ * secrets.json    the id and the secrets, the first nodes, and the last addresses
+ * admin-token     for mqctl cluster attach
+ * tls/            see {@link TlsFolder}
+ * users.yaml      unless the cluster file names another
+ * n1/             all that the server of n1 needs in /etc/mqnode:
+ * n1/config.json  its configuration
+ * n1/mqnode.env   its secrets and arguments, for systemd or a shell
+ * n1/ca.pem, n1/node.pem, n1/node.key, n1/users.yaml
+ * </pre>
+ */
+public final class ServerFiles {
+
+  private static final String USERS = "users.yaml";
+
+  /**
+   * What must stay the same.
+   *
+   * @param firstNodes those that form the cluster; all others join it
+   * @param addresses the peer URL of each node
+   */
+  public record Saved(
+      String clusterId,
+      String secret,
+      String adminToken,
+      List<String> firstNodes,
+      Map<String, String> addresses) {
+
+    /** Omits the secrets. */
+    @Override
+    public String toString() {
+      return clusterId;
+    }
+  }
+
+  /** The folder of a node, and whether that node joins the cluster of the first ones. */
+  public record Written(NodeRecord node, Path folder, boolean joins) {}
+
+  private final Path folder;
+  private final ServersFile file;
+  private final TlsFolder certificates;
+
+  public ServerFiles(Path folder, ServersFile file) {
+    this.folder = folder.toAbsolutePath();
+    this.file = file;
+    this.certificates = new TlsFolder(folder.resolve("tls"));
+  }
+
+  public String name() {
+    return file.cluster().name().orElse("mq");
+  }
+
+  /**
+   * Writes all files, with new certificates.
+   *
+   * @throws ClusterException if the folder holds other files, or a node would take the place of
+   *     another; nothing is written then
+   * @throws ConfigException if the file of users is invalid
+   */
+  public List<Written> write() throws ConfigException {
+    Saved saved = next(read());
+    Optional<String> users = users();
+    createFolder(folder);
+    ClusterFolder.writePrivately(
+        folder.resolve("secrets.json"), Json.writePretty(Json.fields(saved)) + "\n");
+    ClusterFolder.writePrivately(folder.resolve("admin-token"), saved.adminToken() + "\n");
+    if (file.users().equals(Optional.of(ClientSetup.OWN_USERS))
+        && !Files.exists(folder.resolve(USERS))) {
+      ClusterFolder.writePrivately(folder.resolve(USERS), users.orElseThrow());
+    }
+    ClusterState state = state(saved);
+    List<Written> written = new ArrayList<>();
+    for (NodeRecord node : state.nodes()) {
+      Path own = folder.resolve(node.id().toString());
+      boolean joins = !saved.firstNodes().contains(node.id().toString());
+      createFolder(own);
+      ClusterFolder.writePrivately(own.resolve("config.json"), NodeConfig.write(state, node));
+      ClusterFolder.writePrivately(own.resolve("mqnode.env"), environment(state, node, joins));
+      users.ifPresent(text -> ClusterFolder.writePrivately(own.resolve(USERS), text));
+      if (file.hasTls()) {
+        writeCertificates(state, node, own);
+      }
+      written.add(new Written(node, own, joins));
+    }
+    return written;
+  }
+
+  private Optional<Saved> read() {
+    Path saved = folder.resolve("secrets.json");
+    if (!Files.exists(saved)) {
+      String[] others = folder.toFile().list();
+      if (Files.exists(folder) && (others == null || others.length > 0)) {
+        throw ClusterException.usage(
+            folder
+                + " is not an empty folder, and has no secrets.json of an earlier call; choose"
+                + " another.");
+      }
+      return Optional.empty();
+    }
+    try {
+      JsonObject json = Json.parse(Files.readString(saved));
+      Map<String, String> addresses = new TreeMap<>();
+      for (String node : json.object("addresses").fields().keySet()) {
+        addresses.put(node, json.object("addresses").text(node));
+      }
+      return Optional.of(
+          new Saved(
+              json.text("clusterId"),
+              json.text("secret"),
+              json.text("adminToken"),
+              json.texts("firstNodes"),
+              addresses));
+    } catch (IOException e) {
+      throw ClusterException.failed(
+          "cannot read %s: %s; restore it from a copy.".formatted(saved, e.getMessage()));
+    }
+  }
+
+  private Saved next(Optional<Saved> before) {
+    Map<String, String> addresses = new LinkedHashMap<>();
+    for (ServersFile.Server server : file.servers()) {
+      before.ifPresent(saved -> requireOwnName(server, saved));
+      addresses.put(server.address().node().toString(), server.address().peerUrl());
+    }
+    return before
+        .map(
+            saved ->
+                new Saved(
+                    saved.clusterId(),
+                    saved.secret(),
+                    saved.adminToken(),
+                    saved.firstNodes(),
+                    addresses))
+        .orElseGet(
+            () ->
+                new Saved(
+                    name() + "-" + UsersFile.newSecret().substring(0, 12),
+                    UsersFile.newSecret(),
+                    UsersFile.newSecret(),
+                    List.copyOf(addresses.keySet()),
+                    addresses));
+  }
+
+  /** Taking a line out of the list renames the nodes behind it, which would leave their data. */
+  private static void requireOwnName(ServersFile.Server server, Saved before) {
+    String name = server.address().node().toString();
+    before
+        .addresses()
+        .forEach(
+            (other, url) -> {
+              if (!server.isNamed()
+                  && !other.equals(name)
+                  && url.equals(server.address().peerUrl())) {
+                throw ClusterException.usage(
+                    "the node at %s was %s, and would become %s by its place in the list; write node: %2$s beside its ip."
+                        .formatted(server.address().ip(), other, name));
+              }
+            });
+  }
+
+  private Optional<String> users() throws ConfigException {
+    if (file.users().isEmpty()) {
+      return Optional.empty();
+    }
+    boolean isOwn = file.users().get().equals(ClientSetup.OWN_USERS);
+    Path source = isOwn ? folder.resolve(USERS) : Path.of(file.users().get());
+    return Optional.of(
+        UsersFile.write(isOwn && !Files.exists(source) ? List.of() : UsersFile.read(source)));
+  }
+
+  private ClusterState state(Saved saved) {
+    ClusterFile cluster = file.cluster();
+    List<NodeRecord> nodes = new ArrayList<>();
+    for (ServersFile.Server server : file.servers()) {
+      NodeAddress at = server.address();
+      nodes.add(
+          new NodeRecord(
+              at.node(),
+              at.ip(),
+              at.port(),
+              at.internalPort(),
+              Optional.empty(),
+              cluster.nodes().get(nodes.size()).overrides(),
+              Optional.empty()));
+    }
+    ClusterState state =
+        new ClusterState(
+                name(),
+                saved.clusterId(),
+                saved.secret(),
+                saved.adminToken(),
+                cluster.timing(),
+                cluster.snapshots(),
+                cluster.heap(),
+                cluster.jvmOptions(),
+                Optional.empty(),
+                cluster.clients().sharedPort().orElse(0),
+                nodes,
+                0)
+            .with(NodeSetup.of(cluster, Map.of()));
+    return certificates.with(
+        state, !file.hasTls() ? Tls.OFF : file.isMutual() ? Tls.MUTUAL : Tls.REQUIRED);
+  }
+
+  private void writeCertificates(ClusterState state, NodeRecord node, Path own) {
+    String name = node.id().toString();
+    certificates.prepare(state, node);
+    certificates.issue(state, node);
+    copy(certificates.caFile(), own.resolve("ca.pem"));
+    copy(certificates.certificateFile(name), own.resolve("node.pem"));
+    copy(certificates.keyFile(name), own.resolve("node.key"));
+  }
+
+  /** Paths are relative, because the node runs in the folder with these files. */
+  private String environment(ClusterState state, NodeRecord node, boolean joins) {
+    int index = state.indexOf(node.id());
+    Map<String, String> variables = new LinkedHashMap<>();
+    variables.put(
+        "MQ_ARGUMENTS",
+        "config.json "
+            + index
+            + (joins ? " --join" : "")
+            + (file.hasTls() ? " --tls-cert node.pem --tls-key node.key --tls-ca ca.pem" : "")
+            + (file.isMutual() ? " " + TlsFolder.MUTUAL_OPTION : "")
+            + (file.users().isPresent() ? " --users " + USERS : ""));
+    variables.put("MQ_DATA", file.servers().get(index).data());
+    variables.putAll(state.jvmVariables(node));
+    variables.put("MQ_CLUSTER_SECRET", state.secret());
+    variables.put("MQ_ADMIN_TOKEN", state.adminToken());
+    state.setup().sqsCredentials().ifPresent(pair -> variables.put(NodeSetup.SQS_VARIABLE, pair));
+    StringBuilder text = new StringBuilder();
+    // systemd and sh read these escapes alike.
+    variables.forEach(
+        (name, value) ->
+            text.append(name + "=\"" + value.replaceAll("[\"\\\\$`]", "\\\\$0") + "\"\n"));
+    return text.toString();
+  }
+
+  /** Returns the options of {@code cluster attach} that name files of this folder. */
+  public List<String> attachOptions() {
+    List<String> options =
+        new ArrayList<>(List.of("--token-file", folder.resolve("admin-token").toString()));
+    Credentials credentials = state(read().orElseThrow()).access().credentials();
+    credentials.ca().ifPresent(ca -> options.addAll(List.of("--ca", ca.toString())));
+    credentials.certificate().ifPresent(own -> options.addAll(List.of("--cert", own.toString())));
+    credentials.key().ifPresent(key -> options.addAll(List.of("--key", key.toString())));
+    return options;
+  }
+
+  private static void createFolder(Path path) {
+    try {
+      Files.setPosixFilePermissions(
+          Files.createDirectories(path), PosixFilePermissions.fromString("rwx------"));
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot create the folder " + path + ".");
+    }
+  }
+
+  private static void copy(Path from, Path to) {
+    try {
+      ClusterFolder.writePrivately(to, Files.readString(from));
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot read " + from + ".");
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package io.mq.ctl.e2e;
+
+import static io.mq.ctl.Waits.waitFor;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Starts nodes by hand from the files for servers, as their systemd unit does, and attaches. */
+class ServersIT {
+
+  private final List<Integer> ports = RealCluster.freePorts(8);
+  private final Map<String, Process> running = new TreeMap<>();
+  private Tool mqctl;
+
+  @BeforeEach
+  void openTool() throws IOException {
+    mqctl = new Tool();
+  }
+
+  @AfterEach
+  void stopAll() throws Exception {
+    for (String node : List.copyOf(running.keySet())) {
+      kill(node);
+    }
+    mqctl.close();
+  }
+
+  @Test
+  void a_cluster_with_tls_and_users_grows_moves_a_node_and_replaces_one() throws Exception {
+    String secret =
+        mqctl
+            .run("user add shop --consume orders --file " + mqctl.state().resolve("users.yaml"))
+            .done();
+    String hint = configure(node("n1", "127.0.0.1", 0), node("n2", "127.0.0.1", 1)).err();
+    start("n1");
+    start("n2");
+    String attach =
+        hint.lines().filter(line -> line.contains("cluster attach")).findFirst().orElseThrow();
+    waitFor("the nodes")
+        .until(() -> mqctl.run(attach.strip().substring("mqctl ".length())).status() == 0);
+    awaitVoters("n1", "n2");
+    mqctl.run("topic create orders --timeout 60s").done();
+    mqctl.run("put orders hello --timeout 60s").done();
+
+    configure(node("n1", "127.0.0.1", 0), node("n2", "127.0.0.1", 1), node("n3", "127.0.0.1", 2));
+    start("n3");
+    waitFor("n3")
+        .until(() -> mqctl.run("cluster add https://127.0.0.1:" + ports.get(4)).status() == 0);
+    awaitVoters("n1", "n2", "n3");
+
+    kill("n2");
+    configure(node("n1", "127.0.0.1", 0), node("n2", "localhost", 3), node("n3", "127.0.0.1", 2));
+    start("n2");
+    awaitVoters("n1", "n2", "n3");
+    assertTrue(mqctl.run("status").done().contains("https://localhost:" + ports.get(6)));
+
+    kill("n1");
+    configure(node("n4", "127.0.0.1", 0), node("n2", "localhost", 3), node("n3", "127.0.0.1", 2));
+    start("n4");
+    waitFor("n4").until(() -> mqctl.run("node rejoin n1").status() == 0);
+    awaitVoters("n2", "n3", "n4");
+
+    assertTrue(
+        Files.exists(mqctl.state().resolve("data $x/n1/identity")), "the data of n1 is kept");
+    assertNotEquals(0, asUser(secret, "put orders refused").status());
+    assertEquals("hello", asUser(secret, "get orders --timeout 60s").done());
+  }
+
+  private String node(String name, String ip, int slot) {
+    return "{node: %s, ip: %s, port: %d, internal_port: %d}"
+        .formatted(name, ip, ports.get(2 * slot), ports.get(2 * slot + 1));
+  }
+
+  private Tool.Ended configure(String... nodes) throws IOException {
+    Path file =
+        Files.writeString(
+            mqctl.state().resolve("prod.yaml"),
+            """
+            name: prod
+            users: users.yaml
+            heap: 128m
+            data: "%s/data $x"
+            timing: {electionMinMillis: 2000, electionMaxMillis: 3000}
+            nodes: [%s]
+            """
+                .formatted(mqctl.state(), String.join(", ", nodes)));
+    Tool.Ended ended = mqctl.run("cluster configure " + file + " " + mqctl.state().resolve("prod"));
+    ended.done();
+    return ended;
+  }
+
+  /** Runs the command of the unit in the folder of a node. */
+  private void start(String node) throws IOException {
+    String command =
+        Files.readAllLines(Tool.root().resolve("mqnode/systemd/mqnode.service")).stream()
+            .filter(line -> line.startsWith("ExecStart=/opt/mq/bin/mqnode "))
+            .findFirst()
+            .orElseThrow()
+            .replace("ExecStart=/opt/mq/bin/mqnode", "exec \"$0\"")
+            .replace("${MQ_DATA}", "\"$MQ_DATA\"");
+    running.put(
+        node,
+        new ProcessBuilder(
+                "/bin/sh",
+                "-ac",
+                ". ./mqnode.env; " + command,
+                Tool.root().resolve("mqnode/bin/mqnode").toString())
+            .directory(mqctl.state().resolve("prod").resolve(node).toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(mqctl.state().resolve("log").toFile()))
+            .start());
+  }
+
+  private void kill(String node) throws InterruptedException {
+    running.remove(node).destroyForcibly().waitFor();
+  }
+
+  private void awaitVoters(String... nodes) {
+    waitFor("the voters " + List.of(nodes))
+        .untilAsserted(
+            () -> {
+              String log = Files.readString(mqctl.state().resolve("log"));
+              assertEquals(nodes.length, mqctl.voters(), log);
+              assertEquals(List.of(nodes), mqctl.nodes("prod"), log);
+            });
+  }
+
+  private Tool.Ended asUser(String secret, String command) throws Exception {
+    return mqctl.runProgram(
+        Path.of("/bin/sh"),
+        "-c",
+        "MQ_TOKEN=$1 exec \"$0\" " + command,
+        mqctl.launcher().toString(),
+        secret);
+  }
+}
