@@ -155,18 +155,24 @@ public final class Adoption {
             config.sharedPort().orElse(0),
             records,
             0);
-    state = folder.tls().with(state.with(setup(first)), tls(nodes, byHand));
+    state = folder.tls().with(state.with(setup(nodes)), tls(nodes, byHand));
     requireAllMembers(state, nodes);
     return state;
   }
 
   /** Returns what the clients of a node rely on, so that it is still there after a restart. */
-  private static NodeSetup setup(RunningNode node) throws IOException, ConfigException {
+  private static NodeSetup setup(List<RunningNode> nodes) throws IOException, ConfigException {
+    Optional<Path> users = Optional.empty();
+    for (RunningNode each : nodes) { // During a move to users, only some nodes have them.
+      users = users.isPresent() ? users : each.users();
+    }
+    RunningNode node = nodes.getFirst();
     return new NodeSetup(
         false,
         node.config().hostNames().stream().sorted().toList(),
         node.variable(NodeSetup.SQS_VARIABLE).filter(pair -> !pair.isEmpty()),
-        Map.of());
+        Map.of(),
+        users.map(Path::toString));
   }
 
   /** Returns the strictest mode of the nodes, or the step before it if some have no TLS yet. */

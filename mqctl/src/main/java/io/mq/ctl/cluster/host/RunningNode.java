@@ -24,7 +24,16 @@ import java.util.stream.IntStream;
 public record RunningNode(ProcessIdentity process, List<String> arguments) {
 
   private static final List<String> OPTIONS_WITH_VALUE =
-      List.of("--data", "--initial", "--restore", "--tls-cert", "--tls-key", "--tls-ca");
+      List.of(
+          "--data",
+          "--initial",
+          "--restore",
+          "--tls-cert",
+          "--tls-key",
+          "--tls-ca",
+          "--users",
+          "--metrics-port",
+          "--metrics-topics");
 
   /** Returns the node with this pid; empty if the process is anything else. */
   static Optional<RunningNode> of(ProcessHandle handle) {
@@ -82,14 +91,30 @@ public record RunningNode(ProcessIdentity process, List<String> arguments) {
   }
 
   public Path data() throws IOException, ConfigException {
-    for (int i = 0; i < arguments.size(); i++) {
-      if (arguments.get(i).equals("--data") || arguments.get(i).startsWith("--data=")) {
-        String[] option = arguments.get(i).split("=", 2);
-        return resolve(option.length == 2 ? option[1] : arguments.get(i + 1));
-      }
+    Optional<String> data = option("--data");
+    if (data.isPresent()) {
+      return resolve(data.get());
     }
     NodeAddress address = config().selfAddress();
     return resolve("mqnode-" + address.ip() + "-" + address.port());
+  }
+
+  /** Returns the node's file of users. Symbolic links stay, because they may be swapped. */
+  public Optional<Path> users() throws IOException {
+    Optional<Path> file = option("--users").map(Path::of);
+    return file.isEmpty() || file.get().isAbsolute()
+        ? file
+        : Optional.of(resolve(".").resolve(file.get()));
+  }
+
+  private Optional<String> option(String name) {
+    for (int i = 0; i < arguments.size(); i++) {
+      String[] option = arguments.get(i).split("=", 2);
+      if (option[0].equals(name)) {
+        return Optional.of(option.length == 2 ? option[1] : arguments.get(i + 1));
+      }
+    }
+    return Optional.empty();
   }
 
   private Path resolve(String path) throws IOException {
