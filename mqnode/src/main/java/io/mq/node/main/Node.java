@@ -137,25 +137,7 @@ final class Node {
         new PeerConnections(identity(options), memberLinks, links, tls, faults, loop, log);
     loop.onThreadDeath(this::onThreadDeath);
     loop.start(parts.links(connections.messages()), connections.snapshots(), faults.clock());
-    AdminApi admin =
-        new AdminApi(
-            nodeInfo(options, memory.queueBytes(), data.opened().lost()),
-            book,
-            loop,
-            connections,
-            faults.table(),
-            faults::losePower,
-            this::leaveSharedPort,
-            events,
-            options.adminToken());
-    this.peerServer =
-        HttpServer.start(
-            "peer",
-            ports.peers(),
-            config.hostNames(),
-            Stream.concat(connections.routes().stream(), admin.routes().stream()).toList(),
-            Limits.ofPeerPort(),
-            log);
+    this.peerServer = servePeers(options, ports, book);
     connections.start(this::onLinkRefused);
     memberLinks.recordMoves(loop, log);
     this.clientApi =
@@ -175,6 +157,27 @@ final class Node {
     config.sharedPort().ifPresent(this::listenAtShared);
     tls.ifPresent(files -> files.watch(parts.tlsPoll()));
     users.directory().ifPresent(UserDirectory::start);
+  }
+
+  private HttpServer servePeers(Options options, Ports ports, AddressBook book) {
+    AdminApi admin =
+        new AdminApi(
+            nodeInfo(options, memory.queueBytes(), data.opened().lost()),
+            book,
+            loop,
+            connections,
+            faults.table(),
+            faults::losePower,
+            this::leaveSharedPort,
+            events,
+            options.adminToken());
+    return HttpServer.start(
+        "peer",
+        ports.peers(),
+        config.hostNames(),
+        Stream.concat(connections.routes().stream(), admin.routes().stream()).toList(),
+        Limits.ofPeerPort(),
+        log);
   }
 
   private List<Route> besideAdmin(List<Route> others, AddressBook book) {
