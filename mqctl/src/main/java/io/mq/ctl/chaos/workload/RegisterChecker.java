@@ -132,7 +132,7 @@ public final class RegisterChecker {
         .ifPresent(subHistory::add);
     boolean isRead = culprit.kind() == Operation.Kind.READ;
     return new Violation(
-        isRead ? Kind.STALE_READ : Kind.LOST_UPDATE,
+        isRead ? Kind.STALE_READ : kindOfImpossibleUpdate(before),
         key,
         "%s %s %s, but by then %s can only have contained %s."
             .formatted(
@@ -146,6 +146,18 @@ public final class RegisterChecker {
                 values(smallest.states())),
         List.of(culprit),
         subHistory);
+  }
+
+  /**
+   * A stale read can fix an order of concurrent writes that only a later compare-and-set
+   * contradicts. So an update is blamed only if the updates contradict each other.
+   */
+  private Kind kindOfImpossibleUpdate(List<Operation> operations) {
+    List<Operation> updates =
+        operations.stream().filter(operation -> operation.kind() != Operation.Kind.READ).toList();
+    return search(updates, Register.EMPTY) instanceof Result.Impossible
+        ? Kind.LOST_UPDATE
+        : Kind.NOT_LINEARIZABLE;
   }
 
   /** Returns the shortest end of the operations that no register can execute. */

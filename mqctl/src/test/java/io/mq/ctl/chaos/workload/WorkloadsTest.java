@@ -58,6 +58,23 @@ class WorkloadsTest {
   }
 
   @Test
+  void update_that_contradicts_only_a_read_is_not_called_lost() {
+    assertVerdict(
+        "VIOLATION NOT_LINEARIZABLE in orders: c2 changed orders from 2 to 3 at 26.00 ms, but by"
+            + " then orders can only have contained 1.",
+        "lin-kv",
+        """
+        c1 write 1  |--|
+        c2 write 2  |--|
+        c3 read 1        |--|
+        c2 cas 2,3             |--|
+        """,
+        "c2 write 2 to orders: 12.00 ms to 15.00 ms, ok",
+        "c3 read orders: 17.00 ms to 20.00 ms, got 1",
+        "c2 change orders from 2 to 3: 23.00 ms to 26.00 ms, ok");
+  }
+
+  @Test
   void value_that_was_never_written_is_a_phantom() {
     assertVerdict(
         "VIOLATION PHANTOM in orders: c2 found 9 in orders at 20.00 ms, but it was never written.",
