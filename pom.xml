@@ -392,6 +392,13 @@
       </properties>
     </profile>
     <profile>
+      <!-- Installs the chart in a context and namespace that must be named; see docs/contributing.md. -->
+      <id>kubernetes</id>
+      <properties>
+        <e2e.tests>**/ClusterOnKubernetes.java</e2e.tests>
+      </properties>
+    </profile>
+    <profile>
       <!-- Those of one class alone: mvn verify -Psoak -Dit.test=SoakIT -->
       <id>soak</id>
       <properties>

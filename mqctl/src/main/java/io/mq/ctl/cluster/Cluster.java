@@ -304,8 +304,9 @@ public final class Cluster {
       List<NodeId> all = state().nodeIds();
       List<NodeId> stopped = new NodeProcesses(this, progress).stop(all, graceMillis);
       host().stopProxies(folder, state());
+      host().shutDown();
       if (purge) {
-        deleteData(all, progress);
+        host().purge(folder, state(), progress);
         folder.delete(progress);
       }
       return stopped;

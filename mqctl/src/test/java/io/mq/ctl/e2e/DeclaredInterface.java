@@ -57,7 +57,7 @@ final class DeclaredInterface implements AutoCloseable {
   void addCommands() throws ReflectiveOperationException {
     command("mqctl", (CommandSpec) call(create("ctl.cli.CommandTree"), "model"));
     command("mqnode", mqnode().getCommandSpec());
-    for (String name : List.of("simulate", "inspect", "backup", "convert")) {
+    for (String name : List.of("simulate", "inspect", "backup", "convert", "pod")) {
       if (call(type("node.main.MqNode"), "subcommand", name) instanceof CommandLine line) {
         command("mqnode " + name, line.getCommandSpec());
       }

@@ -87,6 +87,7 @@ class DiagnosisTest {
             refuses,
             "voter",
             false,
+            0,
             members,
             followers,
             links,

@@ -60,6 +60,7 @@ class FrameTest {
         null,
         "voter",
         false,
+        0,
         List.of(),
         List.of(),
         List.of(),

@@ -31,7 +31,6 @@ import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +48,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The admin API below {@code /admin} on the peer port. Every request needs the admin token. */
-public final class AdminApi implements Route.Api {
+public final class AdminApi {
 
   private static final int MAX_BODY_BYTES = 1 << 20;
   private static final int MAX_JSON_VALUES = 10_000;
@@ -105,7 +104,7 @@ public final class AdminApi implements Route.Api {
   private final StateView state;
   private final EventStream events;
   private final Semaphore backups = new Semaphore(1);
-  private final Optional<byte[]> token;
+  private final AdminToken token;
 
   /**
    * Creates the API.
@@ -133,7 +132,7 @@ public final class AdminApi implements Route.Api {
     this.leaveSharedPort = leaveSharedPort;
     this.state = new StateView(info, addresses, replica, links, faults);
     this.events = new EventStream(events, replica);
-    this.token = token.map(text -> text.getBytes(StandardCharsets.UTF_8));
+    this.token = new AdminToken(token);
   }
 
   /** Returns the routes. */
@@ -178,40 +177,11 @@ public final class AdminApi implements Route.Api {
     return new Route(
         method,
         path,
-        this,
+        token,
         MAX_BODY_BYTES,
         Route.Admission.COUNTED,
         Route.Serving.JAVALIN,
         Route.Handler.blocking(handler));
-  }
-
-  @Override
-  public HttpResponse error(HttpRequest request, ApiException error) {
-    return ErrorResponses.problem(request, error);
-  }
-
-  @Override
-  public boolean needsCredentials() {
-    return true;
-  }
-
-  @Override
-  public void authenticate(HttpRequest request) throws ApiException {
-    String authorization = request.header("Authorization");
-    boolean valid =
-        token.isPresent()
-            && authorization != null
-            && authorization.startsWith("Bearer ")
-            && MessageDigest.isEqual(
-                token.get(),
-                authorization.substring("Bearer ".length()).getBytes(StandardCharsets.UTF_8));
-    if (!valid) {
-      throw new ApiException(
-          ErrorCode.UNAUTHORIZED,
-          token.isPresent()
-              ? "the admin token is missing or wrong"
-              : "this node was started without an admin token and rejects admin requests");
-    }
   }
 
   /** Responds with some log entries: their terms, what they do, and the beginning of messages. */

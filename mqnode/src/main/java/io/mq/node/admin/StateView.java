@@ -75,6 +75,7 @@ final class StateView {
         status.refuses().map(ErrorCode::name).orElse(null),
         raft.membership(),
         !raft.settled(),
+        raft.configuration().lastNumber(),
         members(nodes, raft.configuration(), known, urls),
         raft.followers().stream().map(StateView::follower).toList(),
         known.keySet().stream().filter(peer -> !peer.equals(info.node())).map(this::link).toList(),

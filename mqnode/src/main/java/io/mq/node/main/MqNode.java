@@ -9,7 +9,6 @@ import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.config.NodeConfigReader;
-import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -48,8 +47,10 @@ public final class MqNode implements Callable<Integer> {
   private final CommandSpec spec;
   private final UnaryOperator<String> environment;
   private final NodeParts parts;
+  private final Consumer<Node> beforeStop;
 
-  MqNode(UnaryOperator<String> environment, NodeParts parts) {
+  private MqNode(UnaryOperator<String> environment, NodeParts parts, Consumer<Node> beforeStop) {
+    this.beforeStop = beforeStop;
     this.environment = environment;
     this.parts = parts;
     this.spec = NodeUsage.of(this);
@@ -73,6 +74,7 @@ public final class MqNode implements Callable<Integer> {
       case "inspect" -> InspectCommand.commandLine();
       case "backup" -> tool(new BackupCommand());
       case "convert" -> tool(new ConvertCommand());
+      case "pod" -> tool(new PodCommand());
       default -> null;
     };
   }
@@ -82,7 +84,13 @@ public final class MqNode implements Callable<Integer> {
   }
 
   static CommandLine commandLine(UnaryOperator<String> environment, NodeParts parts) {
-    return withShortErrors(new CommandLine(new MqNode(environment, parts).spec));
+    return commandLine(environment, parts, _ -> {});
+  }
+
+  /** Returns the command; {@code beforeStop} may delay the stop after a signal. */
+  static CommandLine commandLine(
+      UnaryOperator<String> environment, NodeParts parts, Consumer<Node> beforeStop) {
+    return withShortErrors(new CommandLine(new MqNode(environment, parts, beforeStop).spec));
   }
 
   /** Reports wrong usage in one line, which mqctl can pass on. */
@@ -128,11 +136,11 @@ public final class MqNode implements Callable<Integer> {
   }
 
   /** Stops the node. One that is still starting may be killed, because it survives a crash. */
-  private static void stopWhenStarted(CompletableFuture<Optional<Node>> started) {
+  private void stopWhenStarted(CompletableFuture<Optional<Node>> started) {
     started
         .completeOnTimeout(Optional.empty(), START_MILLIS, TimeUnit.MILLISECONDS)
         .join()
-        .ifPresent(MqNode::stop);
+        .ifPresent(beforeStop.andThen(MqNode::stop));
   }
 
   private Node start() throws StartFailedException {
@@ -153,7 +161,7 @@ public final class MqNode implements Callable<Integer> {
     } catch (ConfigException e) {
       throw new StartFailedException(e.getMessage(), e);
     }
-    Consumer<String> log = line -> log(config.self(), line);
+    Consumer<String> log = line -> log(config.self().toString(), line);
     NodeAddress address = config.selfAddress();
     Path directory = data != null ? data : Path.of("mqnode-" + address.ip() + "-" + address.port());
     if (initial != null && !existing) {
@@ -190,7 +198,7 @@ public final class MqNode implements Callable<Integer> {
   }
 
   /** Prints a line such as {@code 2026-11-23T13:05:07.123Z n1 leader t3}. */
-  private static void log(NodeId node, String line) {
+  static void log(String node, String line) {
     System.err.println(LOG_TIME.format(Instant.now()) + " " + node + " " + line);
   }
 
@@ -255,7 +263,7 @@ public final class MqNode implements Callable<Integer> {
     Runtime.getRuntime().halt(ExitCode.OK);
   }
 
-  private static void sleep(long millis) {
+  static void sleep(long millis) {
     try {
       Thread.sleep(millis);
     } catch (InterruptedException e) {

@@ -19,6 +19,7 @@ import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
+import io.mq.node.replica.StopVerdict;
 import io.mq.node.sqs.SqsApi;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
@@ -83,6 +84,7 @@ final class Node {
 
   private static final long LAST_REQUESTS_MILLIS = 500;
   private static final long LAST_RESPONSES_MILLIS = 2_000;
+  private static final long STOP_CHECK_MILLIS = 2_000;
   private static final long PAUSE_MILLIS = 1_000;
 
   private final NodeConfig config;
@@ -200,7 +202,7 @@ final class Node {
   /** Other nodes accept connections at this port, so the node can do without. */
   private void listenAtShared(int port) {
     try {
-      clientApi.share(ListeningPort.bindShared(config.selfAddress().ip(), port));
+      clientApi.share(ListeningPort.bindShared(config.listenIp(), port));
     } catch (IOException e) {
       log.accept(e.getMessage());
     }
@@ -281,8 +283,8 @@ final class Node {
     ListeningPort peers = null;
     Optional<ListeningPort> metrics = Optional.empty();
     try {
-      clients = ListeningPort.bind(address.ip(), address.port());
-      peers = ListeningPort.bind(address.ip(), address.internalPort());
+      clients = ListeningPort.bind(config.listenIp(), address.port());
+      peers = ListeningPort.bind(config.listenIp(), address.internalPort());
       metrics = NodeMonitor.bind(options);
       Ports ports = secure(clients, peers, metrics, options, log);
       if (options.clusterSecret().isEmpty()) {
@@ -356,6 +358,14 @@ final class Node {
   /** Returns the table of routes of the client port. */
   List<Route> clientRoutes() {
     return clientApi.routes();
+  }
+
+  /** Finds out whether the cluster would keep its quorum if this node stopped now. */
+  StopVerdict checkStop() {
+    return loop.checkStop()
+        .completeOnTimeout(
+            new StopVerdict.Unknown("no answer"), STOP_CHECK_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
   }
 
   /** Returns a future that completes with the reason if the node fails. */

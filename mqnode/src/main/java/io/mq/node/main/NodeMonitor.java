@@ -66,7 +66,7 @@ final class NodeMonitor implements AutoCloseable {
       return Optional.empty();
     }
     MonitorOptions.Address address = options.monitor().ownPort().get();
-    String host = address.host().orElse(options.config().selfAddress().ip());
+    String host = address.host().orElse(options.config().listenIp());
     return Optional.of(ListeningPort.bind(host, address.port()));
   }
 

@@ -59,7 +59,7 @@ final class NodeUsage {
             "",
             "Exit codes: 0 stopped by a signal, 1 failed, 2 usage error.",
             "",
-            "See also: mqnode inspect, backup, convert and simulate, each with --help.");
+            "See also: mqnode inspect, backup, convert, pod, simulate, each with --help.");
     return spec;
   }
 

@@ -2,6 +2,7 @@ package io.mq.shared.config;
 
 import io.mq.shared.id.NodeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
@@ -13,6 +14,7 @@ import java.util.Set;
  * @param clusterId nodes reject peers with another id
  * @param hostNames that client requests may be sent to, besides {@code localhost} and IP addresses
  * @param sharedPort a second client port, the same for all nodes of a machine
+ * @param listen the local address of both ports, if it is not the one that the node advertises
  */
 public record NodeConfig(
     List<NodeAddress> addresses,
@@ -22,7 +24,8 @@ public record NodeConfig(
     NodeLimits limits,
     NodeSnapshots snapshots,
     Set<String> hostNames,
-    OptionalInt sharedPort) {
+    OptionalInt sharedPort,
+    Optional<String> listen) {
 
   /** Copies the collections. */
   public NodeConfig {
@@ -38,7 +41,21 @@ public record NodeConfig(
       NodeTiming timing,
       NodeLimits limits,
       NodeSnapshots snapshots) {
-    this(addresses, self, clusterId, timing, limits, snapshots, Set.of(), OptionalInt.empty());
+    this(
+        addresses,
+        self,
+        clusterId,
+        timing,
+        limits,
+        snapshots,
+        Set.of(),
+        OptionalInt.empty(),
+        Optional.empty());
+  }
+
+  /** Returns the host name or address at which the node listens. */
+  public String listenIp() {
+    return listen.orElse(selfAddress().ip());
   }
 
   /** Returns the address of the node to start. */

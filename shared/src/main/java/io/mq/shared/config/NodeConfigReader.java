@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 /**
  * Reads the configuration file of a node: the RRMQ form {@code {"addresses":[{"ip","port",
  * "internal_port"?}]}}, and optionally {@code cluster_id}, {@code timing}, {@code limits}, {@code
- * snapshots}, {@code host_names}, {@code shared_port} and, in each address, {@code node}. Without
- * {@code node} the addresses are those of n1, n2, and so on. Unknown fields are ignored with a
- * warning, because other implementations share these files.
+ * snapshots}, {@code host_names}, {@code shared_port}, {@code listen} and, in each address, {@code
+ * node}. Without {@code node} the addresses are those of n1, n2, and so on. Unknown fields are
+ * ignored with a warning, because other implementations share these files.
  */
 public final class NodeConfigReader {
 
@@ -31,7 +31,14 @@ public final class NodeConfigReader {
 
   private static final List<String> FIELDS =
       List.of(
-          "addresses", "cluster_id", "timing", "limits", "snapshots", "host_names", "shared_port");
+          "addresses",
+          "cluster_id",
+          "timing",
+          "limits",
+          "snapshots",
+          "host_names",
+          "shared_port",
+          "listen");
   private static final List<String> ADDRESS_FIELDS = List.of("node", "ip", "port", "internal_port");
 
   /** Added to {@code port} if there is no {@code internal_port}. */
@@ -82,6 +89,7 @@ public final class NodeConfigReader {
       hostNames.add(name.text());
     }
     Optional<ConfigValue> sharedPort = root.field("shared_port");
+    Optional<ConfigValue> listen = root.field("listen");
     return new NodeConfig(
         addresses,
         addresses.get(index).node(),
@@ -92,7 +100,8 @@ public final class NodeConfigReader {
         hostNames,
         sharedPort.isPresent()
             ? OptionalInt.of(sharedPort.get().number(1, MAX_PORT))
-            : OptionalInt.empty());
+            : OptionalInt.empty(),
+        listen.isPresent() ? Optional.of(host(listen.get())) : Optional.empty());
   }
 
   private static ConfigValue object(ConfigValue root, String name, Object defaultValue)

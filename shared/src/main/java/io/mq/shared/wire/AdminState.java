@@ -20,6 +20,7 @@ import java.util.Optional;
  *     disk or memory is full; null if it accepts them
  * @param membership of this node according to its log: voter, learner, joining or removed
  * @param changingMembers true while a membership change is in progress
+ * @param lastNumber the highest number of any node that has ever been a member; 0 if unknown
  * @param followers as seen by the leader; empty on other nodes
  * @param damage what the disk has lost; null once repaired. Until then the node does not vote
  * @param damagedFiles damage that the running node is repairing, while it still votes; at most ten
@@ -56,6 +57,7 @@ public record AdminState(
     String refuses,
     String membership,
     boolean changingMembers,
+    int lastNumber,
     List<Member> members,
     List<Follower> followers,
     List<Link> links,

@@ -47,6 +47,15 @@ final class NodeConfigReaderTest {
   }
 
   @Test
+  void a_node_listens_at_its_own_address_unless_another_is_named() throws Exception {
+    NodeConfig config = reader.parse("{\"listen\":\"0.0.0.0\"," + THREE.substring(1), 2);
+
+    assertEquals("0.0.0.0", config.listenIp());
+    assertEquals("http://localhost:8002", config.selfAddress().clientUrl());
+    assertEquals("localhost", reader.parse(THREE, 2).listenIp());
+  }
+
+  @Test
   void optional_settings_are_read() throws Exception {
     NodeConfig config =
         reader.parse(

@@ -5,6 +5,7 @@ import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.script.Interpreter.CapturedOutput;
 import io.mq.ctl.support.ClusterException;
@@ -149,6 +150,13 @@ public abstract class BaseCommand implements Callable<Integer> {
               .formatted(name));
     }
     confirm("Cluster " + name + " is attached and may be in production. Disturb it on purpose?");
+  }
+
+  /** Like {@link #confirmFaults}, but leaves it to a host without processes to say so. */
+  protected void confirmSignals(Cluster cluster) {
+    if (cluster.host().can(Ability.PROCESSES)) {
+      confirmFaults(cluster);
+    }
   }
 
   /** Prints a message on stderr, unless {@code --quiet} is given. */

@@ -32,6 +32,7 @@ final class ClusterDownCommand extends BaseCommand {
               .formatted(name, name));
     }
     if (purge) {
+      cluster.host().require(Ability.DELETE_DATA, "purge the cluster");
       List<String> elsewhere =
           cluster.folder().dataElsewhere(cluster.state()).stream().map(Path::toString).toList();
       confirm(
@@ -43,6 +44,7 @@ final class ClusterDownCommand extends BaseCommand {
                   : ", including its files in " + String.join(", ", elsewhere))
               + "?");
     }
+    confirmSignals(cluster);
     List<NodeId> stopped = cluster.down(purge, STOP_MILLIS, progress());
     note(
         (stopped.isEmpty() ? "No node of " + name + " was running" : "Stopped " + names(stopped))

@@ -36,7 +36,7 @@ final class ClusterRemoveCommand extends NodesCommand {
   static String describe(Cluster cluster, List<NodeId> removed) {
     return "Removed "
         + names(removed)
-        + (cluster.host().can(Ability.DELETE_DATA)
+        + (cluster.host().can(Ability.PROCESSES)
             ? "."
             : " from the members; no process was stopped, and no data was deleted.");
   }

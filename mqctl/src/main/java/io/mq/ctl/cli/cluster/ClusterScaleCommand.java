@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Add or remove nodes until the cluster has N voters",
       "",
-      "Removes nodes that are down first, then those with the highest numbers."
+      "Removes nodes that are down first, then those with the highest numbers. On",
+      "Kubernetes, it removes those of the last pods."
     },
     footer = "  mqctl cluster scale 7")
 final class ClusterScaleCommand extends BaseCommand {

@@ -13,7 +13,10 @@ import io.mq.ctl.cluster.UpPlan;
 import io.mq.ctl.cluster.admin.AccessFindings;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.backup.Backup;
+import io.mq.ctl.cluster.change.HelmInstall;
+import io.mq.ctl.cluster.kube.Pods;
 import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.HelmRelease;
 import io.mq.ctl.config.ClientSetup;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.ClusterFileReader;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code mqctl cluster up}. */
@@ -41,7 +45,8 @@ import picocli.CommandLine.Option;
       "  mqctl cluster up -n 5",
       "  mqctl cluster up -f examples/clusters/five.yaml --name demo",
       "  mqctl cluster up -f examples/clusters/figure7.yaml --dry-run",
-      "  mqctl cluster up --from orders.backup --name restored"
+      "  mqctl cluster up --from orders.backup --name restored",
+      "  mqctl cluster up -n 5 --kube kind-test/shop --name orders"
     })
 final class ClusterUpCommand extends BaseCommand {
 
@@ -77,8 +82,11 @@ final class ClusterUpCommand extends BaseCommand {
       description = "Serve only users: those in FILE, or those that mqctl user adds")
   String users;
 
-  @Option(names = "--timeout", paramLabel = "TIME", description = "Timeout (default: 60s)")
-  TimeSpan timeout = TimeSpan.parse("60s");
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      description = "Timeout (default: 60s; on Kubernetes 5m)")
+  TimeSpan timeout;
 
   @Option(
       names = "--temporary",
@@ -90,10 +98,16 @@ final class ClusterUpCommand extends BaseCommand {
       description = "Show what would be started, with which settings, and change nothing")
   boolean dryRun;
 
+  @Mixin KubeOptions kube = new KubeOptions();
+
   @Override
   protected ExitCode run() throws ConfigException {
     Optional<ClusterFile> settings = settings().map(read -> temporary ? read.temporary() : read);
     String cluster = chooseName(settings);
+    Optional<HelmRelease> release = kube.release(context().clusters().home().folder(cluster));
+    if (release.isPresent()) {
+      return upOnKubernetes(release.get());
+    }
     if (tls) {
       settings = Optional.of(settings.orElseGet(() -> ClusterFile.ofSize(size(cluster))).withTls());
     }
@@ -115,7 +129,7 @@ final class ClusterUpCommand extends BaseCommand {
           .use(cluster);
     }
     Cluster started =
-        context().clusters().up(cluster, settings, from, timeout.millis(), progress());
+        context().clusters().up(cluster, settings, from, timeoutMillis("60s"), progress());
     ClusterHealth health = started.health();
     printer().rows(StatusCommand.table(health));
     AccessFindings.of(started.state(), health).forEach(finding -> warn(finding.sentence()));
@@ -130,6 +144,31 @@ final class ClusterUpCommand extends BaseCommand {
             note(
                 "Restored %s, saved at %s."
                     .formatted(ClusterBackupCommand.describe(data), data.createdAt())));
+    return ExitCode.OK;
+  }
+
+  private long timeoutMillis(String byDefault) {
+    return (timeout == null ? TimeSpan.parse(byDefault) : timeout).millis();
+  }
+
+  private ExitCode upOnKubernetes(HelmRelease release) {
+    if (file != null || backup != null || temporary || dryRun) {
+      throw ClusterException.usage(
+          "-f, --from, --temporary and --dry-run are for clusters on this machine, not in %s."
+              .formatted(release.place()));
+    }
+    if (users != null && !users.equals(ClientSetup.OWN_USERS)) {
+      throw ClusterException.usage(
+          "on Kubernetes, the users are in a Secret, not in %s; name it with --set existingSecrets.users=NAME."
+              .formatted(users));
+    }
+    HelmInstall.Settings settings = kube.settings(Optional.ofNullable(nodes));
+    Cluster started =
+        HelmInstall.up(context().clusters(), release, settings, timeoutMillis("5m"), progress());
+    printer().rows(StatusCommand.table(started.health()));
+    note(
+        "Clients in Kubernetes reach it at https://%s.%s.svc:%d."
+            .formatted(release.objectName(), release.namespace(), Pods.CLIENT_PORT));
     return ExitCode.OK;
   }
 

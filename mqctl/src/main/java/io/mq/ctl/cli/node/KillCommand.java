@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
 public final class KillCommand extends NodesCommand {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
+    confirmSignals(cluster);
     return report("Killed", selected, cluster.kill(selected));
   }
 }

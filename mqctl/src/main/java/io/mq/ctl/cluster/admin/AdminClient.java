@@ -10,6 +10,7 @@ import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
 import io.mq.shared.client.HttpResponse;
 import io.mq.shared.client.NoResponseException;
+import io.mq.shared.client.PodClient;
 import io.mq.shared.fault.FaultJson;
 import io.mq.shared.fault.FaultJson.Renewal;
 import io.mq.shared.fault.FaultSpec;
@@ -227,6 +228,11 @@ public final class AdminClient implements AutoCloseable {
     }
   }
 
+  /** Returns a client for pods that run no node, with this client's connections. */
+  public PodClient pods(int internalPort) {
+    return new PodClient(http, internalPort, token);
+  }
+
   /** Asks the leader to add nodes as learners. */
   public void addLearners(NodeRecord leader, List<NodeRecord> nodes) throws IOException {
     List<Map<String, Object>> list = new ArrayList<>();
@@ -303,6 +309,7 @@ public final class AdminClient implements AutoCloseable {
 
   private JsonObject exchange(NodeRecord node, HttpRequest call, int timeoutMillis)
       throws IOException {
+    host.connect(node);
     int extraMillis =
         host.extraMillis() + (node.secure() && !hasHadAnswer ? FIRST_HANDSHAKE_MILLIS : 0);
     HttpResponse answer =

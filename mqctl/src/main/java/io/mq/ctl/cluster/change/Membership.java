@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.NodeProcesses;
 import io.mq.ctl.cluster.change.NodeFinder.Found;
 import io.mq.ctl.cluster.host.Host.Ability;
+import io.mq.ctl.cluster.host.PodHost;
 import io.mq.ctl.cluster.state.AddressMapping.Address;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -37,6 +38,10 @@ public final class Membership {
   public List<NodeId> add(int count, long timeoutMillis, Progress progress) {
     var _ = cluster.currentState();
     try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
+      if (cluster.host() instanceof PodHost host) {
+        PodMembership pods = new PodMembership(cluster, host, timeoutMillis, progress);
+        return pods.resize(pods.size() + count, List.of()).added();
+      }
       MembershipChange change = change(timeoutMillis, progress);
       cluster.leader();
       change.plan(count);
@@ -134,17 +139,27 @@ public final class Membership {
    */
   public void remove(List<NodeId> nodes, long graceMillis, long timeoutMillis, Progress progress) {
     try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
-      change(timeoutMillis, progress).remove(nodes, graceMillis);
+      if (cluster.host() instanceof PodHost host) {
+        new PodMembership(cluster, host, timeoutMillis, progress).remove(nodes);
+      } else {
+        change(timeoutMillis, progress).remove(nodes, graceMillis);
+      }
     }
   }
 
   /** The result of {@link #scale}. */
   public record Scaled(List<NodeId> added, List<NodeId> removed) {}
 
-  /** Adds or removes nodes. Removes nodes that are down first, then those with high numbers. */
+  /**
+   * Adds or removes nodes. Removes nodes that are down first, then those with high numbers; on
+   * Kubernetes, those of the last pods.
+   */
   public Scaled scale(int size, long graceMillis, long timeoutMillis, Progress progress) {
     var _ = cluster.currentState();
     try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
+      if (cluster.host() instanceof PodHost host) {
+        return new PodMembership(cluster, host, timeoutMillis, progress).resize(size, List.of());
+      }
       cluster.leader();
       int missing = size - cluster.state().nodes().size();
       List<NodeId> removed = List.of();
@@ -173,6 +188,9 @@ public final class Membership {
         throw ClusterException.usage(
             node + " is the only node, so no other node could restore its data.");
       }
+      if (cluster.host() instanceof PodHost host) {
+        return new PodMembership(cluster, host, timeoutMillis, progress).rejoin(node);
+      }
       if (!cluster.host().can(Ability.PROCESSES)) {
         return replace(record, timeoutMillis, progress);
       }
@@ -198,6 +216,10 @@ public final class Membership {
       return Optional.empty();
     }
     try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
+      if (cluster.host() instanceof PodHost host) {
+        PodMembership pods = new PodMembership(cluster, host, timeoutMillis, progress);
+        return pods.resize(pods.size(), List.of()).added().stream().findFirst();
+      }
       return change(timeoutMillis, progress).complete().stream().findFirst();
     }
   }

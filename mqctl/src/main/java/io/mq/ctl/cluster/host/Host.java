@@ -2,6 +2,7 @@ package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.HelmRelease;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
@@ -11,6 +12,7 @@ import io.mq.ctl.support.Progress;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.Dialer;
 import io.mq.shared.id.NodeId;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +66,11 @@ public interface Host {
 
   /** Returns where the nodes of a cluster run. */
   static Host of(ClusterState cluster) {
-    return cluster.attachment().isPresent() ? new AttachedHost(cluster) : local();
+    if (cluster.attachment().isEmpty()) {
+      return local();
+    }
+    Optional<HelmRelease> release = cluster.attachment().get().release();
+    return release.isPresent() ? new PodHost(cluster, release.get()) : new AttachedHost(cluster);
   }
 
   /**
@@ -125,6 +131,13 @@ public interface Host {
     return 0;
   }
 
+  /**
+   * Opens what a connection to a node's internal port needs, which may take longer than a request.
+   *
+   * @throws IOException with the reason why the node cannot be reached
+   */
+  default void connect(NodeRecord node) throws IOException {}
+
   /** Returns true if others change the members, so that the saved ones must follow the leader's. */
   default boolean followsMembers() {
     return false;
@@ -175,6 +188,14 @@ public interface Host {
   /** Deletes the data of stopped nodes, and nothing else. */
   void deleteData(
       ClusterFolder folder, ClusterState state, Collection<NodeId> nodes, Progress progress);
+
+  /** Frees what a cluster holds although all its nodes are stopped, except for its data. */
+  default void shutDown() {}
+
+  /** Deletes the data of a cluster that is shut down, and what else the host has of it. */
+  default void purge(ClusterFolder folder, ClusterState state, Progress progress) {
+    deleteData(folder, state, state.nodeIds(), progress);
+  }
 
   /**
    * Returns the records of nodes that are about to join a running cluster.

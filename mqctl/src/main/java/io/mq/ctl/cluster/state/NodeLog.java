@@ -21,14 +21,22 @@ public final class NodeLog {
   private static final long POLL_MILLIS = 100;
 
   private final Path file;
+  private final Runnable update;
 
   /** Uses a file that need not exist. */
   public NodeLog(Path file) {
+    this(file, () -> {});
+  }
+
+  /** Uses a copy of output that is elsewhere; {@code update} appends to it before it is read. */
+  public NodeLog(Path file, Runnable update) {
     this.file = file;
+    this.update = update;
   }
 
   /** Returns the size in bytes. */
   public long size() {
+    update.run();
     try {
       return Files.exists(file) ? Files.size(file) : 0;
     } catch (IOException e) {
@@ -38,6 +46,7 @@ public final class NodeLog {
 
   /** Returns up to {@code count} last lines behind {@code offset}. */
   public List<String> tail(long offset, int count) {
+    update.run();
     if (!Files.exists(file)) {
       return List.of();
     }
@@ -57,6 +66,7 @@ public final class NodeLog {
    * Copies the output behind {@code offset}; of a long one only the last {@value #MAX_COPY} bytes.
    */
   public void copy(long offset, Path target) throws IOException {
+    update.run();
     if (Files.exists(file)) {
       try (FileChannel in = FileChannel.open(file);
           FileChannel out =

@@ -154,8 +154,9 @@ public abstract class ClusterSystem implements SystemUnderTest {
   public final void keepLogs(Path folder) throws IOException {
     Files.createDirectories(folder);
     for (NodeId node : everNodes()) {
-      new NodeLog(cluster.folder().logFile(node))
-          .copy(logSizes.getOrDefault(node, 0L), folder.resolve(node + ".log"));
+      NodeLog log =
+          nodes().contains(node) ? cluster.log(node) : new NodeLog(cluster.folder().logFile(node));
+      log.copy(logSizes.getOrDefault(node, 0L), folder.resolve(node + ".log"));
     }
     clientLogs.save(folder);
     if (Files.exists(cluster.folder().proxyLogFile())) {

@@ -118,9 +118,9 @@ final class Members {
       } finally {
         if (find(node).isEmpty()) {
           wiped.remove(node);
-          int port = before.get().port();
+          String url = before.get().clientUrl();
           cluster.state().nodes().stream()
-              .filter(each -> each.port() == port)
+              .filter(each -> each.clientUrl().equals(url))
               .forEach(each -> replacements.put(node, each.id()));
         }
       }

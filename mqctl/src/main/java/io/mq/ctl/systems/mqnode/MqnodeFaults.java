@@ -12,6 +12,7 @@ import io.mq.ctl.chaos.schedule.PlannedFault;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
+import io.mq.ctl.cluster.host.PodHost;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.Direction;
@@ -120,6 +121,9 @@ final class MqnodeFaults {
           && kinds.removeIf(kind -> NEED.getOrDefault(ability, List.of()).contains(kind.name()))) {
         reason = "mqctl cannot do that to the processes of this cluster";
       }
+    }
+    if (host instanceof PodHost && kinds.removeIf(kind -> kind.name().equals("membership"))) {
+      reason = "a StatefulSet can only lose its last pods";
     }
     if (!allowsFaults) {
       List<String> plain =

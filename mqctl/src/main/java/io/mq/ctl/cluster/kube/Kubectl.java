@@ -1,0 +1,133 @@
+package io.mq.ctl.cluster.kube;
+
+import io.mq.ctl.cluster.state.HelmRelease;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonException;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Runs {@code kubectl} and {@code helm}, always with the context and namespace of one release. All
+ * methods throw a {@link ClusterException} with the program's own error message. Thread-safe.
+ */
+public final class Kubectl {
+
+  private static final long KUBECTL_SECONDS = 60;
+  private static final long HELM_SECONDS = 300;
+  private static final int MAX_OUTPUT_BYTES = 32 << 20;
+  private static final int MAX_ERROR_LINES = 8;
+
+  private final HelmRelease release;
+
+  /** Creates a runner for a release, which need not exist. */
+  public Kubectl(HelmRelease release) {
+    this.release = release;
+  }
+
+  List<String> command(String... arguments) {
+    return line("kubectl", "--context=", List.of(arguments));
+  }
+
+  private List<String> line(String program, String contextOption, List<String> arguments) {
+    return Stream.concat(
+            Stream.of(
+                program, contextOption + release.context(), "--namespace=" + release.namespace()),
+            arguments.stream())
+        .toList();
+  }
+
+  /** Runs kubectl and returns its output. */
+  public String run(String... arguments) {
+    return execute(command(arguments), "kubectl " + arguments[0], KUBECTL_SECONDS);
+  }
+
+  /** Runs {@code kubectl get} and returns the object or list. */
+  public JsonObject get(String... what) {
+    String[] arguments =
+        Stream.concat(Stream.of("get", "--output=json", "--request-timeout=15s"), Stream.of(what))
+            .toArray(String[]::new);
+    try {
+      return Json.parse(run(arguments));
+    } catch (JsonException e) {
+      throw ClusterException.failed("kubectl get printed no JSON: " + e.getMessage() + ".");
+    }
+  }
+
+  /** Runs helm. */
+  public void helm(List<String> arguments) {
+    var _ =
+        execute(
+            line("helm", "--kube-context=", arguments),
+            "helm " + arguments.getFirst(),
+            HELM_SECONDS);
+  }
+
+  private String execute(List<String> command, String action, long seconds) {
+    Process process;
+    try {
+      process = new ProcessBuilder(command).start();
+    } catch (IOException e) {
+      throw ClusterException.failed(
+          "cannot run " + command.getFirst() + "; install it, and put it on the PATH.");
+    }
+    String what = action + " in " + release.place();
+    try {
+      process.getOutputStream().close();
+      Future<String> output = collect(process.getInputStream());
+      Future<String> errors = collect(process.getErrorStream());
+      if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
+        throw new TimeoutException();
+      }
+      if (process.exitValue() != 0) {
+        throw ClusterException.failed(
+            what + " failed: " + lastLines(errors.get(seconds, TimeUnit.SECONDS)));
+      }
+      return output.get(seconds, TimeUnit.SECONDS);
+    } catch (TimeoutException e) {
+      throw ClusterException.unknown(what + " did not end within " + seconds + " s.");
+    } catch (IOException | ExecutionException e) {
+      throw ClusterException.failed("cannot read the output of " + what + ".");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ClusterException.failed("interrupted");
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  private static Future<String> collect(InputStream stream) {
+    FutureTask<String> task =
+        new FutureTask<>(
+            () -> {
+              try (stream) {
+                return new String(stream.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8);
+              }
+            });
+    Thread.ofPlatform().daemon().name("kubectl-output").start(task);
+    return task;
+  }
+
+  /** Leaves out the lines of klog, which repeat the error with a time and a source file. */
+  private static String lastLines(String errors) {
+    List<String> lines =
+        errors
+            .lines()
+            .filter(line -> !line.isBlank() && !line.matches("[EWI]\\d{4} .*"))
+            .distinct()
+            .toList();
+    return lines.stream()
+        .skip(Math.max(0, lines.size() - MAX_ERROR_LINES))
+        .collect(Collectors.joining("\n  "));
+  }
+}

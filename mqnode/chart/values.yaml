@@ -1,0 +1,63 @@
+# The number of nodes of a new cluster. Upgrades keep the current size; mqctl cluster scale changes it.
+initialNodes: 3
+
+# Default: localhost/mqnode:VERSION, the name in the tar file that mvn -Pimage package writes.
+image: ""
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# The volume of each node. Kubernetes does not let an upgrade change these.
+storage:
+  size: 10Gi
+  # Default: the cluster's default class.
+  className: null
+
+# The heap is 70% of the memory limit, which should be at least 512Mi.
+resources:
+  requests:
+    cpu: 250m
+    memory: 1Gi
+  limits:
+    memory: 1Gi
+
+# Names of your own Secrets. The chart generates those that are not named, once.
+existingSecrets:
+  # Keys: cluster-secret, admin-token.
+  cluster: ""
+  # Keys: tls.crt, tls.key, ca.crt, as cert-manager writes them.
+  tls: ""
+  # Key: users.yaml.
+  users: ""
+
+# Further names by which clients call the cluster. A generated certificate includes those given at the installation.
+hostNames: []
+
+# Fields of each node's CONFIG.json: timing, limits, snapshots.
+config: {}
+# Further options of mqnode, and further environment variables such as MQ_JAVA_OPTS.
+extraArgs: []
+extraEnv: []
+
+# Lets holders of the admin token inject faults. mqctl cluster up sets it.
+allowFaults: false
+
+# required: never two nodes on one host. preferred: only if there are too few hosts.
+spread: preferred
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podAnnotations: {}
+
+# How long a pod that is deleted waits until the others have a quorum without it.
+terminationGracePeriodSeconds: 600
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+# Needs the Prometheus Operator.
+podMonitor:
+  enabled: false
+  labels: {}
+
+clusterDomain: cluster.local

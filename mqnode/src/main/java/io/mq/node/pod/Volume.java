@@ -1,0 +1,137 @@
+package io.mq.node.pod;
+
+import io.mq.shared.json.Json;
+import io.mq.shared.wire.PodName;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The volume of a pod. Thread-safe.
+ *
+ * <pre>
+ * volume-id     random; written when the volume is first used
+ * pending.json  the {@link PodName} of a node that has not run yet
+ * name.json     the same, renamed when the data directory is complete
+ * node/         the data directory
+ * </pre>
+ */
+public final class Volume {
+
+  private static final String ID = "volume-id";
+  private static final String PENDING = "pending.json";
+  private static final String NAME = "name.json";
+
+  private final Path root;
+  private final String id;
+  private Optional<PodName> name;
+
+  private Volume(Path root, String id, Optional<PodName> name) {
+    this.root = root;
+    this.id = id;
+    this.name = name;
+  }
+
+  /**
+   * Opens a volume, which may be empty.
+   *
+   * @throws IOException if it is unusable, or has data but no name
+   */
+  public static Volume open(Path root) throws IOException {
+    if (!Files.isDirectory(root)) {
+      throw new IOException("volume " + root + " is not a directory");
+    }
+    for (String file : new String[] {NAME, PENDING}) {
+      if (Files.exists(root.resolve(file))) {
+        PodName name = read(root.resolve(file));
+        return new Volume(root, name.volume(), Optional.of(name));
+      }
+    }
+    if (Files.exists(root.resolve("node"))) {
+      throw unreadable(root.resolve(NAME), "it does not exist");
+    }
+    if (!Files.exists(root.resolve(ID))) {
+      write(root.resolve(ID), UUID.randomUUID().toString());
+    }
+    return new Volume(root, Files.readString(root.resolve(ID)), Optional.empty());
+  }
+
+  private static PodName read(Path file) throws IOException {
+    try {
+      return WaitingPod.parseName(Json.parse(Files.readString(file)));
+    } catch (IOException e) {
+      throw unreadable(file, e.getMessage());
+    }
+  }
+
+  private static IOException unreadable(Path file, String reason) {
+    return new IOException(
+        "cannot read the name of this pod's node from %s: %s; replace the node with mqctl node rejoin"
+            .formatted(file, reason));
+  }
+
+  /** Returns the random id of the volume. */
+  public String id() {
+    return id;
+  }
+
+  /** Returns the data directory. */
+  public Path data() {
+    return root.resolve("node");
+  }
+
+  /** Returns the name of the node; empty if the volume is empty. */
+  public synchronized Optional<PodName> name() {
+    return name;
+  }
+
+  /** Durably takes a name. Returns false if it is for another volume, or this one has another. */
+  synchronized boolean take(PodName given) throws IOException {
+    if (name.isEmpty() && given.volume().equals(id)) {
+      write(root.resolve(PENDING), Json.write(Json.fields(given)));
+      name = Optional.of(given);
+    }
+    return name.equals(Optional.of(given));
+  }
+
+  /** Returns true if the node may have run, so that it must not start without its data. */
+  public boolean isComplete() {
+    return Files.exists(root.resolve(NAME));
+  }
+
+  /** Durably records that the data directory exists. The node may run from now on. */
+  public void complete() throws IOException {
+    rename(root.resolve(PENDING), root.resolve(NAME));
+  }
+
+  private static void write(Path file, String text) throws IOException {
+    Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+    try {
+      Files.writeString(temporary, text);
+    } catch (AccessDeniedException e) {
+      throw new IOException(
+          "cannot write to volume %s: permission denied; it must be writable for the pod's group"
+              .formatted(file.getParent()),
+          e);
+    }
+    force(temporary);
+    rename(temporary, file);
+  }
+
+  private static void rename(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    force(to.toAbsolutePath().getParent());
+  }
+
+  private static void force(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+}
