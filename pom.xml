@@ -30,6 +30,7 @@
     <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.0</awaitility.version>
     <awssdk.version>2.59.7</awssdk.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <edn.version>0.7.1</edn.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
@@ -111,6 +112,13 @@
         <groupId>com.squareup.okhttp3</groupId>
         <artifactId>okhttp-tls</artifactId>
         <version>${okhttp.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bc-jdk18on-bom</artifactId>
+        <version>${bouncycastle.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -25,8 +25,8 @@
     </dependency>
     <dependency>
       <!-- Makes the certificates of clusters. -->
-      <groupId>com.squareup.okhttp3</groupId>
-      <artifactId>okhttp-tls</artifactId>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -97,6 +97,8 @@ class TlsIT {
             """);
     mqctl.run("cluster up -f " + file).done();
     mqctl.run("tls issue shop").done();
+    // Python verifies like this from 3.13 on.
+    shell("openssl verify -x509_strict -CAfile ca.pem n1.pem clients/shop.pem").done();
     assertTrue(mqctl.run("cluster export").done().contains("tls: mutual"));
     useAFollower();
     List<Long> pids = mqctl.pids("default");
