@@ -44,7 +44,10 @@ class OutputFormatsIT {
           "maelstrom",
           "cluster add",
           "cluster adopt",
+          "cluster attach",
           "cluster backup",
+          "cluster configure",
+          "cluster detach",
           "cluster down",
           "cluster export",
           "cluster remove",
@@ -78,6 +81,7 @@ class OutputFormatsIT {
           "run",
           "start",
           "stop",
+          "tls",
           "topic create",
           "topic delete",
           "topic purge",
@@ -85,6 +89,7 @@ class OutputFormatsIT {
           "topic set",
           "transfer-leader",
           "ui",
+          "user",
           "wait",
           "when",
           "wipe");
@@ -96,7 +101,7 @@ class OutputFormatsIT {
     DATA.put("cluster up", nodes);
     DATA.put("cluster status", nodes);
     DATA.put("status", nodes);
-    DATA.put("cluster list", List.of("cluster", "in_use", "nodes", "running", "folder"));
+    DATA.put("cluster list", List.of("cluster", "in_use", "nodes", "running", "folder", "host"));
     DATA.put("cluster use", List.of("cluster", "previous"));
     DATA.put(
         "cluster up --dry-run",

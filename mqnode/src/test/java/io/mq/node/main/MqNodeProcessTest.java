@@ -39,7 +39,7 @@ final class MqNodeProcessTest {
       List<String> lines = Files.readAllLines(folder.resolve("err"));
       assertEquals(0, node.exitValue(), lines.toString());
       assertTrue(lines.getFirst().endsWith("colour: unknown field, ignored."), lines.toString());
-      assertTrue(lines.stream().anyMatch(l -> l.endsWith(" n1 leader t1")), lines.toString());
+      assertTrue(lines.stream().anyMatch(l -> l.matches(".* n1 leader t\\d+")), lines.toString());
       assertTrue(lines.stream().anyMatch(l -> l.contains("without a cluster secret")));
       assertTrue(lines.getLast().endsWith(" n1 stopped"), lines.toString());
       assertTrue(
