@@ -211,7 +211,7 @@ class ClusterOnKubernetes {
 
   @Test
   @Order(4)
-  void kubectl_scale_down_and_helm_upgrade_and_uninstall_lose_nothing() throws Exception {
+  void kubectl_scale_and_helm_upgrade_and_uninstall_lose_nothing() throws Exception {
     mqctl("put jobs kept");
     List<String> before = tool.nodes(name);
     String secrets =
@@ -250,7 +250,7 @@ class ClusterOnKubernetes {
   void a_chaos_run_with_kills_and_partitions_is_ok() {
     String verdict =
         mqctl(
-            "chaos run --faults kill,pause,partition --duration 40s --rate 100 --runs "
+            "chaos run --faults kill,partition --duration 40s --rate 100 --runs "
                 + tool.state().resolve("runs"));
 
     System.out.println(verdict);

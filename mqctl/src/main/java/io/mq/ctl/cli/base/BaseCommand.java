@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.host.Host.Ability;
+import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.script.Interpreter.CapturedOutput;
 import io.mq.ctl.support.ClusterException;
@@ -144,10 +145,10 @@ public abstract class BaseCommand implements Callable<Integer> {
     }
     String name = cluster.folder().name();
     if (root().noInput || !context().canAsk()) {
+      boolean isRelease = cluster.state().attachment().flatMap(Attachment::release).isPresent();
       throw ClusterException.usage(
-          ("cluster %s is attached and may be in production, so nothing was done; confirm with"
-                  + " --yes, or attach it with --testing.")
-              .formatted(name));
+          "cluster %s is attached and may be in production, so nothing was done; confirm with --yes%s."
+              .formatted(name, isRelease ? "" : ", or attach it with --testing"));
     }
     confirm("Cluster " + name + " is attached and may be in production. Disturb it on purpose?");
   }
