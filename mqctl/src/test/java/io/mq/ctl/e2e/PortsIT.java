@@ -38,8 +38,9 @@ class PortsIT {
     String port = cluster.nodes().getFirst().clientUrl();
     String right = "Bearer " + RealCluster.TOKEN;
     assertEquals(404, status(port + "/raft"));
-    assertEquals(404, status(port + "/admin/state"));
-    assertEquals(404, status(port + "/admin/state", "Authorization", right));
+    assertEquals(404, status(port + "/admin/faults"));
+    assertEquals(404, status(port + "/admin/faults", "Authorization", right));
+    assertEquals(307, status(port + "/admin/state", "Authorization", right), "to the peer port");
     assertEquals(200, status(port + "/status"));
   }
 
