@@ -108,6 +108,31 @@ class ChaosIT {
   }
 
   @Test
+  void a_majority_keeps_intact_disks_also_after_a_node_was_replaced() throws Exception {
+    Path schedule =
+        schedule(
+            """
+            duration: 6s
+            faults:
+              - {at: 1s, kind: bit-flip, nodes: n2, rate: 0.05, for: 500ms}
+              - {at: 2s, kind: bit-flip, nodes: n1, rate: 0.05, for: 500ms}
+              - {at: 3s, kind: wipe, nodes: n3, for: 500ms}
+            """);
+    try (Tool mqctl = new Tool()) {
+      mqctl.run("cluster up -n 3").done();
+      mqctl.run("wipe n2").done();
+      mqctl.run("node rejoin n2 --timeout 120s").done();
+
+      Ended run = mqctl.run("chaos run --rate 100 --schedule " + schedule + " --runs " + folder);
+
+      assertEquals(0, run.status(), run.toString());
+      assertEquals(2, verdict().object("faults").number("bit-flip"), run.toString());
+      assertTrue(faults().stream().allMatch(f -> said(f, "node", "n4")), faults().toString());
+      assertTrue(run.toString().contains("not wiped: a majority must keep"), run.toString());
+    }
+  }
+
+  @Test
   void clients_of_any_program_can_be_many_and_can_be_impatient() throws Exception {
     Path schedule =
         schedule(

@@ -56,6 +56,11 @@ public record PlannedFault(
     return new PlannedFault(atMillis, Optional.empty(), kind, nodes, Map.of(), forMillis);
   }
 
+  /** Returns the same fault for other nodes. */
+  public PlannedFault on(String selectors) {
+    return new PlannedFault(atMillis, trigger, kind, selectors, settings, forMillis);
+  }
+
   /** Returns the same fault with one more setting. */
   public PlannedFault with(String setting, String value) {
     Map<String, String> more = new LinkedHashMap<>(settings);

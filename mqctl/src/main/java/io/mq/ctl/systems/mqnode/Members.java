@@ -9,6 +9,7 @@ import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,7 @@ final class Members {
   private final Map<NodeId, NodeId> replacements = new TreeMap<>();
   private final Set<NodeId> everMembers = new TreeSet<>();
   private final Set<NodeId> wiped = new TreeSet<>();
+  private final Set<NodeId> flipped = new TreeSet<>();
   private final Set<NodeId> leaving = new TreeSet<>();
   private Optional<NodeId> joining = Optional.empty();
   private final Consumer<List<NodeRecord>> listener;
@@ -45,7 +47,18 @@ final class Members {
     this.listener = listener;
     everMembers.addAll(all());
     initialSize = everMembers.size();
+    fillGaps();
     listener.accept(cluster.state().nodes());
+  }
+
+  /** Schedules name the nodes from n1 on, also in a cluster where some have been replaced. */
+  private void fillGaps() {
+    Iterator<NodeId> later = all().stream().filter(node -> node.number() > initialSize).iterator();
+    for (int number = 1; later.hasNext(); number++) {
+      if (!everMembers.contains(new NodeId(number))) {
+        replacements.put(new NodeId(number), later.next());
+      }
+    }
   }
 
   int initialSize() {
@@ -73,7 +86,9 @@ final class Members {
    */
   String current(String selector) {
     Optional<NodeId> named = NodeId.parse(selector);
-    if (named.isEmpty() || !everMembers.contains(named.get())) {
+    if (named
+        .filter(node -> everMembers.contains(node) || replacements.containsKey(node))
+        .isEmpty()) {
       return selector;
     }
     List<NodeId> members = all();
@@ -93,12 +108,8 @@ final class Members {
    * @throws ClusterException if no majority of intact disks would be left
    */
   void wipe(List<NodeId> nodes) {
-    Set<NodeId> lost = new TreeSet<>(wiped);
+    Set<NodeId> lost = notIntact();
     lost.addAll(nodes);
-    cluster.health().nodes().stream()
-        .filter(NodeHealth::isRepairing)
-        .map(NodeHealth::id)
-        .forEach(lost::add);
     int size = all().size();
     if (2 * lost.size() >= size) {
       throw ClusterException.failed(
@@ -107,6 +118,46 @@ final class Members {
     changed = true;
     cluster.wipe(nodes, Progress.NONE);
     wiped.addAll(nodes);
+  }
+
+  /**
+   * Returns the nodes whose disks may flip bits in place of those wanted. Once a minority has
+   * damage, these nodes stand in for any others.
+   *
+   * @throws ClusterException if no majority of intact disks would be left
+   */
+  List<NodeId> chooseForBitFlips(List<NodeId> wanted) {
+    Set<NodeId> lost = notIntact();
+    List<NodeId> chosen = new ArrayList<>();
+    for (NodeId node : wanted) {
+      if (lost.contains(node) || 2 * (lost.size() + 1) < all().size()) {
+        lost.add(node);
+        chosen.add(node);
+      }
+    }
+    if (chosen.isEmpty()) {
+      startable(List.copyOf(lost)).stream().limit(1).forEach(chosen::add);
+    }
+    if (chosen.isEmpty()) {
+      throw ClusterException.failed("no bits flipped: a majority must keep its data.");
+    }
+    flipped.addAll(chosen);
+    return chosen;
+  }
+
+  /**
+   * Returns the members that may lack data. No system survives that on a majority, so it would be
+   * no finding. A flipped bit counts until the node is replaced, because it may not be found yet.
+   */
+  private Set<NodeId> notIntact() {
+    Set<NodeId> lost = new TreeSet<>(flipped);
+    lost.retainAll(all());
+    lost.addAll(wiped);
+    cluster.health().nodes().stream()
+        .filter(NodeHealth::isRepairing)
+        .map(NodeHealth::id)
+        .forEach(lost::add);
+    return lost;
   }
 
   /** Lets a wiped node rejoin under a new name. Does nothing if it has. */

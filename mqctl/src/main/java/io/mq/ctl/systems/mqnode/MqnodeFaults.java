@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.nemesis.DiskFaults;
 import io.mq.ctl.chaos.nemesis.FaultKind;
 import io.mq.ctl.chaos.nemesis.FaultKind.Injected;
 import io.mq.ctl.chaos.nemesis.FaultKinds;
+import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.ctl.chaos.nemesis.RandomFault;
 import io.mq.ctl.chaos.nemesis.SystemUnderTest;
 import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
@@ -77,8 +78,10 @@ final class MqnodeFaults {
           FaultKind.ofEffect(Effect.Type.FULL_DISK, NODES, _ -> new FullDisk()),
           FaultKind.ofEffect(Effect.Type.FAIL_FORCE, NODE, _ -> new FailForce(1)).thenStart(),
           FaultKind.ofEffect(Effect.Type.TORN_TAIL, NODE, _ -> new TornTail()).thenStart(),
-          FaultKind.ofEffect(Effect.Type.BIT_FLIP, NODE, random -> new BitFlip(random.rate(1, 5)))
-              .thenStart(),
+          onAMinority(
+              FaultKind.ofEffect(
+                      Effect.Type.BIT_FLIP, NODE, random -> new BitFlip(random.rate(1, 5)))
+                  .thenStart()),
           FaultKind.ofEffect(
               Effect.Type.CLOCK_DRIFT,
               NODES,
@@ -155,6 +158,21 @@ final class MqnodeFaults {
       String name, Function<RandomFault, PlannedFault> planner, Injector injector) {
     return new FaultKind(
         name, planner, (plan, target) -> injector.inject(plan, target, (Mqnode) target.system()));
+  }
+
+  private static FaultKind onAMinority(FaultKind damage) {
+    return new FaultKind(
+        damage.name(),
+        damage.aliases(),
+        damage.planner(),
+        plan -> {
+          var _ = damage.reader().apply(plan); // Checks the settings before the run.
+          return target -> {
+            Members members = ((Mqnode) target.system()).members();
+            List<NodeId> nodes = members.chooseForBitFlips(target.select(plan.nodes()));
+            return damage.reader().apply(plan.on(Nemesis.names(nodes))).inject(target);
+          };
+        });
   }
 
   private static PlannedFault planWipe(RandomFault random) {
