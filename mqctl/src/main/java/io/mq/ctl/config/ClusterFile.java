@@ -162,8 +162,7 @@ public record ClusterFile(
 
   /** Returns a copy with TLS. */
   public ClusterFile withTls() {
-    return new ClusterFile(
-        name, nodes, timing, snapshots, heap, jvmOptions, data, program, clients.withTls());
+    return with(clients.withTls());
   }
 
   /** Returns a copy with another program. */

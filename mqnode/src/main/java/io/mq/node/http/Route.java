@@ -32,28 +32,6 @@ public record Route(
   /** The path of a hot route that gets all requests outside the paths of other APIs. */
   public static final String OTHER_PATHS = "/*";
 
-  /** Creates a route that needs all rights. */
-  public Route(
-      Method method,
-      String path,
-      Api api,
-      int maxBodyBytes,
-      Admission admission,
-      Serving serving,
-      Handler handler,
-      Optional<Description> description) {
-    this(
-        method,
-        path,
-        api,
-        maxBodyBytes,
-        admission,
-        serving,
-        handler,
-        description,
-        Access.ALL_RIGHTS);
-  }
-
   /** Creates a route that needs all rights, and that OpenAPI does not describe. */
   public Route(
       Method method,
@@ -63,7 +41,16 @@ public record Route(
       Admission admission,
       Serving serving,
       Handler handler) {
-    this(method, path, api, maxBodyBytes, admission, serving, handler, Optional.empty());
+    this(
+        method,
+        path,
+        api,
+        maxBodyBytes,
+        admission,
+        serving,
+        handler,
+        Optional.empty(),
+        Access.ALL_RIGHTS);
   }
 
   /** Returns a copy that other users may call. */

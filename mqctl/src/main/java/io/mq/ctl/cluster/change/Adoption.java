@@ -170,7 +170,7 @@ public final class Adoption {
     return new NodeSetup(
         false,
         node.config().hostNames().stream().sorted().toList(),
-        node.variable(NodeSetup.SQS_VARIABLE).filter(pair -> !pair.isEmpty()),
+        node.variable(NodeSetup.SQS_VARIABLE),
         Map.of(),
         users.map(Path::toString));
   }
