@@ -23,7 +23,7 @@ public final class IndirectRights {
 
   private IndirectRights() {}
 
-  /** Checks what new settings add. Those that stay need no right, whoever has made them. */
+  /** Checks the rights needed for changed settings. Unchanged settings are not checked. */
   public static void checkSettings(
       Caller caller, String topic, TopicSettings before, TopicSettings after)
       throws DeniedException {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /**
  * What Kubernetes has of a release.
  *
- * @param uid of the ConfigMap; empty if there is none
+ * @param uid the ConfigMap's UID, or an empty string if the ConfigMap is missing
  * @param size the number of nodes that the ConfigMap records
  * @param pods by ordinal
  * @param claims the uids of the volume claims, by ordinal
