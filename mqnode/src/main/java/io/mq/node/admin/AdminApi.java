@@ -111,7 +111,7 @@ public final class AdminApi {
    *
    * @param powerOff ends the process as a power failure would
    * @param leaveSharedPort lets other nodes accept the connections of the next moment
-   * @param token without one, all requests are rejected
+   * @param tokens without one, all requests are rejected
    */
   public AdminApi(
       NodeInfo info,
@@ -122,7 +122,7 @@ public final class AdminApi {
       Runnable powerOff,
       Runnable leaveSharedPort,
       EventLog events,
-      Optional<String> token) {
+      List<String> tokens) {
     this.allowsFaults = info.allowsFaults();
     this.users = info.users();
     this.addresses = addresses;
@@ -132,7 +132,7 @@ public final class AdminApi {
     this.leaveSharedPort = leaveSharedPort;
     this.state = new StateView(info, addresses, replica, links, faults);
     this.events = new EventStream(events, replica);
-    this.token = new AdminToken(token);
+    this.token = new AdminToken(tokens);
   }
 
   /** Returns the routes. */

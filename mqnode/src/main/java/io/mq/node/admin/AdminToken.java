@@ -8,16 +8,22 @@ import io.mq.node.http.Route;
 import io.mq.shared.wire.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.List;
 import java.util.Optional;
 
 /** The API of routes that need the admin token. */
 public final class AdminToken implements Route.Api {
 
-  private final Optional<byte[]> token;
+  private final List<byte[]> tokens;
 
-  /** Creates the API. Without a token, it rejects all requests. */
+  /** Creates the API, which accepts each of the tokens. Without one, it rejects all requests. */
+  public AdminToken(List<String> tokens) {
+    this.tokens = tokens.stream().map(text -> text.getBytes(StandardCharsets.UTF_8)).toList();
+  }
+
+  /** Creates the API with at most one token. */
   public AdminToken(Optional<String> token) {
-    this.token = token.map(text -> text.getBytes(StandardCharsets.UTF_8));
+    this(token.stream().toList());
   }
 
   @Override
@@ -33,19 +39,19 @@ public final class AdminToken implements Route.Api {
   @Override
   public void authenticate(HttpRequest request) throws ApiException {
     String authorization = request.header("Authorization");
-    boolean valid =
-        token.isPresent()
-            && authorization != null
-            && authorization.startsWith("Bearer ")
-            && MessageDigest.isEqual(
-                token.get(),
-                authorization.substring("Bearer ".length()).getBytes(StandardCharsets.UTF_8));
-    if (!valid) {
+    if (authorization == null
+        || !authorization.startsWith("Bearer ")
+        || !isToken(authorization.substring("Bearer ".length()).strip())) {
       throw new ApiException(
           ErrorCode.UNAUTHORIZED,
-          token.isPresent()
-              ? "the admin token is missing or wrong"
-              : "this node was started without an admin token and rejects admin requests");
+          tokens.isEmpty()
+              ? "this node was started without an admin token and rejects admin requests"
+              : "the admin token is missing or wrong");
     }
+  }
+
+  private boolean isToken(String text) {
+    byte[] given = text.getBytes(StandardCharsets.UTF_8);
+    return tokens.stream().anyMatch(token -> MessageDigest.isEqual(token, given));
   }
 }

@@ -47,13 +47,10 @@ final class Accounts {
    *
    * @param sqsKey has all rights, unless a listed user has its name
    */
-  Accounts(
-      List<User> listed,
-      Optional<String> adminToken,
-      Optional<Signature> sqsKey,
-      byte[] clusterSecret) {
+  Accounts(List<User> listed, NodeSecrets secrets, Optional<Signature> sqsKey) {
+    byte[] sessionKey = secrets.sessionKey().orElse("").getBytes(StandardCharsets.UTF_8);
     for (User user : listed) {
-      Account account = add(user, clusterSecret);
+      Account account = add(user, sessionKey);
       byProof.put(new Certificate(user.name()), account);
       user.secrets().forEach(secret -> byProof.put(Token.of(secret), account));
       addKeys(account);
@@ -61,14 +58,14 @@ final class Accounts {
     sqsKey
         .filter(key -> !keys.containsKey(key.accessKey()))
         .map(key -> User.withAllRights(key.accessKey(), key.secretKey()))
-        .ifPresent(user -> addKeys(add(user, clusterSecret)));
-    adminToken.ifPresent(
-        token ->
-            byProof.put(Token.of(token), add(User.withAllRights(ADMIN, token), clusterSecret)));
+        .ifPresent(user -> addKeys(add(user, sessionKey)));
+    for (String token : secrets.adminTokens()) {
+      byProof.put(Token.of(token), add(User.withAllRights(ADMIN, token), sessionKey));
+    }
   }
 
-  private Account add(User user, byte[] clusterSecret) {
-    Account account = new Account(user, new SessionIds(clusterSecret, user.name()));
+  private Account add(User user, byte[] sessionKey) {
+    Account account = new Account(user, new SessionIds(sessionKey, user.name()));
     byProof.put(new Owner(user.name()), account);
     return account;
   }

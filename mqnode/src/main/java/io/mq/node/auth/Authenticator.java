@@ -4,7 +4,6 @@ import io.mq.node.auth.Accounts.Certificate;
 import io.mq.node.auth.Accounts.Proof;
 import io.mq.node.auth.DeniedException.Reason;
 import io.mq.shared.config.User;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -20,15 +19,14 @@ public final class Authenticator {
 
   /** That of a port without users, where every caller is {@link Caller#ANYONE}. */
   public static final Authenticator OPEN =
-      new Authenticator("", Optional.empty(), Optional.empty());
+      new Authenticator(NodeSecrets.read(_ -> null), Optional.empty());
 
   /** Marks a request that a node forwards. Its certificate is the node's, and not the client's. */
   public static final String FORWARDED = "Mq-Forwarded";
 
   private static final String BEARER = "Bearer ";
 
-  private final byte[] clusterSecret;
-  private final Optional<String> adminToken;
+  private final NodeSecrets secrets;
   private final Optional<Signature> sqsKey;
   private final Vouchers vouchers;
   private final Set<Runnable> watchers = ConcurrentHashMap.newKeySet();
@@ -37,17 +35,15 @@ public final class Authenticator {
   /**
    * Creates an authenticator that knows no users yet.
    *
-   * @param adminToken a bearer token with all rights. It can read and destroy everything through
-   *     the peer port anyway
+   * @param secrets an admin token is a bearer token with all rights. It can read and destroy
+   *     everything through the peer port anyway
    * @param sqsKey a key with all rights, so that its clients keep working when users are introduced
    */
-  public Authenticator(
-      String clusterSecret, Optional<String> adminToken, Optional<Signature> sqsKey) {
-    this.clusterSecret = clusterSecret.getBytes(StandardCharsets.UTF_8);
-    this.adminToken = adminToken;
+  public Authenticator(NodeSecrets secrets, Optional<Signature> sqsKey) {
+    this.secrets = secrets;
     this.sqsKey = sqsKey;
-    this.vouchers = new Vouchers(this.clusterSecret);
-    this.accounts = new Accounts(List.of(), adminToken, sqsKey, this.clusterSecret);
+    this.vouchers = new Vouchers(secrets.cluster());
+    this.accounts = new Accounts(List.of(), secrets, sqsKey);
   }
 
   /** Returns true if requests need no user. */
@@ -58,7 +54,7 @@ public final class Authenticator {
 
   /** Replaces the users, and runs the {@linkplain #watch watchers}. */
   public void setUsers(List<User> users) {
-    accounts = new Accounts(users, adminToken, sqsKey, clusterSecret);
+    accounts = new Accounts(users, secrets, sqsKey);
     watchers.forEach(Runnable::run);
   }
 
@@ -142,7 +138,7 @@ public final class Authenticator {
   /** Returns the headers that another node needs besides those of a request to find its user. */
   public Map<String, String> forwardingHeaders(Caller caller, ReceivedRequest request) {
     return caller.proof() instanceof Certificate(String name)
-        ? Map.of(Vouchers.HEADER, vouchers.write(name, request, Instant.now()))
+        ? vouchers.write(name, request, Instant.now())
         : Map.of();
   }
 

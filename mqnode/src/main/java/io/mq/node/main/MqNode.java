@@ -1,5 +1,6 @@
 package io.mq.node.main;
 
+import io.mq.node.auth.NodeSecrets;
 import io.mq.node.convert.ConvertCommand;
 import io.mq.node.offline.BackupCommand;
 import io.mq.node.sim.command.SimulateCommand;
@@ -11,6 +12,7 @@ import io.mq.shared.config.NodeConfig;
 import io.mq.shared.config.NodeConfigReader;
 import io.mq.shared.wire.Formats;
 import java.io.IOException;
+import java.net.ProxySelector;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -31,8 +33,8 @@ import picocli.CommandLine.ParseResult;
 /** The command {@code mqnode}. */
 public final class MqNode implements Callable<Integer> {
 
-  static final String SECRET_VARIABLE = "MQ_CLUSTER_SECRET";
-  static final String TOKEN_VARIABLE = "MQ_ADMIN_TOKEN";
+  static final String SECRET_VARIABLE = NodeSecrets.CLUSTER_SECRET;
+  static final String TOKEN_VARIABLE = NodeSecrets.ADMIN_TOKEN;
   static final String SQS_VARIABLE = "MQ_SQS_CREDENTIALS";
 
   /** How long a signal waits for a node that is starting. */
@@ -58,6 +60,9 @@ public final class MqNode implements Callable<Integer> {
 
   /** Runs the program. */
   public static void main(String[] arguments) {
+    // A node calls only its peers. Proxy properties, as in JAVA_TOOL_OPTIONS, are not meant for
+    // them.
+    ProxySelector.setDefault(ProxySelector.of(null));
     CommandLine command = arguments.length == 0 ? null : subcommand(arguments[0]);
     System.exit(
         command == null
@@ -177,8 +182,7 @@ public final class MqNode implements Callable<Integer> {
             existing,
             joins,
             given.hasMatchedOption(NodeUsage.ALLOW_FAULTS),
-            secret(SECRET_VARIABLE),
-            secret(TOKEN_VARIABLE),
+            NodeSecrets.read(environment),
             sqsCredentials(),
             tls,
             NodeUsage.monitor(given),
@@ -190,7 +194,7 @@ public final class MqNode implements Callable<Integer> {
   }
 
   private Optional<String> sqsCredentials() throws StartFailedException {
-    Optional<String> pair = secret(SQS_VARIABLE);
+    Optional<String> pair = NodeSecrets.value(environment, SQS_VARIABLE);
     if (pair.isPresent() && !pair.get().matches("[^:]+:.+")) {
       throw new StartFailedException(SQS_VARIABLE + " must be ACCESS_KEY:SECRET_KEY");
     }
@@ -235,10 +239,6 @@ public final class MqNode implements Callable<Integer> {
                         + " messages in "
                         + restored.topics()
                         + " topics"));
-  }
-
-  private Optional<String> secret(String variable) {
-    return Optional.ofNullable(environment.apply(variable)).filter(text -> !text.isBlank());
   }
 
   private static void stop(Node node) {

@@ -3,6 +3,7 @@ package io.mq.node.main;
 import io.mq.node.admin.AdminApi;
 import io.mq.node.admin.EventLog;
 import io.mq.node.api.ClientApi;
+import io.mq.node.auth.NodeSecrets;
 import io.mq.node.auth.UserDirectory;
 import io.mq.node.http.HttpServer;
 import io.mq.node.http.Limits;
@@ -38,6 +39,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -65,8 +67,7 @@ final class Node {
       boolean mustExist,
       boolean joins,
       boolean allowFaults,
-      Optional<String> clusterSecret,
-      Optional<String> adminToken,
+      NodeSecrets secrets,
       Optional<String> sqsCredentials,
       Optional<TlsSettings> tls,
       MonitorOptions monitor,
@@ -172,7 +173,7 @@ final class Node {
             faults::losePower,
             this::leaveSharedPort,
             events,
-            options.adminToken());
+            options.secrets().adminTokens());
     return HttpServer.start(
         "peer",
         ports.peers(),
@@ -195,7 +196,7 @@ final class Node {
         config.selfAddress().peerUrl(),
         data.origin().incarnationText(),
         () -> loop.status().formats(),
-        options.clusterSecret(),
+        options.secrets().cluster(),
         memberLinks::movedTo);
   }
 
@@ -287,7 +288,7 @@ final class Node {
       peers = ListeningPort.bind(config.listenIp(), address.internalPort());
       metrics = NodeMonitor.bind(options);
       Ports ports = secure(clients, peers, metrics, options, log);
-      if (options.clusterSecret().isEmpty()) {
+      if (options.secrets().cluster().isEmpty()) {
         log.accept("started without a cluster secret: accepts peers from loopback addresses only");
       }
       NodeUsers users = NodeUsers.load(options, clients.isLoopback(), log);
@@ -420,6 +421,8 @@ final class Node {
     }
     if (event instanceof ReplicaEvent.MembersChanged members) {
       memberLinks.follow(members);
+      Set<NodeId> all = members.configuration().members();
+      tls.ifPresent(files -> files.setHasPeers(!all.equals(Set.of(config.self()))));
       connections.dismissLater();
       if (memberLinks.isRemoved(members)) {
         removed(config.self() + " was removed from the cluster and can be stopped");

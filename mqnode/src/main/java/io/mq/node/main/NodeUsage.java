@@ -55,6 +55,8 @@ final class NodeUsage {
             "Environment:",
             "  MQ_CLUSTER_SECRET  authenticates peers; without it, only loopback is accepted",
             "  MQ_ADMIN_TOKEN     authenticates /admin requests; without it, all are rejected",
+            "  MQ_NEXT_CLUSTER_SECRET, MQ_NEXT_ADMIN_TOKEN are also valid, for a rotation",
+            "  MQ_SESSION_KEY     keys the numbers of sessions (default: MQ_CLUSTER_SECRET)",
             "  MQ_SQS_CREDENTIALS ACCESS_KEY:SECRET_KEY of SQS clients; optional on loopback",
             "",
             "Exit codes: 0 stopped by a signal, 1 failed, 2 usage error.",

@@ -1,6 +1,7 @@
 package io.mq.node.main;
 
 import io.mq.node.auth.Authenticator;
+import io.mq.node.auth.NodeSecrets;
 import io.mq.node.auth.Signature;
 import io.mq.node.auth.UserDirectory;
 import io.mq.shared.config.ConfigException;
@@ -32,18 +33,15 @@ record NodeUsers(
       }
       return new NodeUsers(Authenticator.OPEN, Optional.empty(), !isLoopback);
     }
-    String clusterSecret =
-        options
-            .clusterSecret()
-            .orElseThrow(
-                () ->
-                    new StartFailedException(
-                        "--users needs "
-                            + MqNode.SECRET_VARIABLE
-                            + ", or any process on this machine could act as a node; set it to the"
-                            + " same random text on all nodes"));
+    if (options.secrets().cluster().isEmpty()) {
+      throw new StartFailedException(
+          "--users needs "
+              + NodeSecrets.CLUSTER_SECRET
+              + ", or any process on this machine could act as a node; set it to the same random"
+              + " text on all nodes");
+    }
     Optional<Signature> sqsKey = options.sqsCredentials().map(Signature::ofPair);
-    Authenticator authenticator = new Authenticator(clusterSecret, options.adminToken(), sqsKey);
+    Authenticator authenticator = new Authenticator(options.secrets(), sqsKey);
     try {
       UserDirectory directory =
           new UserDirectory(options.users().get(), authenticator::setUsers, log);

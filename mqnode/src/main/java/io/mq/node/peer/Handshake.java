@@ -7,8 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -30,6 +33,10 @@ import javax.crypto.spec.SecretKeySpec;
  * <p>A dialer that has moved also sends its new URLs. They have an HMAC of their own, because
  * release 60fc8571 does not know them and must still accept the first one.
  *
+ * <p>A dialer with several secrets, as during a rotation, sends the HMACs for all but the first in
+ * one more header. The server picks a secret that both have, and the dialer sees from the answer
+ * which one that is.
+ *
  * <p>Without TLS, an attacker who can modify the traffic between two nodes can take over an
  * established link. Thread-safe.
  */
@@ -44,10 +51,12 @@ final class Handshake {
   static final String CHANNEL = "Mq-Channel";
   static final String NONCE = "Mq-Nonce";
   static final String PROOF = "Mq-Proof";
+  static final String OTHER_PROOFS = "Mq-Other-Proofs";
   static final String CHALLENGE = "Mq-Challenge";
   static final String MOVED = "Mq-Moved";
 
   private static final int NONCE_BYTES = 16;
+  private static final String NO_SECRET = "none";
   private static final SecureRandom RANDOM = new SecureRandom();
 
   /** The claims of a dialer. A field is null if its header was missing. */
@@ -60,10 +69,19 @@ final class Handshake {
       String version,
       String channel,
       String nonce,
-      String proof) {
+      String proof,
+      String otherProofs) {
 
-    Hello withProof(String newProof) {
-      return new Hello(node, url, incarnation, peer, cluster, version, channel, nonce, newProof);
+    Hello withProofs(String first, String others) {
+      return new Hello(
+          node, url, incarnation, peer, cluster, version, channel, nonce, first, others);
+    }
+
+    /** Returns true if the expected proof is {@code first} or one of the others. */
+    private boolean proves(String expected, String first) {
+      return isSame(expected, first)
+          || (otherProofs != null
+              && Stream.of(otherProofs.split(" ")).anyMatch(other -> isSame(expected, other)));
     }
   }
 
@@ -76,9 +94,11 @@ final class Handshake {
   record Refusal(boolean unauthenticated, String reason) {}
 
   private final PeerIdentity self;
+  private final List<String> secrets;
 
   Handshake(PeerIdentity self) {
     this.self = self;
+    this.secrets = self.secrets().isEmpty() ? List.of(NO_SECRET) : self.secrets();
   }
 
   /** Creates the signed claims for opening a connection to {@code peer}. */
@@ -93,8 +113,16 @@ final class Handshake {
             self.formats().get().version(),
             channel.word(),
             nonce(),
+            null,
             null);
-    return unsigned.withProof(proof("dial", unsigned, ""));
+    List<String> others = new ArrayList<>();
+    for (String secret : secrets.subList(1, secrets.size())) {
+      others.add(proof(secret, "dial", unsigned, ""));
+      self.moved().get().ifPresent(to -> others.add(proof(secret, "moved", unsigned, to.text())));
+    }
+    return unsigned.withProofs(
+        proof(secrets.getFirst(), "dial", unsigned, ""),
+        others.isEmpty() ? null : String.join(" ", others));
   }
 
   /**
@@ -116,12 +144,12 @@ final class Handshake {
               + hello.version()
               + ", which do not work together; run the newer version on both");
     }
-    if (self.secret().isEmpty()) {
+    if (self.secrets().isEmpty()) {
       if (!fromLoopback) {
         return unauthenticated(
             "this node has no cluster secret and accepts peers from loopback addresses only");
       }
-    } else if (!isSame(proof("dial", hello, ""), hello.proof())) {
+    } else if (sharedSecret(hello).isEmpty()) {
       return unauthenticated("the proof of the cluster secret is missing or wrong");
     }
     if (!self.clusterId().equals(hello.cluster())) {
@@ -151,13 +179,13 @@ final class Handshake {
     return self.moved()
         .get()
         .map(MemberAddress::text)
-        .map(text -> proof("moved", hello, text) + " " + text);
+        .map(text -> proof(secrets.getFirst(), "moved", hello, text) + " " + text);
   }
 
   /** Returns the address in a dialer's announcement; empty if that is null or not authentic. */
   Optional<MemberAddress> announced(Hello hello, String announcement) {
     String[] parts = announcement == null ? new String[0] : announcement.split(" ", 2);
-    return parts.length == 2 && isSame(proof("moved", hello, parts[1]), parts[0])
+    return parts.length == 2 && hello.proves(serverProof("moved", hello, parts[1]), parts[0])
         ? MemberAddress.parse(parts[1])
         : Optional.empty();
   }
@@ -171,17 +199,26 @@ final class Handshake {
 
   /** Returns the proof that the server knows the cluster secret. */
   String answer(Hello hello, String challenge) {
-    return proof("serve", hello, challenge);
+    return serverProof("serve", hello, challenge);
   }
 
-  /** Returns true if {@code answer} proves that the server knows the cluster secret. */
-  boolean isAnswer(Hello hello, String challenge, String answer) {
-    return self.secret().isEmpty() || isSame(answer(hello, challenge), answer);
+  /**
+   * Returns the first message of the dialer, which proves that the handshake is not a replay; empty
+   * unless {@code answer} proves that the server knows a cluster secret.
+   */
+  Optional<String> confirm(Hello hello, String challenge, String answer) {
+    return secrets.stream()
+        .filter(
+            secret ->
+                self.secrets().isEmpty()
+                    || isSame(proof(secret, "serve", hello, challenge), answer))
+        .findFirst()
+        .map(secret -> proof(secret, "confirm", hello, challenge));
   }
 
-  /** Returns the first message of the dialer, which proves that the handshake is not a replay. */
+  /** Returns the first message that the server expects. */
   String confirmation(Hello hello, String challenge) {
-    return proof("confirm", hello, challenge);
+    return serverProof("confirm", hello, challenge);
   }
 
   /** Compares two proofs in constant time. */
@@ -199,7 +236,18 @@ final class Handshake {
     return Optional.of(new Refusal(false, reason));
   }
 
-  private String proof(String side, Hello hello, String challenge) {
+  private Optional<String> sharedSecret(Hello hello) {
+    return secrets.stream()
+        .filter(secret -> hello.proves(proof(secret, "dial", hello, ""), hello.proof()))
+        .findFirst();
+  }
+
+  /** A server without a secret accepts dialers with which it shares none. */
+  private String serverProof(String side, Hello hello, String challenge) {
+    return proof(sharedSecret(hello).orElse(secrets.getFirst()), side, hello, challenge);
+  }
+
+  private static String proof(String secret, String side, Hello hello, String challenge) {
     String signed =
         String.join(
             "\n",
@@ -216,7 +264,7 @@ final class Handshake {
             challenge);
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
-      byte[] key = self.secret().orElse("none").getBytes(StandardCharsets.UTF_8);
+      byte[] key = secret.getBytes(StandardCharsets.UTF_8);
       mac.init(new SecretKeySpec(key, "HmacSHA256"));
       return HexFormat.of().formatHex(mac.doFinal(signed.getBytes(StandardCharsets.UTF_8)));
     } catch (GeneralSecurityException e) {

@@ -116,6 +116,9 @@ final class PeerConnector {
             .header(Handshake.CHANNEL, hello.channel())
             .header(Handshake.NONCE, hello.nonce())
             .header(Handshake.PROOF, hello.proof());
+    if (hello.otherProofs() != null) {
+      request.header(Handshake.OTHER_PROOFS, hello.otherProofs());
+    }
     handshake.announce(hello).ifPresent(address -> request.header(Handshake.MOVED, address));
     return client.newWebSocket(request.build(), new Listener(hello, channel, events));
   }
@@ -163,11 +166,13 @@ final class PeerConnector {
     @Override
     public void onOpen(WebSocket socket, Response response) {
       String challenge = response.header(Handshake.CHALLENGE);
-      if (handshake.isAnswer(hello, challenge, response.header(Handshake.PROOF))) {
+      Optional<String> confirmation =
+          handshake.confirm(hello, challenge, response.header(Handshake.PROOF));
+      if (confirmation.isPresent()) {
         wasUp = true;
         forgetRefusal();
         events.confirming(socket);
-        socket.send(ByteString.encodeUtf8(handshake.confirmation(hello, challenge)));
+        socket.send(ByteString.encodeUtf8(confirmation.get()));
         events.up(socket);
       } else {
         reportOnce(channel, "the node there does not know the cluster secret");

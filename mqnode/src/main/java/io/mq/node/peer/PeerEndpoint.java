@@ -221,7 +221,8 @@ public final class PeerEndpoint {
             request.header(Handshake.VERSION),
             request.header(Handshake.CHANNEL),
             request.header(Handshake.NONCE),
-            request.header(Handshake.PROOF));
+            request.header(Handshake.PROOF),
+            request.header(Handshake.OTHER_PROOFS));
     // Without a node id there is nothing to verify. Answers alike with and without a cluster
     // secret.
     Optional<Handshake.Refusal> refusal =

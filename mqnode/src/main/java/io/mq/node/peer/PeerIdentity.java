@@ -3,6 +3,7 @@ package io.mq.node.peer;
 import io.mq.node.link.MemberAddress;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Formats;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -13,7 +14,7 @@ import java.util.function.Supplier;
  * @param url where peers reach this node
  * @param incarnation of the data directory, in hexadecimal
  * @param formats the current formats of this node
- * @param secret the cluster secret; without one, only peers on loopback addresses are accepted
+ * @param secrets the cluster secrets; without one, only peers on loopback addresses are accepted
  * @param moved returns the address of this node if its peers may know an earlier one
  */
 public record PeerIdentity(
@@ -22,7 +23,7 @@ public record PeerIdentity(
     String url,
     String incarnation,
     Supplier<Formats> formats,
-    Optional<String> secret,
+    List<String> secrets,
     Supplier<Optional<MemberAddress>> moved) {
 
   /** Creates the identity of a node that has not moved. */
@@ -32,11 +33,11 @@ public record PeerIdentity(
       String url,
       String incarnation,
       Supplier<Formats> formats,
-      Optional<String> secret) {
-    this(node, clusterId, url, incarnation, formats, secret, Optional::empty);
+      List<String> secrets) {
+    this(node, clusterId, url, incarnation, formats, secrets, Optional::empty);
   }
 
-  /** Omits the secret. */
+  /** Omits the secrets. */
   @Override
   public String toString() {
     return node + " of " + clusterId;

@@ -13,6 +13,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import okhttp3.ConnectionSpec;
+import okhttp3.HttpUrl;
+import okhttp3.OkHttpClient;
 import org.eclipse.jetty.util.ssl.X509;
 
 /** Reads names and dates from certificates, and checks that a node can work with its own. */
@@ -44,7 +49,7 @@ public final class Certificates {
     }
   }
 
-  /** Returns true if a certificate is for the host of a URL. A common name alone is not enough. */
+  /** Returns true if a node accepts a link with this certificate from the peer at a URL. */
   public static boolean isFor(X509Certificate certificate, String url) {
     try {
       return certificate.getSubjectAlternativeNames() != null
@@ -72,6 +77,8 @@ public final class Certificates {
       objection = objection(context, url, hasPeers);
     } catch (CertificateException e) {
       objection = Optional.of("cannot be verified with the CA in " + files.ca() + cause(e));
+    } catch (SSLException e) {
+      objection = Optional.of("fails in a TLS handshake" + cause(e));
     }
     if (objection.isPresent()) {
       throw new TlsFileException(
@@ -80,7 +87,7 @@ public final class Certificates {
   }
 
   private static Optional<String> objection(TlsContext context, String url, boolean hasPeers)
-      throws CertificateException {
+      throws CertificateException, SSLException {
     X509Certificate own = context.chain().getFirst();
     Instant now = Instant.now();
     if (now.isAfter(expiry(context))) {
@@ -89,9 +96,7 @@ public final class Certificates {
     if (now.isBefore(own.getNotBefore().toInstant())) {
       return Optional.of("is not valid before " + own.getNotBefore().toInstant());
     }
-    if (!ALL_ADDRESSES.contains(host(url)) && !isFor(own, url)) {
-      return Optional.of("is not for " + host(url) + "; add that to its subject alternative names");
-    }
+    // The handshake finds the next three faults too, but explains them less well.
     List<String> usages = own.getExtendedKeyUsage();
     if (usages != null && !usages.contains(SERVER_AUTH)) {
       return Optional.of("lacks the extended key usage serverAuth");
@@ -102,8 +107,26 @@ public final class Certificates {
     context
         .trust()
         .checkServerTrusted(context.chain().toArray(X509Certificate[]::new), KEY_EXCHANGE);
+    SSLSession session = TrialHandshake.run(context, hasPeers);
+    if (!ALL_ADDRESSES.contains(host(url)) && !(isFor(own, url) && isDialable(session, url))) {
+      return Optional.of(
+          "is not for %s; add that to its subject alternative names, as %s"
+              .formatted(
+                  host(url), host(url).matches("[0-9.]+|\\[.*") ? "an IP address" : "a DNS name"));
+    }
     // The JDK ignores the dates of a CA, but OpenSSL, and with it most clients, does not.
     return caExpiry(context).filter(now::isAfter).map(end -> "is from a CA that expired at " + end);
+  }
+
+  /** Asks the client that opens links. It takes no common name, nor an address as a DNS name. */
+  private static boolean isDialable(SSLSession session, String url) {
+    HttpUrl target = HttpUrl.parse(url);
+    return target != null
+        && new OkHttpClient.Builder()
+            .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
+            .build()
+            .hostnameVerifier()
+            .verify(target.host(), session);
   }
 
   private static String cause(Throwable e) {

@@ -31,7 +31,6 @@ public final class NodeTls implements AutoCloseable {
 
   private final TlsSettings settings;
   private final String url;
-  private final boolean hasPeers;
   private final Consumer<String> log;
   private final List<Runnable> onChange = new CopyOnWriteArrayList<>();
   private final List<Runnable> afterGrace = new CopyOnWriteArrayList<>();
@@ -40,6 +39,7 @@ public final class NodeTls implements AutoCloseable {
           Thread.ofPlatform().daemon().name("tls-files").factory());
 
   private volatile TlsContext context;
+  private volatile boolean hasPeers = true;
   private volatile String problem;
   private volatile Optional<Instant> caExpiry;
   private String lastFailure;
@@ -49,20 +49,26 @@ public final class NodeTls implements AutoCloseable {
    * Reads the files.
    *
    * @param url at which peers reach the node
-   * @param hasPeers whether the node will connect to others
+   * @param hasPeers whether these files must work for links; for later ones, see {@link
+   *     #setHasPeers}
    * @throws TlsFileException if the node would not work with them
    */
   public NodeTls(TlsSettings settings, String url, boolean hasPeers, Consumer<String> log)
       throws TlsFileException {
     this.settings = settings;
     this.url = url;
-    this.hasPeers = hasPeers;
     this.log = log;
     use(
         TlsContext.load(
             Optional.of(settings.ca()),
             Optional.of(settings.certificate()),
-            Optional.of(settings.key())));
+            Optional.of(settings.key())),
+        hasPeers);
+  }
+
+  /** Says whether the next files must work for links, which they must until this is called. */
+  public void setHasPeers(boolean hasPeers) {
+    this.hasPeers = hasPeers;
   }
 
   /** Calls {@link #poll} from now on. */
@@ -79,7 +85,7 @@ public final class NodeTls implements AutoCloseable {
       }
       TlsContext next = context.reload();
       if (!next.equals(context)) {
-        use(next);
+        use(next, hasPeers);
         graceLeft = GRACE_POLLS;
         onChange.forEach(Runnable::run);
       } else if (problem != null) {
@@ -94,8 +100,8 @@ public final class NodeTls implements AutoCloseable {
     }
   }
 
-  private void use(TlsContext next) throws TlsFileException {
-    Certificates.requireUsable(next, settings, url, hasPeers);
+  private void use(TlsContext next, boolean forLinks) throws TlsFileException {
+    Certificates.requireUsable(next, settings, url, forLinks);
     caExpiry = Certificates.caExpiry(next);
     context = next;
     AdminState.Tls now = status();

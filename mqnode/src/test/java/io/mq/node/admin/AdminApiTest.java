@@ -549,7 +549,9 @@ final class AdminApiTest {
         };
     Runnable powerOff = () -> log.add("power off");
     Runnable leave = () -> log.add("left the port");
-    var admin = new AdminApi(info, book, replica, links, faults, powerOff, leave, events, token);
+    var admin =
+        new AdminApi(
+            info, book, replica, links, faults, powerOff, leave, events, token.stream().toList());
     ListeningPort any = ListeningPort.bind("127.0.0.1", 0);
     server = HttpServer.start("peer", any, Set.of(), admin.routes(), Limits.ofPeerPort(), log::add);
     http = new HttpCaller(server.port());

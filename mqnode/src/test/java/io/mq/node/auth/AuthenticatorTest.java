@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.shared.config.Right;
 import io.mq.shared.config.User;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 /** Which user the credentials of a request stand for. */
@@ -32,9 +32,15 @@ final class AuthenticatorTest {
   }
 
   private static Authenticator node(String clusterSecret, User... users) {
-    Authenticator node =
-        new Authenticator(
-            clusterSecret, Optional.of("admin"), Optional.of(Signature.ofPair("key:pair")));
+    return node(NodeSecrets.of(clusterSecret, "admin"), users);
+  }
+
+  private static Authenticator started(Map<String, String> environment) {
+    return node(NodeSecrets.read(environment::get), BOB);
+  }
+
+  private static Authenticator node(NodeSecrets secrets, User... users) {
+    Authenticator node = new Authenticator(secrets, Optional.of(Signature.ofPair("key:pair")));
     node.setUsers(List.of(users));
     return node;
   }
@@ -129,8 +135,9 @@ final class AuthenticatorTest {
     Map<String, String> voucher = node.forwardingHeaders(caller(node, original), original);
     String value = voucher.get(Vouchers.HEADER);
     String stale =
-        new Vouchers("cluster secret".getBytes(StandardCharsets.UTF_8))
-            .write("bob", original, Instant.now().minusSeconds(3_600));
+        new Vouchers(List.of("cluster secret"))
+            .write("bob", original, Instant.now().minusSeconds(3_600))
+            .get(Vouchers.HEADER);
 
     assertEquals("bob", who(voucher, "n2"));
     for (String wrong : List.of(value.replace("bob", "ann"), stale, "bob", "bob 1 2", "")) {
@@ -139,6 +146,36 @@ final class AuthenticatorTest {
     assertEquals("UNAUTHENTICATED", who(node, request(voucher, "n2", "another body")));
     assertEquals("UNAUTHENTICATED", who(node("other", BOB), request(voucher, "n2", "body")));
     assertEquals("UNAUTHENTICATED", who(node("cluster secret"), request(voucher, "n2", "body")));
+  }
+
+  @Test
+  void during_a_rotation_nodes_accept_the_vouchers_tokens_and_sessions_of_their_neighbors() {
+    Authenticator before = started(Map.of("MQ_CLUSTER_SECRET", "old\n", "MQ_ADMIN_TOKEN", "a\r\n"));
+    Authenticator during =
+        started(
+            Map.of(
+                "MQ_CLUSTER_SECRET", "old",
+                "MQ_NEXT_CLUSTER_SECRET", "new\n",
+                "MQ_ADMIN_TOKEN", "a",
+                "MQ_NEXT_ADMIN_TOKEN", "b\n"));
+    Authenticator after =
+        started(
+            Map.of("MQ_CLUSTER_SECRET", "new", "MQ_ADMIN_TOKEN", "b", "MQ_SESSION_KEY", "old\n"));
+    FakeRequest bob = request(Map.of(), "bob", "body");
+    BiFunction<Authenticator, Authenticator, String> forward =
+        (from, to) ->
+            who(to, request(from.forwardingHeaders(caller(from, bob), bob), "n2", "body"));
+
+    for (Authenticator other : List.of(before, after)) {
+      assertEquals("bob", forward.apply(during, other));
+      assertEquals("bob", forward.apply(other, during));
+      assertEquals(7, caller(other, bob).sessionId(caller(during, bob).sessionNumber(7)));
+    }
+    assertEquals("UNAUTHENTICATED", forward.apply(before, after));
+    assertEquals("(admin)", who(before, request(bearer("a"), null, "")));
+    assertEquals("(admin)", who(during, request(bearer("a"), null, "")));
+    assertEquals("(admin)", who(during, request(bearer("b"), null, "")));
+    assertEquals("UNAUTHENTICATED", who(after, request(bearer("a"), null, "")));
   }
 
   @Test

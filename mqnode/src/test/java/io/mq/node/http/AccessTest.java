@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.HttpCaller;
 import io.mq.node.auth.Authenticator;
+import io.mq.node.auth.NodeSecrets;
 import io.mq.shared.config.UsersFile;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +29,7 @@ final class AccessTest {
 
   @Test
   void a_route_that_states_nothing_needs_all_rights() throws Exception {
-    Authenticator users = new Authenticator("secret", Optional.of("admin"), Optional.empty());
+    Authenticator users = new Authenticator(NodeSecrets.of("secret", "admin"), Optional.empty());
     users.setUsers(
         UsersFile.parse(
             Path.of("users.yaml"),

@@ -4,6 +4,7 @@ import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.HttpCaller;
+import io.mq.node.auth.NodeSecrets;
 import io.mq.node.tls.TlsSettings;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;
@@ -116,8 +117,7 @@ final class TestCluster implements AutoCloseable {
             false,
             true,
             true,
-            plain.clusterSecret(),
-            plain.adminToken(),
+            plain.secrets(),
             plain.sqsCredentials(),
             plain.tls(),
             plain.monitor(),
@@ -143,8 +143,7 @@ final class TestCluster implements AutoCloseable {
         mustExist,
         false,
         true,
-        Optional.of("secret"),
-        Optional.of("token"),
+        NodeSecrets.of("secret", "token"),
         Optional.empty(),
         Optional.ofNullable(tls.get(number)),
         monitor,
@@ -178,6 +177,11 @@ final class TestCluster implements AutoCloseable {
     NodeAddress old = address(number);
     addresses.set(
         addresses.indexOf(old), new NodeAddress(old.node(), host, old.port(), old.internalPort()));
+  }
+
+  /** Leaves a node out of the configuration of nodes that start from now on. */
+  void forget(int number) {
+    addresses.remove(address(number));
   }
 
   /** Gives a stopped node new ports, in the configuration of nodes that start from now on. */

@@ -119,6 +119,22 @@ class TlsClusterTest {
   }
 
   @Test
+  void a_node_whose_file_lists_only_itself_keeps_a_certificate_that_its_peers_accept()
+      throws Exception {
+    start(2, Mode.REQUIRED);
+    cluster.stopAll();
+    cluster.forget(2);
+    cluster.start(1);
+
+    files
+        .get(1)
+        .replaceByOpenssl(
+            ca, "ed25519", "subjectAltName=IP:127.0.0.1", "extendedKeyUsage=serverAuth");
+
+    cluster.awaitLog("lacks the extended key usage clientAuth");
+  }
+
+  @Test
   void the_metrics_port_stays_plain_and_says_when_the_certificates_expire() throws Exception {
     create(1);
     int port = TestCluster.freePort();

@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.node.link.MemberAddress;
 import io.mq.node.peer.Handshake.Hello;
 import io.mq.shared.id.NodeId;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class HandshakeTest {
 
@@ -24,13 +27,13 @@ final class HandshakeTest {
   @Test
   void given_the_same_secret_then_both_sides_authenticate() {
     assertEquals(Optional.empty(), n2.refuse(hello, !LOOPBACK));
-    assertTrue(n1.isAnswer(hello, "c", n2.answer(hello, "c")));
-    assertEquals(n2.confirmation(hello, "c"), n1.confirmation(hello, "c"));
+    assertEquals(
+        Optional.of(n2.confirmation(hello, "c")), n1.confirm(hello, "c", n2.answer(hello, "c")));
   }
 
   @Test
   void given_another_challenge_then_answer_and_confirmation_differ() {
-    assertFalse(n1.isAnswer(hello, "d", n2.answer(hello, "c")));
+    assertFalse(n1.confirm(hello, "d", n2.answer(hello, "c")).isPresent());
     assertNotEquals(n1.confirmation(hello, "d"), n1.confirmation(hello, "c"));
     assertNotEquals(Handshake.nonce(), Handshake.nonce());
   }
@@ -40,13 +43,13 @@ final class HandshakeTest {
     Handshake stranger = of(N2, "blue", "other");
 
     assertTrue(stranger.refuse(hello, LOOPBACK).orElseThrow().unauthenticated());
-    assertFalse(n1.isAnswer(hello, "c", stranger.answer(hello, "c")));
-    assertFalse(n1.isAnswer(hello, "c", null));
+    assertFalse(n1.confirm(hello, "c", stranger.answer(hello, "c")).isPresent());
+    assertFalse(n1.confirm(hello, "c", null).isPresent());
   }
 
   @Test
   void given_the_proof_of_the_dialer_sent_back_then_it_is_rejected() {
-    assertFalse(n1.isAnswer(hello, "", hello.proof()));
+    assertFalse(n1.confirm(hello, "", hello.proof()).isPresent());
   }
 
   @Test
@@ -80,8 +83,8 @@ final class HandshakeTest {
           "snapshot",
           h.nonce()),
       with(h, h.node(), h.url(), h.incarnation(), h.peer(), h.cluster(), h.version(), "link", "00"),
-      h.withProof("00"),
-      h.withProof(null),
+      h.withProofs("00", "00 11"),
+      h.withProofs(null, null),
     };
     assertEquals("link", h.channel());
     for (Hello one : forged) {
@@ -165,7 +168,7 @@ final class HandshakeTest {
 
     assertTrue(open2.refuse(plain, !LOOPBACK).orElseThrow().unauthenticated());
     assertEquals(Optional.empty(), open2.refuse(plain, LOOPBACK));
-    assertTrue(open1.isAnswer(plain, "c", null));
+    assertTrue(open1.confirm(plain, "c", null).isPresent());
   }
 
   @Test
@@ -182,16 +185,7 @@ final class HandshakeTest {
   @Test
   void a_new_address_counts_only_with_the_proof_of_the_same_handshake() {
     MemberAddress moved = new MemberAddress("http://b:1", "http://b:2");
-    Handshake n1 =
-        new Handshake(
-            new PeerIdentity(
-                N1,
-                "blue",
-                "http://b:2",
-                "1",
-                () -> TwoNodes.FORMATS,
-                Optional.of("secret"),
-                () -> Optional.of(moved)));
+    Handshake n1 = moving(N1, "secret");
     Handshake n2 = of(N2, "blue", "secret");
     Hello hello = n1.hello(N2, Channel.LINK);
     String announcement = n1.announce(hello).orElseThrow();
@@ -202,10 +196,37 @@ final class HandshakeTest {
     assertEquals(Optional.empty(), n2.announced(hello, null));
   }
 
+  @ParameterizedTest
+  @CsvSource({"old, old new", "old new, old", "old new, new", "new, old new", "old new, new old"})
+  void nodes_that_share_one_of_their_secrets_link_and_learn_of_a_move(String dials, String serves) {
+    Handshake dialer = moving(N1, dials);
+    Handshake server = moving(N2, serves);
+    Hello hello = dialer.hello(N2, Channel.LINK);
+
+    assertEquals(Optional.empty(), server.refuse(hello, !LOOPBACK));
+    assertEquals(
+        Optional.of(server.confirmation(hello, "c")),
+        dialer.confirm(hello, "c", server.answer(hello, "c")));
+    assertTrue(server.announced(hello, dialer.announce(hello).orElseThrow()).isPresent());
+    assertTrue(moving(N2, "third fourth").refuse(hello, LOOPBACK).orElseThrow().unauthenticated());
+  }
+
+  private static Handshake moving(NodeId node, String secrets) {
+    return new Handshake(
+        new PeerIdentity(
+            node,
+            "blue",
+            "http://b:2",
+            "1",
+            () -> TwoNodes.FORMATS,
+            List.of(secrets.split(" ")),
+            () -> Optional.of(new MemberAddress("http://b:1", "http://b:2"))));
+  }
+
   private static Handshake saying(NodeId node, String url, String incarnation) {
     return new Handshake(
         new PeerIdentity(
-            node, "blue", url, incarnation, () -> TwoNodes.FORMATS, Optional.of("secret")));
+            node, "blue", url, incarnation, () -> TwoNodes.FORMATS, List.of("secret")));
   }
 
   private static Hello with(
@@ -218,7 +239,8 @@ final class HandshakeTest {
       String version,
       String channel,
       String nonce) {
-    return new Hello(node, url, incarnation, peer, cluster, version, channel, nonce, h.proof());
+    return new Hello(
+        node, url, incarnation, peer, cluster, version, channel, nonce, h.proof(), null);
   }
 
   private static Handshake of(NodeId node, String cluster, String secret) {

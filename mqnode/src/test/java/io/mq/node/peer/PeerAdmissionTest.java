@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.node.api.HttpCaller;
 import io.mq.shared.id.NodeId;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -101,12 +100,7 @@ final class PeerAdmissionTest {
     first.close();
     nodes.dialN2(
         new PeerIdentity(
-            N1,
-            "blue",
-            "http://127.0.0.1:7",
-            "beef",
-            () -> TwoNodes.FORMATS,
-            Optional.of("secret")),
+            N1, "blue", "http://127.0.0.1:7", "beef", () -> TwoNodes.FORMATS, List.of("secret")),
         port);
 
     awaitLog(nodes.refusals, "n2 DATA_LOST");

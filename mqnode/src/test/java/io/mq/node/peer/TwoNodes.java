@@ -186,7 +186,12 @@ final class TwoNodes {
 
   static PeerIdentity identity(NodeId node, String cluster, String secret) {
     return new PeerIdentity(
-        node, cluster, "http://127.0.0.1:7", "c0ffee", () -> FORMATS, Optional.ofNullable(secret));
+        node,
+        cluster,
+        "http://127.0.0.1:7",
+        "c0ffee",
+        () -> FORMATS,
+        Optional.ofNullable(secret).stream().toList());
   }
 
   static ByteBuffer message(String text) {

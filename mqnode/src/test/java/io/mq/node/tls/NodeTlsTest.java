@@ -6,6 +6,7 @@ import static io.mq.node.tls.TestCertificates.issue;
 import static io.mq.node.tls.TestCertificates.serial;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,8 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeTlsTest {
 
@@ -120,6 +124,46 @@ class NodeTlsTest {
     files.replace(
         certificate("n1").validityInterval(now + DAY, now + 2 * DAY).signedBy(ca).build(), ca);
     assertKeptBecause("is not valid before");
+  }
+
+  @Tag("e2e")
+  @ParameterizedTest
+  @CsvSource({
+    "ed25519, DNS:queue.example, keyUsage=digitalSignature, is not for 127.0.0.1",
+    "ed25519, DNS:127.0.0.1, keyUsage=digitalSignature, as an IP address",
+    "ed25519, IP:127.0.0.1, extendedKeyUsage=serverAuth, clientAuth",
+    "ed25519, IP:127.0.0.1, nsCertType=server, fails in a TLS handshake",
+    "ed25519, IP:127.0.0.1, keyUsage=keyEncipherment, KeyUsage"
+  })
+  void whatever_would_fail_a_link_is_refused_at_a_reload_and_at_the_start(
+      String keyType, String name, String extension, String reason) throws Exception {
+    files.replaceByOpenssl(ca, keyType, "subjectAltName=" + name, extension);
+
+    assertKeptBecause(reason);
+    assertThrows(TlsFileException.class, () -> open("http://127.0.0.1:1"));
+  }
+
+  @Tag("e2e")
+  @Test
+  void a_node_that_is_left_alone_needs_no_client_certificate() throws Exception {
+    files.replaceByOpenssl(
+        ca, "rsa:2048", "subjectAltName=IP:127.0.0.1", "extendedKeyUsage=serverAuth");
+    assertKeptBecause("clientAuth");
+
+    tls.setHasPeers(false);
+    tls.poll();
+
+    assertNull(tls.status().problem());
+    assertNotEquals(serial(own), tls.status().serial());
+  }
+
+  @Test
+  void a_host_name_may_have_an_underscore() throws IOException {
+    files.replace(
+        certificate("n1").addSubjectAlternativeName("mq_1.test").signedBy(ca).build(), ca);
+
+    open("http://mq_1.test:1").close();
+    assertThrows(TlsFileException.class, () -> open("http://mq_2.test:1"));
   }
 
   @Test

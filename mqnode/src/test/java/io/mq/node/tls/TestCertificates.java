@@ -3,9 +3,12 @@ package io.mq.node.tls;
 import io.mq.shared.tls.TlsContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -45,6 +48,24 @@ public final class TestCertificates {
         Stream.of(trusted).map(HeldCertificate::certificatePem).collect(Collectors.joining()));
     Path next = Files.createSymbolicLink(folder.resolve("..data_tmp"), data.getFileName());
     Files.move(next, folder.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** Replaces certificate and key by a pair from openssl, which can write any extension. */
+  public void replaceByOpenssl(HeldCertificate authority, String keyType, String... extensions)
+      throws IOException, InterruptedException {
+    Path signer = folder.resolve("signer.pem");
+    Files.writeString(signer, authority.certificatePem() + authority.privateKeyPkcs8Pem());
+    List<String> command = new ArrayList<>(List.of("openssl", "req", "-x509", "-nodes"));
+    command.addAll(
+        List.of("-config", "/dev/null", "-subj", "/CN=127.0.0.1", "-CA", signer.toString()));
+    command.addAll(List.of("-out", certificate.toString(), "-keyout", key.toString(), "-newkey"));
+    command.addAll(List.of(keyType.split(" ")));
+    Stream.of(extensions).forEach(each -> command.addAll(List.of("-addext", each)));
+    Process openssl = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (openssl.waitFor() != 0) {
+      throw new IOException(output);
+    }
   }
 
   public TlsSettings settings(TlsSettings.Mode mode) {
