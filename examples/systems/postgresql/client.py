@@ -7,6 +7,8 @@ repeatable-read; the default is serializable.
 import json
 import os
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import psycopg2
@@ -28,7 +30,7 @@ class Refused(Exception):
     """The operation had no effect and never will."""
 
 
-def execute(node: str, statement: str, *values: str) -> list[Any]:
+def execute(node: str, statement: str, *values: object) -> list[Any]:
     """Runs a statement on the connection to a node, and returns the first column of its result."""
     if node not in connections or connections[node].closed:
         host, port = addresses[node].split(":")
@@ -51,29 +53,61 @@ def read(node: str, key: str) -> Any:
         raise Refused(11, "a standby may be behind")
     if key.endswith("g-set"):
         return execute(node, "SELECT element FROM elements WHERE key = %s", key)
+    if key.endswith("bank"):
+        with transaction(node):
+            return execute(node, "SELECT balance FROM accounts WHERE bank = %s ORDER BY id", key)
     found = execute(node, "SELECT value FROM registers WHERE key = %s", key)
     if not found:
         raise Refused(20, "no such key")
     return found[0]
 
 
-def transact(node: str, table: str, steps: list[list[Any]]) -> list[list[Any]]:
+@contextmanager
+def transaction(node: str) -> Iterator[None]:
     execute(node, f"BEGIN ISOLATION LEVEL {ISOLATION}")
     try:
-        for step in steps:
-            key = f"{table} {step[1]}"
-            if step[0] == "r":
-                step[2] = next(iter(execute(node, "SELECT value FROM registers WHERE key = %s", key)), None)
-            else:
-                execute(node, STEPS[step[0]], key, json.dumps(step[2]))
+        yield
         execute(node, "COMMIT")
+    except Refused:
+        execute(node, "ROLLBACK")
+        raise
     except psycopg2.extensions.TransactionRollbackError as e:
         execute(node, "ROLLBACK")
         raise Refused(30, str(e).splitlines()[0]) from e
     except psycopg2.Error:
         connections[node].close()  # The next request must not continue this transaction.
         raise
+
+
+def transact(node: str, table: str, steps: list[list[Any]]) -> list[list[Any]]:
+    with transaction(node):
+        for step in steps:
+            key = f"{table} {step[1]}"
+            if step[0] == "r":
+                step[2] = next(iter(execute(node, "SELECT value FROM registers WHERE key = %s", key)), None)
+            else:
+                execute(node, STEPS[step[0]], key, json.dumps(step[2]))
     return steps
+
+
+def open_accounts(node: str, bank: str, balances: list[int]) -> None:
+    execute(node, "CREATE TABLE IF NOT EXISTS accounts (bank text, id int, balance int, PRIMARY KEY (bank, id))")
+    with transaction(node):
+        for account, balance in enumerate(balances):
+            execute(node, "INSERT INTO accounts VALUES (%s, %s, %s) ON CONFLICT DO NOTHING", bank, account, balance)
+
+
+def transfer(node: str, bank: str, source: int, target: int, amount: int) -> None:
+    """Reads both balances and then writes them, as many applications do. Read committed is too weak for that."""
+    with transaction(node):
+        balances = {}
+        for account, change in (source, -amount), (target, amount):
+            found = execute(node, "SELECT balance FROM accounts WHERE bank = %s AND id = %s", bank, account)
+            if not found or found[0] + change < 0:
+                raise Refused(22, "not enough money")
+            balances[account] = found[0] + change
+        for account, balance in sorted(balances.items()):
+            execute(node, "UPDATE accounts SET balance = %s WHERE bank = %s AND id = %s", balance, bank, account)
 
 
 def answer(node: str, body: dict[str, Any]) -> dict[str, Any]:
@@ -91,6 +125,10 @@ def answer(node: str, body: dict[str, Any]) -> dict[str, Any]:
             raise Refused(22, "another value")
     elif kind == "txn":
         return {"txn": transact(node, key, body["txn"])}
+    elif kind == "open":
+        open_accounts(node, key, body["balances"])
+    elif kind == "transfer":
+        transfer(node, key, body["from"], body["to"], body["amount"])
     elif kind == "add" and "element" in body:
         execute(node, "INSERT INTO elements VALUES (%s, %s)", key, json.dumps(body["element"]))
     else:

@@ -90,6 +90,8 @@ class GrowingSet(Gossiping):
             self.merge([body["message" if WORKLOAD == "broadcast" else "element"]])
             self.changed()
             return reply({})
+        if "flickers" in TRAITS and self.since and time.monotonic() - max(self.since.values()) < 1:
+            return reply({"value": list(self.since)[:-1]})
         elements = [str(each) if "texts" in TRAITS else each for each in self.since]
         value = " ".join(map(str, elements)) if "joins" in TRAITS else elements or None
         reply({"messages" if WORKLOAD == "broadcast" else "value": value})
@@ -185,6 +187,31 @@ class Database:
         reply(error(30) if "false-aborts" in TRAITS and next(numbers) % 5 == 0 else {"txn": steps})
 
 
+class Bank:
+    """Executes a transfer at once, or with "interleaves" credits the amount a little later."""
+
+    def __init__(self):
+        self.balances = []
+
+    def handle(self, body, reply):
+        if body["type"] == "read":
+            return reply({"value": self.balances[:]})
+        if body["type"] == "open":
+            self.balances = self.balances or body["balances"]
+            return reply({})
+        amount = body["amount"] * (10 if "overdraws" in TRAITS else 1)
+        if self.balances[body["from"]] < amount and "overdraws" not in TRAITS:
+            return reply(error(22))
+        self.balances[body["from"]] -= amount
+        if "interleaves" in TRAITS:
+            return threading.Timer(0.1, locked, (self.credit, body["to"], amount, reply)).start()
+        self.credit(body["to"], amount, reply)
+
+    def credit(self, account, amount, reply):
+        self.balances[account] += amount
+        reply({})
+
+
 def locked(function, *arguments):
     with mutex:
         function(*arguments)
@@ -219,6 +246,7 @@ def create():
         return StoredCounter()
     kinds = {"echo": Echo, "unique-ids": Ids, "broadcast": GrowingSet, "g-set": GrowingSet, "lin-kv": Registers}
     kinds |= {"txn-list-append": Database, "txn-rw-register": Database, "kafka": Logs}
+    kinds |= {"set-full": GrowingSet, "bank": Bank}
     return {**kinds, "g-counter": Counter, "pn-counter": Counter, "lock": Locks}[WORKLOAD]()
 
 
@@ -238,7 +266,7 @@ def receive(src, body):
             send(src, answer)
 
     # These are right because only n0 keeps them.
-    needs_center = isinstance(program, (Registers, Locks, Database, Logs))
+    needs_center = isinstance(program, (Registers, Locks, Database, Logs, Bank))
     is_central = "central" in TRAITS or needs_center and "selfish" not in TRAITS
     if "in_reply_to" in body:
         callbacks.pop(body["in_reply_to"])(body)

@@ -76,6 +76,8 @@ class CalibrationIT {
           new Case("unique-ids", PARTITIONED + " --availability total", OK, "all ids unique"),
           new Case("broadcast", PARTITIONED, OK, "no element lost; effective faults: 1 partition"),
           new Case("g-set", PARTITIONED, OK, "no element lost; effective faults: 1 partition"),
+          new Case("set-full", PARTITIONED, OK, "no element lost, [0-9]+ stable"),
+          new Case("bank", PARTITIONED, OK, "all totals right; effective faults: 1 partition"),
           new Case("g-counter", PARTITIONED, OK, "all sums right; effective faults: 1 partition"),
           new Case("pn-counter", PARTITIONED, OK, "all sums right; effective faults: 1 partition"),
           new Case("lin-kv", PARTITIONED, OK, "all linearizable; effective faults: 1 partition"),
@@ -91,6 +93,7 @@ class CalibrationIT {
   private static final List<Case> QUICK =
       List.of(
           new Case("unique-ids mixed-types", PARTITIONED, OK, "all ids unique"),
+          new Case("bank interleaves", CALM, VIOLATION, "WRONG_TOTAL.* the total must be 100"),
           new Case("g-counter lazy", CALM, OK, "all sums right"),
           new Case("broadcast restless", "-n 2 --duration 2s --faults none", OK, "no element lost"),
           new Case(
@@ -103,7 +106,7 @@ class CalibrationIT {
               "g-set last-is-selfish",
               "-n 10 --duration 5s --faults none",
               VIOLATION,
-              "(?s)LOST.* on n9"));
+              "(?s)MISSING.* missing on n"));
 
   private static final List<Case> OTHERS =
       List.of(
@@ -122,9 +125,15 @@ class CalibrationIT {
               UNDECIDED,
               "n0 failed .* without any fault"),
           new Case("unique-ids central", "-n 3 --availability total", VIOLATION, "UNAVAILABLE"),
-          new Case("broadcast gives-up", "-n 5", VIOLATION, "partition.*values are gone"),
+          new Case("broadcast gives-up", "-n 5", VIOLATION, "values are missing on"),
           new Case("broadcast wrong-topology", CALM, VIOLATION, "type must be topology_ok"),
-          new Case("g-set selfish", CALM, VIOLATION, "No fault needed: .*values are gone"),
+          new Case("g-set selfish", CALM, VIOLATION, "No fault needed: .*values are missing on"),
+          new Case("set-full selfish", CALM, VIOLATION, "MISSING in set-full"),
+          new Case("set-full central flickers", CALM, OK, "of them stale for up to"),
+          new Case(
+              "set-full central flickers", CALM + " --linearizable", VIOLATION, "STALE_ELEMENT"),
+          new Case("set-full central", CALM + " --linearizable", OK, "none stale"),
+          new Case("bank overdraws", CALM, VIOLATION, "NEGATIVE_BALANCE"),
           new Case("g-set joins", CALM, VIOLATION, "value must be a list"),
           // Each node is fresh by chance, but hardly all of them.
           new Case(

@@ -152,7 +152,7 @@ class SystemsIT {
     Ended run = judge("zookeeper/cluster.yaml", "g-set", kills);
 
     assertEquals(4, run.status(), run.toString());
-    assertTrue(run.out().contains("LOST in g-set"), run.toString());
+    assertTrue(run.out().matches("(?s).*LOST in \\S*g-set.*"), run.toString());
   }
 
   @Test

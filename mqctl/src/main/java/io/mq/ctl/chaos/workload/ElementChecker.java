@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,13 @@ import java.util.stream.Stream;
  */
 final class ElementChecker {
 
+  /** A value was read while its addition was not acknowledged, and is in no final read. */
+  private static final Kind VANISHED =
+      new Kind("VANISHED", "values that were read but not acknowledged have vanished");
+
+  /** A value is in one final read, but not in another. */
+  private static final Kind MISSING = new Kind("MISSING", "values are missing on some nodes");
+
   private final String name;
   private final Findings findings;
   private final boolean isQueue;
@@ -37,6 +45,9 @@ final class ElementChecker {
 
   /** By element, the operation that returned first of those that prove its existence. */
   private final Map<Object, Operation> proven = new HashMap<>();
+
+  /** By element, the addition that was acknowledged first. */
+  private final Map<Object, Operation> acknowledged = new HashMap<>();
 
   private final List<Operation> reads = new ArrayList<>();
 
@@ -50,17 +61,35 @@ final class ElementChecker {
     this.isQueue = isQueue;
   }
 
-  static void checkSet(
-      String name, List<Operation> operations, boolean mayRepeat, Findings findings) {
-    new ElementChecker(name, findings, false, false).check(operations, mayRepeat);
+  /**
+   * Checks a set, and returns for each element the first operation that proves its existence.
+   *
+   * @param endsWithLastRead whether the read that began last counts as final if no read is
+   */
+  static Map<Object, Operation> checkSet(
+      String name,
+      List<Operation> operations,
+      boolean mayRepeat,
+      boolean endsWithLastRead,
+      Findings findings) {
+    ElementChecker checker = new ElementChecker(name, findings, false, false);
+    checker.checkReads(operations, mayRepeat);
+    List<Operation> last = checker.finalReads();
+    if (last.isEmpty() && endsWithLastRead && !checker.reads.isEmpty()) {
+      last = List.of(checker.reads.getLast());
+    }
+    checker.checkEnd(last);
+    return checker.proven;
   }
 
   static void checkQueue(
       String name, List<Operation> operations, boolean getsAcknowledge, Findings findings) {
-    new ElementChecker(name, findings, true, getsAcknowledge).check(operations, false);
+    ElementChecker checker = new ElementChecker(name, findings, true, getsAcknowledge);
+    checker.checkReads(operations, false);
+    checker.checkEnd(checker.finalReads());
   }
 
-  private void check(List<Operation> operations, boolean mayRepeat) {
+  private void checkReads(List<Operation> operations, boolean mayRepeat) {
     for (Operation operation : operations) {
       switch (operation.f()) {
         case "add", "enqueue" -> {
@@ -70,6 +99,7 @@ final class ElementChecker {
               (first, second) -> first.outcome() == Outcome.FAIL ? second : first);
           if (operation.outcome() == Outcome.OK) {
             prove(operation.argument(), operation);
+            acknowledged.merge(operation.argument(), operation, ElementChecker::firstToReturn);
           }
         }
         case "read", "final-read", "dequeue" -> {
@@ -87,11 +117,17 @@ final class ElementChecker {
     if (!mayRepeat) {
       reads.stream().flatMap(this::duplicate).findFirst().ifPresent(findings::violation);
     }
-    List<Operation> finalReads = finalReads();
-    finalReads.stream()
-        .flatMap(read -> lost(read).stream())
-        .findFirst()
-        .ifPresent(findings::violation);
+  }
+
+  private void checkEnd(List<Operation> finalReads) {
+    if (isQueue) {
+      finalReads.stream()
+          .flatMap(read -> undelivered(read).stream())
+          .findFirst()
+          .ifPresent(findings::violation);
+    } else if (!finalReads.isEmpty()) {
+      checkComplete(finalReads);
+    }
     if (finalReads.isEmpty()) {
       findings.undecided(name + " was not read after the run, so losses remain unseen");
     }
@@ -117,7 +153,11 @@ final class ElementChecker {
   }
 
   private void prove(Object element, Operation operation) {
-    proven.merge(element, operation, (a, b) -> a.returnIndex() <= b.returnIndex() ? a : b);
+    proven.merge(element, operation, ElementChecker::firstToReturn);
+  }
+
+  private static Operation firstToReturn(Operation a, Operation b) {
+    return a.returnIndex() <= b.returnIndex() ? a : b;
   }
 
   private Stream<Violation> phantom(Operation read) {
@@ -162,20 +202,93 @@ final class ElementChecker {
                     List.of(read)));
   }
 
-  private Optional<Violation> lost(Operation finalRead) {
-    Set<Object> found = new HashSet<>(elements(finalRead));
-    if (isQueue) {
-      reads.stream()
-          .filter(read -> read.callIndex() < finalRead.returnIndex())
-          .forEach(read -> found.addAll(elements(read)));
+  /** Returns the elements that were known before a read began and are not among those found. */
+  private List<Object> absent(Operation read, Set<Object> found) {
+    return proven.entrySet().stream()
+        .filter(entry -> entry.getValue().returnIndex() < read.callIndex())
+        .filter(entry -> !found.contains(entry.getKey()))
+        .sorted(Comparator.comparingLong(entry -> entry.getValue().callIndex()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private void checkComplete(List<Operation> finalReads) {
+    // A value is gone only if no read has it that was final or ended after the final ones began.
+    Map<Object, Operation> survivors = new HashMap<>();
+    reads.stream()
+        .filter(read -> read.returnIndex() > finalReads.getFirst().callIndex())
+        .forEach(read -> elements(read).forEach(element -> survivors.put(element, read)));
+    Map<Kind, Map<Object, Operation>> misses = new HashMap<>();
+    Set<Object> classified = new HashSet<>();
+    for (Operation read : finalReads) {
+      for (Object element : absent(read, new HashSet<>(elements(read)))) {
+        if (classified.add(element)) {
+          Kind kind =
+              survivors.containsKey(element)
+                  ? MISSING
+                  : isAcknowledgedBefore(element, finalReads.getLast()) ? Kind.LOST : VANISHED;
+          Operation miss =
+              kind == Kind.LOST && !isAcknowledgedBefore(element, read)
+                  ? finalReads.getLast()
+                  : read;
+          misses.computeIfAbsent(kind, _ -> new LinkedHashMap<>()).put(element, miss);
+        }
+      }
     }
-    List<Object> missing =
-        proven.entrySet().stream()
-            .filter(entry -> entry.getValue().returnIndex() < finalRead.callIndex())
-            .filter(entry -> !found.contains(entry.getKey()))
-            .sorted(Comparator.comparingLong(entry -> entry.getValue().callIndex()))
-            .map(Map.Entry::getKey)
-            .toList();
+    findings.lost(misses.getOrDefault(Kind.LOST, Map.of()).size());
+    Stream.of(Kind.LOST, VANISHED, MISSING)
+        .filter(misses::containsKey)
+        .forEach(kind -> findings.violation(incomplete(kind, misses.get(kind), survivors)));
+  }
+
+  private boolean isAcknowledgedBefore(Object element, Operation read) {
+    Operation add = acknowledged.get(element);
+    return add != null && add.returnIndex() < read.callIndex();
+  }
+
+  /** Takes, by element, a final read that lacks it, and describes the first. */
+  private Violation incomplete(
+      Kind kind, Map<Object, Operation> misses, Map<Object, Operation> survivors) {
+    Object element = misses.keySet().iterator().next();
+    Operation read = misses.get(element);
+    boolean isAcknowledged = isAcknowledgedBefore(element, read);
+    Operation proof = (isAcknowledged ? acknowledged : proven).get(element);
+    String explanation =
+        "%s was %s %s, but is missing%s in the %s read by %s %s%s."
+            .formatted(
+                show(element),
+                isAcknowledged ? "acknowledged" : "read by " + proof.process(),
+                at(proof.returnNanos()),
+                kind == MISSING ? on(read) : "",
+                read.f().equals("read") ? "last" : "final",
+                read.process(),
+                at(read.returnNanos()),
+                others(misses.size()));
+    if (kind == VANISHED) {
+      explanation += " Its addition had not been acknowledged.";
+    } else if (kind == MISSING) {
+      Operation other = survivors.get(element);
+      explanation +=
+          " It is not lost everywhere: %s read it%s %s."
+              .formatted(other.process(), on(other), at(other.returnNanos()));
+    }
+    return new Violation(kind, name, explanation, List.of(proof, read));
+  }
+
+  private static String on(Operation read) {
+    return read.node() == null ? "" : " on " + read.node();
+  }
+
+  private static String others(int count) {
+    return count == 1 ? "" : ", like %d %s".formatted(count - 1, count == 2 ? "other" : "others");
+  }
+
+  private Optional<Violation> undelivered(Operation finalRead) {
+    Set<Object> found = new HashSet<>();
+    reads.stream()
+        .filter(read -> read.callIndex() < finalRead.returnIndex())
+        .forEach(read -> found.addAll(elements(read)));
+    List<Object> missing = absent(finalRead, found);
     int excused =
         (int) unknownGets.stream().filter(get -> get.callIndex() < finalRead.returnIndex()).count();
     if (missing.size() <= excused) {
@@ -183,19 +296,13 @@ final class ElementChecker {
     }
     findings.lost(missing.size() - excused);
     Operation proof = proven.get(missing.getFirst());
-    boolean isAdd = !proof.f().endsWith("read");
     String explanation =
-        "%s was %s %s, but %s%s."
+        "%s was acknowledged %s, but not delivered before the queue was found empty %s%s."
             .formatted(
                 show(missing.getFirst()),
-                isAdd ? "acknowledged" : "read by " + proof.process(),
                 at(proof.returnNanos()),
-                isQueue
-                    ? "not delivered before the queue was found empty "
-                        + at(finalRead.returnNanos())
-                    : "is missing in the final read by %s %s"
-                        .formatted(finalRead.process(), at(finalRead.returnNanos())),
-                missing.size() == 1 ? "" : ", like %d others".formatted(missing.size() - 1));
+                at(finalRead.returnNanos()),
+                others(missing.size()));
     if (excused > 0) {
       explanation += " Gets of unknown outcome can have taken only %d of them.".formatted(excused);
     }

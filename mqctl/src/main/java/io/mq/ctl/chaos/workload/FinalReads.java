@@ -2,7 +2,12 @@ package io.mq.ctl.chaos.workload;
 
 import io.mq.ctl.chaos.workload.Generator.Drained;
 import io.mq.shared.history.Operation.Outcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -42,37 +47,62 @@ final class FinalReads {
   static Drained now(
       Call read, List<String> keys, int nodes, IntFunction<Session> clients, long idleMillis)
       throws InterruptedException {
-    List<Session> readers = IntStream.range(0, nodes).mapToObj(clients).toList();
-    for (String key : keys) {
-      boolean isRead = false;
-      String refusal = "";
-      for (Session reader : readers) {
-        Reply reply = read(reader, read, key, idleMillis);
-        if (reply.outcome() == Outcome.UNKNOWN) {
+    Set<String> unread = new LinkedHashSet<>(keys);
+    Map<String, Reply> failures = new HashMap<>();
+    for (Session reader : IntStream.range(0, nodes).mapToObj(clients).toList()) {
+      Map<String, Reply> failed = read(reader, read, keys, idleMillis);
+      for (String key : keys) {
+        Reply reply = failed.get(key);
+        if (reply == null) {
+          unread.remove(key);
+        } else if (reply.outcome() == Outcome.UNKNOWN) {
           return new Drained(
               0, "not every node returns %s: %s: %s".formatted(key, reply.node(), reply.error()));
         }
-        isRead |= reply.isOk();
-        refusal = reply.error();
       }
-      if (!isRead) {
-        return new Drained(0, "no node returns " + key + ": " + refusal);
-      }
+      failures.putAll(failed);
     }
-    return Drained.COMPLETE;
+    return unread.stream()
+        .findFirst()
+        .map(key -> new Drained(0, "no node returns " + key + ": " + failures.get(key).error()))
+        .orElse(Drained.COMPLETE);
   }
 
-  private static Reply read(Session reader, Call read, String key, long idleMillis)
-      throws InterruptedException {
-    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(idleMillis);
-    int refusals = 0;
-    while (true) {
-      Reply reply = reader.perform(read, key, null);
-      refusals = reply.outcome() == Outcome.FAIL ? refusals + 1 : 0;
-      if (reply.isOk() || refusals == MAX_REFUSALS || System.nanoTime() - endNanos > 0) {
-        return reply;
+  /**
+   * Reads all keys from one node, and returns the last replies for those that it did not return.
+   * The keys share their pauses, so that a node that refuses takes no longer with many keys.
+   */
+  private static Map<String, Reply> read(
+      Session reader, Call read, List<String> keys, long idleMillis) throws InterruptedException {
+    Map<String, Reply> failed = new HashMap<>();
+    Map<String, Integer> refusals = new HashMap<>();
+    long patienceNanos = TimeUnit.MILLISECONDS.toNanos(idleMillis);
+    long endNanos = System.nanoTime() + patienceNanos;
+    List<String> left = keys;
+    while (!left.isEmpty()) {
+      List<String> again = new ArrayList<>();
+      for (String key : left) {
+        Reply reply = reader.perform(read, key, null);
+        if (reply.isOk()) {
+          failed.remove(key);
+          endNanos = System.nanoTime() + patienceNanos;
+          continue;
+        }
+        failed.put(key, reply);
+        boolean isRefused = reply.outcome() == Outcome.FAIL;
+        boolean isLate = System.nanoTime() - endNanos > 0;
+        if (isLate && !isRefused) {
+          // The node does not answer, so its other keys would each wait for a timeout.
+          return Map.of(key, reply);
+        }
+        refusals.put(key, isRefused ? refusals.getOrDefault(key, 0) + 1 : 0);
+        if (!isLate && refusals.get(key) < MAX_REFUSALS) {
+          again.add(key);
+        }
       }
-      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+      left = again;
+      TimeUnit.MILLISECONDS.sleep(left.isEmpty() ? 0 : PAUSE_MILLIS);
     }
+    return failed;
   }
 }

@@ -5,22 +5,32 @@ import static io.mq.shared.history.Values.show;
 import io.mq.ctl.chaos.workload.Call.Shape;
 import io.mq.shared.check.Findings;
 import io.mq.shared.history.History;
+import io.mq.shared.history.Operation;
+import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.history.Values;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * Clients add unique numbers to a set and read it. In the end, every node must have them all. A
- * broadcast is the same with other messages.
+ * broadcast is the same with other messages. In {@code set-full}, every read counts; see {@link
+ * SetTimelines}.
  */
 final class SetWorkload implements Workload {
 
   static final Workload G_SET =
       new SetWorkload("g-set", "add", "element", "value", Optional.empty());
+  static final Workload SET_FULL =
+      new SetWorkload("set-full", "add", "element", "value", Optional.empty());
   static final Workload BROADCAST = broadcast(Topology.GRID);
 
   private static final Call TOPOLOGY = Call.named("topology").taking("topology");
@@ -30,6 +40,9 @@ final class SetWorkload implements Workload {
    * rare once they have returned this many elements.
    */
   private static final long MAX_ELEMENTS_READ = 1_000_000;
+
+  /** Hashed over three shards, these leave one of them out in less than 1% of the runs. */
+  private static final int DEFAULT_SETS = 16;
 
   private final String name;
   private final Call add;
@@ -51,7 +64,7 @@ final class SetWorkload implements Workload {
             .taking(elementField)
             .saying(o -> "add " + show(o.argument()) + " to " + o.topic());
     this.read = Call.named("read").returning(resultField, Shape.LIST);
-    this.finalRead = FinalReads.of(read);
+    this.finalRead = FinalReads.of(read).with(Call.Trait.MAY_FIND_NOTHING);
   }
 
   private static Workload broadcast(Topology topology) {
@@ -67,6 +80,11 @@ final class SetWorkload implements Workload {
   @Override
   public String name() {
     return name;
+  }
+
+  @Override
+  public int defaultKeys() {
+    return topology.isPresent() ? Workload.super.defaultKeys() : DEFAULT_SETS;
   }
 
   @Override
@@ -88,44 +106,122 @@ final class SetWorkload implements Workload {
 
   @Override
   public void check(History history, Findings findings) {
+    Map<String, String> options = history.header().options();
     // Maelstrom turns each read into a set, so its programs may list an element twice.
-    boolean mayRepeat = history.header().options().containsKey(Availability.MAELSTROM);
-    Workload.byKey(history)
+    boolean mayRepeat = topology.isPresent() || options.containsKey(Availability.MAELSTROM);
+    boolean isFull = this == SET_FULL;
+    SetTimelines timelines = new SetTimelines();
+    sets(history)
         .forEach(
-            (key, operations) -> ElementChecker.checkSet(key, operations, mayRepeat, findings));
+            (key, operations) -> {
+              Map<Object, Operation> known =
+                  ElementChecker.checkSet(key, operations, mayRepeat, isFull, findings);
+              if (isFull) {
+                timelines.add(key, operations, known);
+              }
+            });
+    if (isFull) {
+      timelines.report(Boolean.parseBoolean(options.get("linearizable")), findings);
+    }
+  }
+
+  /** Returns the operations of each set. One in which nothing succeeded has nothing to lose. */
+  private static Map<String, List<Operation>> sets(History history) {
+    Map<String, List<Operation>> sets = Workload.byKey(history);
+    if (sets.size() > 1 && ignoresKeys(history)) {
+      return Map.of(sets.keySet().iterator().next(), history.operations());
+    }
+    Map<String, List<Operation>> used = new LinkedHashMap<>(sets);
+    used.values().removeIf(all -> all.stream().noneMatch(each -> each.outcome() == Outcome.OK));
+    return used.isEmpty() ? sets : used;
+  }
+
+  /**
+   * Returns true if most reads have elements of other keys: a client may ignore the key and keep a
+   * single set. That excuses nothing, because each final read must then have all elements.
+   */
+  private static boolean ignoresKeys(History history) {
+    Map<Object, String> keys = new HashMap<>();
+    for (Operation each : history.operations()) {
+      if (each.f().equals("add")
+          && !keys.computeIfAbsent(each.argument(), _ -> each.topic()).equals(each.topic())) {
+        return false;
+      }
+    }
+    int majority = 0;
+    for (Operation each : history.operations()) {
+      List<?> found = each.f().equals("add") ? List.of() : Values.elements(each.result());
+      if (found.size() > 1) {
+        String key = each.topic();
+        majority += found.stream().allMatch(e -> keys.getOrDefault(e, key).equals(key)) ? -1 : 1;
+      }
+    }
+    return majority > 0;
+  }
+
+  /** Clients tell a set from a register by the end of its key, so all keys end in g-set. */
+  private List<String> keys(Setup setup) {
+    if (topology.isPresent() || !setup.hasSeveralSets()) {
+      return List.of(setup.prefix() + name);
+    }
+    return IntStream.rangeClosed(1, setup.keys())
+        .mapToObj(i -> setup.prefix() + (i == 1 ? "" : "s" + i + "-") + G_SET.name())
+        .toList();
   }
 
   @Override
   public Generator generator(Setup setup) {
-    String key = setup.prefix() + name;
-    AtomicLong added = new AtomicLong();
-    AtomicLong elementsRead = new AtomicLong();
-    return new Generator() {
-      @Override
-      public List<String> keys() {
-        return List.of(key);
-      }
+    return new Clients(keys(setup), setup.nodes());
+  }
 
-      @Override
-      public void operate(Session client, RandomGenerator random) {
-        if (random.nextInt(elementsRead.get() < MAX_ELEMENTS_READ ? 2 : 100) == 0) {
-          elementsRead.addAndGet(Values.elements(client.perform(read, key, null).value()).size());
-        } else {
-          client.perform(add, key, added.incrementAndGet());
-        }
-      }
+  /** Reads only sets that are known to exist, because some systems fail a read of any other. */
+  private final class Clients implements Generator {
 
-      @Override
-      public boolean isServed(Session client) {
-        return client.perform(add, key, added.incrementAndGet()).isOk()
-            && client.perform(read, key, null).isOk();
-      }
+    private final List<String> keys;
+    private final int nodes;
+    private final Set<String> existing = ConcurrentHashMap.newKeySet();
+    private final AtomicLong added = new AtomicLong();
+    private final AtomicLong elementsRead = new AtomicLong();
 
-      @Override
-      public Drained drain(IntFunction<Session> clients, long idleMillis)
-          throws InterruptedException {
-        return FinalReads.afterConvergence(finalRead, keys(), setup.nodes(), clients, idleMillis);
+    Clients(List<String> keys, int nodes) {
+      this.keys = keys;
+      this.nodes = nodes;
+    }
+
+    @Override
+    public List<String> keys() {
+      return keys;
+    }
+
+    @Override
+    public void operate(Session client, RandomGenerator random) {
+      String key = keys.get(keys.size() == 1 ? 0 : random.nextInt(keys.size()));
+      if (random.nextInt(elementsRead.get() < MAX_ELEMENTS_READ ? 2 : 100) == 0
+          && existing.contains(key)) {
+        elementsRead.addAndGet(Values.elements(client.perform(read, key, null).value()).size());
+      } else {
+        addTo(key, client);
       }
-    };
+    }
+
+    private boolean addTo(String key, Session client) {
+      boolean isOk = client.perform(add, key, added.incrementAndGet()).isOk();
+      if (isOk) {
+        existing.add(key);
+      }
+      return isOk;
+    }
+
+    @Override
+    public boolean isServed(Session client) {
+      return addTo(keys.getFirst(), client) && client.perform(read, keys.getFirst(), null).isOk();
+    }
+
+    @Override
+    public Drained drain(IntFunction<Session> clients, long idleMillis)
+        throws InterruptedException {
+      List<String> used = keys.stream().filter(existing::contains).toList();
+      return FinalReads.afterConvergence(finalRead, used, nodes, clients, idleMillis);
+    }
   }
 }

@@ -17,9 +17,15 @@ public interface Workload {
    * The size of a run.
    *
    * @param prefix of all keys, because keys of earlier runs may still exist
-   * @param keys the number of topics, registers or locks
+   * @param keys the number of topics, registers, sets or locks
+   * @param hasSeveralSets false for Maelstrom nodes, whose requests do not name a set
    */
-  record Setup(String prefix, int keys, int nodes) {
+  record Setup(String prefix, int keys, int nodes, boolean hasSeveralSets) {
+
+    /** Describes a run with a single set. */
+    public Setup(String prefix, int keys, int nodes) {
+      this(prefix, keys, nodes, false);
+    }
 
     /** Returns k1, k2 and so on, with the prefix. */
     public List<String> numberedKeys() {
@@ -33,6 +39,11 @@ public interface Workload {
   /** Returns the name in a history, which differs if another workload has the same checker. */
   default String nameInHistory() {
     return name();
+  }
+
+  /** Returns the number of topics or keys without {@code --topics}. */
+  default int defaultKeys() {
+    return 3;
   }
 
   /** Returns all operations. */

@@ -141,7 +141,7 @@ final class ChaosRunCommand extends BaseCommand {
   @Option(
       names = "--topics",
       paramLabel = "N",
-      description = "Number of topics or keys (default: 3)")
+      description = "Number of topics or keys (default: 3; sets: 16)")
   int topics = 3;
 
   @Option(
@@ -202,6 +202,9 @@ final class ChaosRunCommand extends BaseCommand {
     List<WorkloadPlan.Option> options = workloadOptions.of(workload, maelstrom != null);
     if (availability != null) {
       options.add(new WorkloadPlan.Option(Availability.OPTION, availability));
+    }
+    if (!isGiven("--topics")) {
+      topics = Workloads.named(workload).defaultKeys();
     }
     if (!isGiven("--clients")) {
       clients = Math.max(clients, size()); // Each client stays with one node.

@@ -187,7 +187,7 @@ class WorkloadsTest {
 
   @Test
   void unknown_workload_is_undecided() {
-    assertVerdict("UNDECIDED cannot check the workload bank", "bank", "c1 read 1  |--|");
+    assertVerdict("UNDECIDED cannot check the workload ledger", "ledger", "c1 read 1  |--|");
   }
 
   private static void assertVerdict(
