@@ -9,6 +9,18 @@ public final class Options {
   public static final String MAX_TXN_LENGTH = "max-txn-length";
   public static final String MAX_WRITES_PER_KEY = "max-writes-per-key";
   public static final String TOPOLOGY = "topology";
+  public static final String TOTAL = "total";
+  public static final String NEGATIVE_BALANCES = "negative-balances";
+  public static final String LINEARIZABLE = "linearizable";
+
+  /** What every register contains at first, as JSON. */
+  public static final String INITIAL = "initial";
+
+  /**
+   * Marks a history that Jepsen or Maelstrom recorded. Its operations mean what they mean there,
+   * and it does not say with which settings it was meant to be checked.
+   */
+  public static final String JEPSEN = "jepsen";
 
   /** Marks a history that has only the ends of its operations, and so no order in real time. */
   public static final String COMPLETIONS_ONLY = "completions-only";
