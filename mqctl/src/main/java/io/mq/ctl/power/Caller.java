@@ -1,6 +1,5 @@
 package io.mq.ctl.power;
 
-import io.mq.ctl.power.FileCall.Buffer;
 import io.mq.ctl.power.FileCall.Target;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,8 +11,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,13 +26,21 @@ final class Caller {
   static final int AT_FDCWD = -100;
 
   private static final int MAX_PATH_BYTES = 4096;
-  private static final int MAX_BUFFERS = 1024;
+  private static final int MAX_LINKS = 40;
+
+  /** SIGCHLD, SIGURG and SIGWINCH, as a mask of {@code /proc/PID/status}. */
+  private static final long IGNORED_BY_DEFAULT = 1 << 16 | 1 << 22 | 1 << 27;
 
   /** The position and the flags of an open file. */
-  record OpenFile(long position, int flags) {}
+  record OpenFile(long position, int flags) {
+
+    boolean isSynchronous() {
+      return (flags & Linux.O_DSYNC) != 0;
+    }
+  }
 
   /** A shared mapping of a file. */
-  record Mapping(long start, long end, long offset, boolean isWritable, String file) {}
+  record Mapping(long start, long end, long offset, boolean isWritable, long device, long inode) {}
 
   private final Path proc;
 
@@ -38,13 +48,14 @@ final class Caller {
     proc = Path.of("/proc/" + thread);
   }
 
+  /** Returns a path that leads to what a descriptor stands for. */
+  Path descriptor(long descriptor) {
+    return proc.resolve("fd/" + (int) descriptor);
+  }
+
   /** Returns the file or directory behind a descriptor; empty for sockets, pipes and devices. */
   Optional<Target> file(long descriptor) throws IOException {
-    Optional<Target> file = target(proc.resolve("fd/" + (int) descriptor));
-    if (file.isEmpty() && !Files.exists(proc)) {
-      throw new NoSuchFileException(proc.toString());
-    }
-    return file;
+    return target(descriptor(descriptor));
   }
 
   /** Returns the file or directory at a path, if there is one. */
@@ -67,7 +78,7 @@ final class Caller {
         target(each).filter(file -> file.key().equals(key)).ifPresent(_ -> found.add(each));
       }
     } catch (IOException | UncheckedIOException e) {
-      if (!hasEnded()) {
+      if (!isEnding()) {
         throw e;
       }
     }
@@ -85,11 +96,34 @@ final class Caller {
     return Long.parseLong(field(lines("status"), "Tgid:"));
   }
 
-  /** Returns true if the process cannot run any more, even if it has not been reaped yet. */
+  /** Returns the thread that traces this one, or 0. */
+  long tracer() throws IOException {
+    return Long.parseLong(field(lines("status"), "TracerPid:"));
+  }
+
+  boolean ignores(int signal) throws IOException {
+    List<String> status = lines("status");
+    long ignored = Long.parseUnsignedLong(field(status, "SigIgn:"), 16);
+    long caught = Long.parseUnsignedLong(field(status, "SigCgt:"), 16);
+    return ((ignored | (IGNORED_BY_DEFAULT & ~caught)) >>> (signal - 1) & 1) != 0;
+  }
+
+  /** Returns true if the thread has given up its memory, which is an early step of its end. */
+  boolean isEnding() {
+    try {
+      return lines("statm").getFirst().startsWith("0 ");
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  /**
+   * Returns true if the thread has ended, even if it has not been reaped yet. The first process of
+   * a pid namespace sleeps at its end until all others have been reaped.
+   */
   boolean hasEnded() {
     try {
-      List<String> status = lines("status");
-      return field(status, "State:").matches("[ZX].*") && field(status, "Threads:").matches("[01]");
+      return isEnding() && field(lines("status"), "State:").matches("[ZXS].*");
     } catch (IOException e) {
       return true;
     }
@@ -100,15 +134,18 @@ final class Caller {
     for (String line : lines("maps")) {
       // start-end permissions offset device inode file
       String[] fields = line.split(" +", 6);
-      if (fields.length == 6 && fields[1].endsWith("s")) {
+      if (fields.length >= 5 && fields[1].endsWith("s")) {
         String[] range = fields[0].split("-");
+        long major = Long.parseLong(fields[3].split(":", 2)[0], 16);
+        long minor = Long.parseLong(fields[3].split(":", 2)[1], 16);
         mappings.add(
             new Mapping(
                 Long.parseUnsignedLong(range[0], 16),
                 Long.parseUnsignedLong(range[1], 16),
                 Long.parseUnsignedLong(fields[2], 16),
                 fields[1].contains("w"),
-                fields[5]));
+                major << 8 | (minor & 0xff) | (minor & ~0xff) << 12,
+                Long.parseUnsignedLong(fields[4])));
       }
     }
     return mappings;
@@ -128,15 +165,33 @@ final class Caller {
     throw new IOException("/proc does not show " + name);
   }
 
-  /** Returns a path that leads to what the path at an address means to the caller. */
-  Path path(long directory, long address) throws IOException {
+  /** Returns a path that leads to an absolute path of the caller, if that has no symbolic links. */
+  Path inRoot(Path absolute) {
+    Path path = proc.resolve("root");
+    for (Path part : absolute) {
+      path = path.resolve(part);
+    }
+    return path;
+  }
+
+  /**
+   * Returns a path that leads to what the path at an address means to the caller.
+   *
+   * @param followsLink whether a symbolic link at its end is followed
+   */
+  Path path(long directory, long address, boolean followsLink) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     while (bytes.size() < MAX_PATH_BYTES) {
       // The next page may not be mapped.
       long at = address + bytes.size();
       for (byte each : read(at, UnsyncedFile.PAGE - Math.floorMod(at, UnsyncedFile.PAGE)).array()) {
         if (each == 0) {
-          return resolve((int) directory, bytes.toString(StandardCharsets.UTF_8));
+          byte[] name = bytes.toByteArray();
+          Path start =
+              name.length > 0 && name[0] == '/'
+                  ? proc.resolve("root")
+                  : (int) directory == AT_FDCWD ? proc.resolve("cwd") : descriptor(directory);
+          return resolve(start, RawPaths.absolute(name), followsLink);
         }
         bytes.write(each);
       }
@@ -144,33 +199,43 @@ final class Caller {
     throw new IOException("a path is too long");
   }
 
-  private Path resolve(int directory, String name) {
-    String own = name.replaceFirst("^/proc/(thread-)?self/|^/dev/(?=fd/)", "");
-    if (!own.equals(name)) {
-      return proc.resolve(own);
+  /**
+   * Follows symbolic links one by one. The kernel would look up an absolute target from the root of
+   * the supervisor, and take {@code /proc/self} for the supervisor.
+   */
+  private Path resolve(Path start, Path name, boolean followsLink) throws IOException {
+    Deque<Path> parts = new ArrayDeque<>();
+    name.forEach(parts::add);
+    Path at = start;
+    int links = 0;
+    while (!parts.isEmpty()) {
+      Path next = at.resolve(parts.removeFirst());
+      if (next.endsWith("root/proc/self") || next.endsWith("root/proc/thread-self")) {
+        at = proc;
+      } else if (at.equals(proc)
+          || at.equals(proc.resolve("fd"))
+          || (parts.isEmpty() && !followsLink)
+          || !Files.isSymbolicLink(next)) {
+        at = next;
+      } else if (++links > MAX_LINKS) {
+        throw new IOException("a path has too many symbolic links");
+      } else {
+        Path target = Files.readSymbolicLink(next);
+        for (int i = target.getNameCount() - 1; i >= 0; i--) {
+          parts.addFirst(target.getName(i));
+        }
+        at = target.isAbsolute() ? proc.resolve("root") : at;
+      }
     }
-    String start =
-        name.startsWith("/") ? "root" : directory == AT_FDCWD ? "cwd" : "fd/" + directory;
-    return Path.of(proc.toString(), start, name);
+    return at;
   }
 
-  /** Reads an array of {@code struct iovec}. */
-  List<Buffer> buffers(long address, long count) throws IOException {
-    ByteBuffer vector = read(address, 2 * Long.BYTES * Math.clamp(count, 0, MAX_BUFFERS));
-    List<Buffer> buffers = new ArrayList<>();
-    while (vector.hasRemaining()) {
-      buffers.add(new Buffer(vector.getLong(), vector.getLong()));
+  void write(long address, ByteBuffer bytes) throws IOException {
+    try (FileChannel memory = FileChannel.open(proc.resolve("mem"), StandardOpenOption.WRITE)) {
+      while (bytes.hasRemaining()) {
+        memory.write(bytes, address + bytes.position());
+      }
     }
-    return buffers;
-  }
-
-  /** Returns the first {@code length} bytes of the buffers. */
-  byte[] gather(List<Buffer> buffers, int length) throws IOException {
-    ByteBuffer all = ByteBuffer.allocate(length);
-    for (Buffer buffer : buffers) {
-      all.put(read(buffer.address(), (int) Math.min(buffer.length(), all.remaining())));
-    }
-    return all.array();
   }
 
   ByteBuffer read(long address, int length) throws IOException {

@@ -1,5 +1,6 @@
 package io.mq.ctl.power;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
@@ -10,6 +11,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,16 +24,18 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Linux {
 
   // These values are the same on both architectures.
-  static final int ENOENT = 2;
   static final int EINTR = 4;
   static final int EIO = 5;
-  static final int EINVAL = 22;
+  static final int ENOMEM = 12;
+  static final int EACCES = 13;
   static final int ENOSPC = 28;
   static final int ENOSYS = 38;
   static final int SIGKILL = 9;
+  static final int SIGCONT = 18;
   static final int O_ACCMODE = 3;
   static final int O_WRONLY = 1;
   static final int O_CREAT = 0x40;
+  static final int O_EXCL = 0x80;
   static final int O_TRUNC = 0x200;
   static final int O_APPEND = 0x400;
   static final int O_CLOEXEC = 0x80000;
@@ -40,6 +44,7 @@ final class Linux {
   /** {@code O_SYNC} includes this bit. */
   static final int O_DSYNC = 0x1000;
 
+  private static final int STATFS_BYTES = 120;
   private static final int ARGUMENTS = 6;
   private static final Linker LINKER = Linker.nativeLinker();
   private static final MemoryLayout STATE = Linker.Option.captureStateLayout();
@@ -69,6 +74,18 @@ final class Linux {
       return result == -1 ? -state.get(JAVA_INT, ERRNO) : result;
     } catch (Throwable e) {
       throw new IllegalStateException("cannot call " + function, e);
+    }
+  }
+
+  /** Returns the magic number of the file system that holds a file. */
+  static long fileSystemType(Path file) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment statfs = arena.allocate(STATFS_BYTES, Long.BYTES);
+      require(
+          "statfs",
+          arena.allocateFrom(JAVA_BYTE, RawPaths.bytes(file)).address(),
+          statfs.address());
+      return statfs.get(JAVA_LONG, 0);
     }
   }
 

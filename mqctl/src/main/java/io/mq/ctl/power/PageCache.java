@@ -1,29 +1,32 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.power.Caller.Mapping;
+import io.mq.ctl.power.FileCall.MapShared;
 import io.mq.ctl.power.FileCall.Target;
-import io.mq.ctl.power.FileCall.Write;
+import io.mq.ctl.power.RunningCalls.Completion;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * The files of a data folder that have unsynced changes. When it is full, it counts the oldest as
- * synced, as if the kernel had written them back. Not thread-safe.
+ * The files that have unsynced changes. It follows all files on the device of the data folder,
+ * because they can be moved into it, but changes only those that are in the folder at the time of a
+ * fault. What it cannot follow counts as synced, and is reported if a fault comes before the file's
+ * next sync. Not thread-safe.
  */
 final class PageCache {
 
@@ -31,6 +34,11 @@ final class PageCache {
   static final int MAX_FILES = 2048;
 
   private static final int MAX_SYNC_TIMES = 16_384;
+  private static final int MAX_EVICTED = 65_536;
+  private static final String LIMIT = (UnsyncedFile.MAX_CHANGE_BYTES >> 20) + " MiB";
+  private static final String TOO_MUCH =
+      "it has more than %d unsynced files or %d MiB of overwritten data"
+          .formatted(MAX_FILES, MAX_MEMORY_BYTES >> 20);
 
   /** Makes a file lose something, and returns the number of bytes. */
   interface Loss {
@@ -40,6 +48,20 @@ final class PageCache {
   private static final class Entry {
     final PinnedFile pin;
     final UnsyncedFile model;
+    final long device;
+    final long inode;
+
+    /** Whether it has been seen in the data folder. */
+    boolean isInside;
+
+    /** Counts the changes, and is 0 if there was none since the last sync of the whole file. */
+    long changes;
+
+    /** Why unsynced changes cannot be dropped, with {@code %s} for the name; otherwise null. */
+    String doubt;
+
+    /** Whether it has a mapping that is writable or can be made so. */
+    boolean isMapped;
 
     /** The part of the file that is mapped for writing; none if {@code mappedTo} is 0. */
     long mappedFrom = Long.MAX_VALUE;
@@ -57,130 +79,244 @@ final class PageCache {
     Entry(PinnedFile pin) throws IOException {
       this.pin = pin;
       model = new UnsyncedFile(pin);
+      Map<String, Object> identity = Files.readAttributes(pin.path(), "unix:dev,ino");
+      device = (Long) identity.get("dev");
+      inode = (Long) identity.get("ino");
+    }
+
+    boolean isClean() {
+      return changes == 0 && mappedTo == 0;
+    }
+
+    boolean isIdle() {
+      return changes == 0 && !isMapped;
     }
   }
 
-  private final Path folder;
+  private final DataFolder folder;
   private final Consumer<String> unmodelled;
   private final SequencedMap<Object, Entry> entries = new LinkedHashMap<>();
   private final SequencedMap<Object, Long> syncTimes = new LinkedHashMap<>();
+
+  /** The files that had unsynced changes when their entries were given up. */
+  private final Set<Object> evicted = new HashSet<>();
+
   private Long allSyncedNanos;
   private long memory;
 
   /**
    * Creates an empty cache.
    *
-   * @param folder a real path
    * @param unmodelled receives the changes that a power loss should drop but cannot
    */
-  PageCache(Path folder, Consumer<String> unmodelled) {
+  PageCache(DataFolder folder, Consumer<String> unmodelled) {
     this.folder = folder;
     this.unmodelled = unmodelled;
   }
 
   /** Returns true if the file is in the data folder. */
-  boolean contains(Target file) throws IOException {
-    if (entries.containsKey(file.key())) {
-      return true;
+  boolean contains(Caller caller, Target file) throws IOException {
+    Entry entry = entries.get(file.key());
+    if (entry == null) {
+      return folder.contains(caller, file);
     }
-    try {
-      return file.path().toRealPath().startsWith(folder);
-    } catch (NoSuchFileException e) {
-      // It has no name now, but can get one.
-      return Files.isSymbolicLink(file.path())
-          && Files.readSymbolicLink(file.path()).startsWith(folder);
-    }
+    entry.isInside = entry.isInside || folder.contains(caller, file);
+    return entry.isInside;
   }
 
-  void beforeWrite(Target file, long from, long to) throws IOException {
-    Entry entry = follow(file);
+  /** Saves what a write may overwrite, and returns true if the file is followed. */
+  boolean beforeWrite(Caller caller, Target file, long from, long to) throws IOException {
+    return beforeChange(caller, file, model -> model.beforeWrite(from, to));
+  }
+
+  /** Saves what a new size may cut off, and returns true if the file is followed. */
+  boolean beforeResize(Caller caller, Target file, long size) throws IOException {
+    return beforeChange(caller, file, model -> model.beforeResize(size));
+  }
+
+  private boolean beforeChange(Caller caller, Target file, Update save) throws IOException {
+    Entry entry = follow(caller, file);
     if (entry != null) {
+      entry.changes++;
+      update(entry, save);
+    }
+    return entry != null;
+  }
+
+  void afterWrite(Object key, long from, long to) throws IOException {
+    Entry entry = entries.get(key);
+    if (entry != null) {
+      entry.changes++;
       entry.hasGoneBack |= from < entry.lastFrom;
       entry.lastFrom = from;
-      update(file.key(), entry, model -> model.beforeWrite(from, to));
+      if (!entry.model.afterWrite(from, to)) {
+        giveUp(entry, "it overwrites more than " + LIMIT + " of `%s` in one call");
+      }
+      makeRoom();
     }
   }
 
-  void beforeResize(Target file, long size) throws IOException {
-    Entry entry = follow(file);
+  void afterResize(Object key) throws IOException {
+    Entry entry = entries.get(key);
     if (entry != null) {
-      update(file.key(), entry, model -> model.beforeResize(size));
+      entry.changes++;
+      if (!entry.model.afterResize()) {
+        giveUp(entry, "it cuts more than " + LIMIT + " off `%s`, or truncates it during a sync");
+      }
+      makeRoom();
     }
+  }
+
+  void afterShift(Object key) throws IOException {
+    if (entries.containsKey(key)) {
+      giveUp(entries.get(key), "it inserts or removes a range of `%s` with fallocate");
+    }
+  }
+
+  private void giveUp(Entry entry, String doubt) throws IOException {
+    entry.doubt = doubt;
+    update(entry, UnsyncedFile::synced);
+  }
+
+  void mapped(Caller caller, MapShared map) throws IOException {
+    Entry entry = follow(caller, map.file());
+    if (entry != null) {
+      entry.isMapped = true;
+      if (map.isWritable()) {
+        mappedWritable(entry, map.from(), map.to());
+      }
+    }
+  }
+
+  boolean hasMappings() {
+    return entries.values().stream().anyMatch(entry -> entry.isMapped);
+  }
+
+  /** Notes a mapping as it is now. */
+  void remapped(Mapping mapping) throws IOException {
+    Optional<Entry> entry = mapping.isWritable() ? entryOf(mapping) : Optional.empty();
+    if (entry.isPresent()) {
+      long length = mapping.end() - mapping.start();
+      mappedWritable(entry.get(), mapping.offset(), mapping.offset() + length);
+    }
+  }
+
+  /** Returns the file of a mapping, if it is followed. */
+  Optional<Target> fileOf(Mapping mapping) throws IOException {
+    Optional<Entry> entry = entryOf(mapping);
+    return entry.isEmpty() ? Optional.empty() : Caller.target(entry.get().pin.path());
+  }
+
+  /** On Btrfs and overlayfs, a mapping shows another device than its file does. */
+  private Optional<Entry> entryOf(Mapping mapping) {
+    return entries.values().stream()
+        .filter(entry -> entry.inode == mapping.inode())
+        .filter(entry -> entry.device == mapping.device() || entry.isMapped)
+        .findFirst();
   }
 
   /**
    * Stores to memory cannot be seen, so a mapped part counts as about to be written at all times.
    */
-  void beforeMap(Target file, long from, long to) throws IOException {
-    Entry entry = follow(file);
-    if (entry != null) {
+  private void mappedWritable(Entry entry, long from, long to) throws IOException {
+    if (from < entry.mappedFrom || to > entry.mappedTo) {
+      entry.isMapped = true;
       entry.mappedFrom = Math.min(entry.mappedFrom, from);
       entry.mappedTo = Math.max(entry.mappedTo, to);
-      saveMapped(file.key(), entry, 0, Long.MAX_VALUE);
+      saveMapped(entry);
+      makeRoom();
     }
   }
 
-  private void saveMapped(Object key, Entry entry, long from, long to) throws IOException {
-    long first = Math.max(from, entry.mappedFrom);
-    long last = Math.min(to, entry.mappedTo);
-    Path name = folder.relativize(entry.pin.name());
-    if (first < last && !update(key, entry, model -> model.beforeWrite(first, last))) {
-      unmodelled.accept(
-          "it maps more than %d MiB of `%s` for writing"
-              .formatted(UnsyncedFile.MAX_CHANGE_BYTES >> 20, name));
+  private void saveMapped(Entry entry) throws IOException {
+    if (entry.mappedTo > 0) {
+      entry.changes++;
+      if (entry.model.afterWrite(entry.mappedFrom, entry.mappedTo)) {
+        update(entry, model -> model.beforeWrite(entry.mappedFrom, entry.mappedTo));
+      } else {
+        giveUp(entry, "it maps more than " + LIMIT + " of `%s` for writing");
+      }
     }
-  }
-
-  /** Returns true if stores to a mapping of the file can be dropped. */
-  boolean followsMapping(Target file) {
-    return entries.containsKey(file.key()) && entries.get(file.key()).mappedTo > 0;
   }
 
   private interface Update {
-    boolean apply(UnsyncedFile model) throws IOException;
+    void apply(UnsyncedFile model) throws IOException;
   }
 
-  private boolean update(Object key, Entry entry, Update update) throws IOException {
-    boolean isFollowed;
+  private void update(Entry entry, Update update) throws IOException {
     memory -= entry.model.memory();
     try {
-      isFollowed = update.apply(entry.model);
+      update.apply(entry.model);
+    } catch (FileSystemException e) {
+      entry.doubt = "`%s` cannot be read";
+      entry.model.synced();
     } finally {
       memory += entry.model.memory();
     }
-    if (!isFollowed) {
-      forget(key);
-    }
-    while (memory > MAX_MEMORY_BYTES) {
-      forget(entries.firstEntry().getKey());
-    }
-    return isFollowed;
   }
 
-  /** Returns the entry of a file; null if the file cannot be followed. */
-  private Entry follow(Target file) throws IOException {
+  /** Returns the entry of a file; null if the file can never be in the data folder. */
+  private Entry follow(Caller caller, Target file) throws IOException {
     Entry entry = entries.get(file.key());
-    if (entry == null && Files.isRegularFile(file.path()) && Files.isReadable(file.path())) {
-      PinnedFile pin = new PinnedFile(file.path());
-      if (!pin.key().equals(file.key())) {
-        pin.close(); // Another thread has just replaced it.
-        return null;
+    if (entry != null) {
+      if (entry.isClean()) {
+        update(entry, UnsyncedFile::synced); // A process outside the node may have changed it.
       }
-      if (entries.size() == MAX_FILES) {
-        forget(entries.firstEntry().getKey());
-      }
-      entry = new Entry(pin);
-      entries.put(file.key(), entry);
+      return entry;
     }
+    boolean isInside = folder.contains(caller, file);
+    if (!Files.isRegularFile(file.path()) || !(isInside || folder.sharesDevice(file.path()))) {
+      return null;
+    }
+    PinnedFile pin = new PinnedFile(file.path());
+    if (!pin.key().equals(file.key())) {
+      pin.close(); // Another thread has just replaced it.
+      return null;
+    }
+    if (entries.size() == MAX_FILES) {
+      evictOne(_ -> true);
+    }
+    if (file.size() == 0) {
+      evicted.remove(file.key()); // A new file has taken over the inode.
+    }
+    entry = new Entry(pin);
+    entry.isInside = isInside;
+    entries.put(file.key(), entry);
     return entry;
   }
 
-  /** Notes that the program has synced a file. */
-  void noteSync(Object key) {
-    syncTimes.putLast(key, System.nanoTime());
-    if (syncTimes.size() > MAX_SYNC_TIMES) {
-      syncTimes.pollFirstEntry();
+  private void makeRoom() {
+    while (memory > MAX_MEMORY_BYTES) {
+      evictOne(entry -> entry.model.memory() > 0);
     }
+  }
+
+  /** Gives up an entry: one that holds nothing, else one outside the folder, else the oldest. */
+  private void evictOne(Predicate<Entry> helps) {
+    Map.Entry<Object, Entry> chosen =
+        entries.entrySet().stream()
+            .filter(each -> helps.test(each.getValue()))
+            .min(Comparator.comparingInt(each -> worth(each.getValue())))
+            .orElseThrow();
+    if (chosen.getValue().isMapped && chosen.getValue().isInside) {
+      unmodelled.accept(TOO_MUCH); // Stores continue after any later sync.
+    }
+    evict(chosen.getKey());
+  }
+
+  private static int worth(Entry entry) {
+    return entry.isIdle() ? 0 : !entry.isInside ? 1 : !entry.isMapped ? 2 : 3;
+  }
+
+  private void evict(Object key) {
+    if (!entries.get(key).isIdle()) {
+      if (evicted.size() < MAX_EVICTED) {
+        evicted.add(key);
+      } else {
+        unmodelled.accept(TOO_MUCH);
+      }
+    }
+    forget(key);
   }
 
   /** Notes that the program has synced all files. */
@@ -189,133 +325,178 @@ final class PageCache {
     allSyncedNanos = System.nanoTime();
   }
 
-  /** Counts {@code [from, to)} of a file as synced. */
-  void synced(Object key, long from, long to) throws IOException {
+  /** Begins the program's sync of {@code [from, to)} of a file, which a failure takes back. */
+  Completion beginSync(Object key, long from, long to) throws IOException {
+    Completion completion = startSync(key, from, to);
+    return result -> {
+      completion.complete(result);
+      if (!hasFailed(result)) {
+        syncTimes.putLast(key, System.nanoTime());
+        if (syncTimes.size() > MAX_SYNC_TIMES) {
+          syncTimes.pollFirstEntry();
+        }
+      }
+    };
+  }
+
+  /** {@code msync} syncs what is mapped before it reports a gap with {@code ENOMEM}. */
+  private static boolean hasFailed(OptionalLong result) {
+    return RunningCalls.hasFailed(result) && result.getAsLong() != -Linux.ENOMEM;
+  }
+
+  private Completion startSync(Object key, long from, long to) throws IOException {
     Entry entry = entries.get(key);
+    boolean isWhole = to == Long.MAX_VALUE;
     if (entry == null) {
-      return;
-    }
-    if (entry.mappedTo == 0 && to == Long.MAX_VALUE) {
-      forget(key);
-      return;
+      return result -> {
+        if (isWhole && !hasFailed(result)) {
+          evicted.remove(key);
+        }
+      };
     }
     memory -= entry.model.memory();
-    entry.model.synced(from, to);
+    Runnable undo = entry.model.beginSync(from, to);
     memory += entry.model.memory();
-    if (entry.mappedTo > 0) {
-      boolean isAll = entry.model.memory() == 0;
-      saveMapped(key, entry, isAll ? 0 : from, isAll ? Long.MAX_VALUE : to);
-    }
+    String doubt = entry.doubt;
+    entry.doubt = isWhole ? null : doubt;
+    saveMapped(entry);
+    long changes = entry.changes;
+    return result -> {
+      if (!entry.equals(entries.get(key))) {
+        return;
+      }
+      if (hasFailed(result)) {
+        update(entry, _ -> undo.run());
+        entry.doubt = doubt == null ? entry.doubt : doubt;
+      } else if (isWhole) {
+        evicted.remove(key);
+        entry.changes = entry.changes == changes && entry.mappedTo == 0 ? 0 : entry.changes;
+      }
+    };
+  }
+
+  /** Counts {@code [from, to)} of a file as synced by a synchronous change. */
+  void synced(Object key, long from, long to) throws IOException {
+    beginSync(key, from, to).complete(OptionalLong.empty());
   }
 
   void syncedAll() throws IOException {
+    evicted.clear();
     for (Object key : List.copyOf(entries.keySet())) {
-      synced(key, 0, Long.MAX_VALUE);
+      startSync(key, 0, Long.MAX_VALUE).complete(OptionalLong.empty());
     }
   }
 
   /** Makes one file lose something while the program runs. */
   List<PowerLoss.File> lose(Object key, Loss loss) throws IOException {
-    List<PowerLoss.File> lost = lose(List.of(key), loss);
-    synced(key, 0, Long.MAX_VALUE);
+    List<PowerLoss.File> lost = lose(Set.of(key), loss);
+    startSync(key, 0, Long.MAX_VALUE).complete(OptionalLong.empty());
     return lost;
   }
 
   /** Makes every file lose something, after the end of the program. */
   List<PowerLoss.File> loseAll(Loss loss) throws IOException {
-    try {
-      return lose(List.copyOf(entries.keySet()), loss);
-    } finally {
-      clear();
-    }
+    Set<Object> keys = new HashSet<>(evicted);
+    keys.addAll(entries.keySet());
+    return lose(keys, loss);
   }
 
-  private List<PowerLoss.File> lose(List<Object> keys, Loss loss) throws IOException {
-    Map<Object, SortedSet<Path>> names = names();
+  private List<PowerLoss.File> lose(Set<Object> keys, Loss loss) throws IOException {
+    Map<Object, SortedSet<Path>> names = folder.names();
     List<Object> inOrder = new ArrayList<>(keys);
-    inOrder.removeIf(key -> !entries.containsKey(key) || !names.containsKey(key));
+    inOrder.removeIf(key -> !names.containsKey(key));
     inOrder.sort(Comparator.comparing(key -> names.get(key).first()));
     List<PowerLoss.File> lost = new ArrayList<>();
     for (Object key : inOrder) {
+      Path name = names.get(key).first();
+      if (evicted.contains(key) && Files.isRegularFile(folder.path().resolve(name))) {
+        unmodelled.accept(TOO_MUCH + ", or has left a file unnamed for long");
+      }
       Entry entry = entries.get(key);
-      if (mayChange(entry.pin, names.get(key))) {
-        memory -= entry.model.memory();
-        long bytes = loss.apply(entry.model);
-        memory += entry.model.memory();
-        if (bytes > 0) {
-          lost.add(
-              describe(
-                  key, names.get(key).first(), bytes, !entry.hasGoneBack && entry.mappedTo == 0));
-        }
+      if (entry == null || entry.isClean()) {
+        continue;
+      }
+      if (entry.doubt != null) {
+        unmodelled.accept(entry.doubt.formatted(name));
+      }
+      if (names.get(key).size() != entry.pin.links()) {
+        unmodelled.accept("`" + name + "` has a hard link outside the data folder");
+        continue;
+      }
+      memory -= entry.model.memory();
+      long bytes = loss.apply(entry.model);
+      memory += entry.model.memory();
+      if (bytes > 0) {
+        lost.add(describe(key, name, bytes, !entry.hasGoneBack && entry.mappedTo == 0));
       }
     }
     return lost;
   }
 
-  /** Carries out only the start of a write, and keeps all that the file got before. */
-  List<PowerLoss.File> tear(Write write, PinnedFile file, byte[] start) throws IOException {
-    // If another thread has appended in the meantime, the position may be that of its bytes.
-    if (file.size() != write.file().size()) {
+  /** Returns the contents of a file, if it is followed. */
+  Optional<Contents> contents(Object key) {
+    return Optional.ofNullable(entries.get(key)).map(entry -> entry.pin);
+  }
+
+  /** Returns true if a file is followed, and has a name in the data folder and none outside. */
+  boolean mayChange(Object key) throws IOException {
+    Set<Path> names = folder.names().get(key);
+    return names != null
+        && entries.containsKey(key)
+        && names.size() == entries.get(key).pin.links();
+  }
+
+  /** Keeps only the start of a write, and all that the file got before. */
+  List<PowerLoss.File> tear(Object key, TornWrite write, long kept, long written)
+      throws IOException {
+    if (!mayChange(key)) {
       return List.of();
     }
-    forget(write.file().key());
-    file.write(write.from(), start);
-    long dropped = write.to() - write.from() - start.length;
-    return List.of(describe(write.file().key(), file.name(), dropped, true));
+    write.keep(kept, entries.get(key).pin);
+    forget(key);
+    return List.of(describe(key, folder.names().get(key).first(), written - kept, true));
   }
 
   private PowerLoss.File describe(Object key, Path name, long bytes, boolean isSequential) {
     Long synced = syncTimes.getOrDefault(key, allSyncedNanos);
     return new PowerLoss.File(
-        folder.relativize(name).toString(),
+        name.toString(),
         bytes,
         synced == null ? -1 : (System.nanoTime() - synced) / 1_000_000,
         isSequential);
   }
 
-  /** Returns true if the file is writable, and has a name in the data folder and none outside. */
-  boolean mayChange(PinnedFile file) throws IOException {
-    return mayChange(file, names().get(file.key()));
-  }
-
-  private static boolean mayChange(PinnedFile file, Set<Path> names) throws IOException {
-    return names != null && names.size() == file.links() && Files.isWritable(file.path());
-  }
-
-  /** Returns the names that files have in the data folder, without following symbolic links. */
-  private Map<Object, SortedSet<Path>> names() throws IOException {
-    Map<Object, SortedSet<Path>> names = new HashMap<>();
-    Files.walkFileTree(
-        folder,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            names.computeIfAbsent(attributes.fileKey(), _ -> new TreeSet<>()).add(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult visitFileFailed(Path file, IOException e) {
-            return FileVisitResult.CONTINUE;
-          }
-        });
-    return names;
-  }
-
-  /** Lets go of deleted files, whose space the file system cannot free while they are pinned. */
-  void forgetDeleted() throws IOException {
+  /**
+   * Lets go of synced files, and of deleted ones, whose space is not freed while they are pinned.
+   */
+  void forgetUnused() throws IOException {
     for (Object key : List.copyOf(entries.keySet())) {
-      if (entries.get(key).pin.links() == 0) {
+      Entry entry = entries.get(key);
+      if (entry.isIdle()) {
         forget(key);
+      } else if (entry.pin.links() == 0) {
+        // A file that was opened with O_TMPFILE can still get a name.
+        if (entry.pin.name().endsWith("#" + entry.inode + " (deleted)")) {
+          evict(key);
+        } else {
+          forget(key);
+        }
       }
     }
   }
 
-  /** Notes the state of the files at the end of the program. */
-  void programEnded() throws IOException {
+  /**
+   * Notes the state of the files at the end of the program.
+   *
+   * @param isUnmapped whether all of its processes have ended
+   */
+  void programEnded(boolean isUnmapped) throws IOException {
     for (Entry entry : entries.values()) {
-      entry.mappedFrom = Long.MAX_VALUE;
-      entry.mappedTo = 0;
+      if (isUnmapped) {
+        entry.isMapped = false;
+        entry.mappedFrom = Long.MAX_VALUE;
+        entry.mappedTo = 0;
+      }
       entry.changeTime = changeTime(entry);
     }
   }
@@ -323,7 +504,8 @@ final class PageCache {
   /** Counts as synced what others have changed since the end of the program, such as its user. */
   void forgetChangedByOthers() throws IOException {
     for (Object key : List.copyOf(entries.keySet())) {
-      if (!changeTime(entries.get(key)).equals(entries.get(key).changeTime)) {
+      Entry entry = entries.get(key);
+      if (!entry.isMapped && !changeTime(entry).equals(entry.changeTime)) {
         forget(key);
       }
     }
@@ -336,6 +518,7 @@ final class PageCache {
   /** Counts everything as synced. */
   void clear() {
     List.copyOf(entries.keySet()).forEach(this::forget);
+    evicted.clear();
     memory = 0;
   }
 

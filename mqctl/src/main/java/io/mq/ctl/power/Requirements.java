@@ -1,6 +1,5 @@
 package io.mq.ctl.power;
 
-import io.mq.ctl.power.Syscall.Architecture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,11 +30,11 @@ public final class Requirements {
     if (Architecture.named(architecture).isEmpty()) {
       return Optional.of(NEED + "x86-64 or arm64, but this is " + architecture);
     }
-    // Since 5.8, a listener learns that the last process under its filter has ended.
+    // Since 5.3, ptrace reports the arguments and results of calls.
     Matcher number = Pattern.compile("(\\d{1,4})\\.(\\d{1,3})").matcher(version);
     if (number.lookingAt()
-        && Integer.parseInt(number.group(1)) * 1_000 + Integer.parseInt(number.group(2)) < 5_008) {
-      return Optional.of(NEED + "Linux 5.8 or later, but this is " + version);
+        && Integer.parseInt(number.group(1)) * 1_000 + Integer.parseInt(number.group(2)) < 5_003) {
+      return Optional.of(NEED + "Linux 5.3 or later, but this is " + version);
     }
     return Optional.empty();
   }

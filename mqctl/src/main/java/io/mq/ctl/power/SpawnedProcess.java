@@ -22,9 +22,8 @@ import java.util.stream.Stream;
 /**
  * A child process in a session of its own, started with {@code posix_spawn}.
  *
- * <p>A process inherits the seccomp filter of the thread that starts it, and so does a thread.
- * {@link ProcessBuilder#start} would start a thread of a shared pool, through which the filter
- * could spread to the rest of this JVM. {@link #spawn} starts nothing but the process.
+ * <p>{@link ProcessBuilder#start} would wait for the process in a thread of its own, and so take
+ * the events that are meant for the {@link Tracer}.
  */
 final class SpawnedProcess extends Process {
 
@@ -37,6 +36,9 @@ final class SpawnedProcess extends Process {
   private static final int SET_SIGNAL_MASK = 0x08;
   private static final int SET_SESSION = 0x80;
   private static final int READ_WRITE_FOR_ALL = 0x1b6;
+
+  /** Waits for the tracer, and then becomes the program. */
+  private static final String GATE = "kill -STOP $$; exec \"$0\" \"$@\"";
 
   private final ProcessBuilder builder;
   private final List<Integer> pipeEnds = new ArrayList<>();
@@ -53,8 +55,12 @@ final class SpawnedProcess extends Process {
     this.builder = builder;
   }
 
-  /** Starts the process from the calling thread. */
-  void spawn() throws IOException {
+  String program() {
+    return builder.command().getFirst();
+  }
+
+  /** Starts a child of the calling thread, which runs the program once it gets SIGCONT. */
+  void spawnStopped() throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       long actions = arena.allocate(STRUCT_BYTES, Long.BYTES).address();
       long attributes = arena.allocate(STRUCT_BYTES, Long.BYTES).address();
@@ -66,22 +72,22 @@ final class SpawnedProcess extends Process {
         List<String> environment = new ArrayList<>();
         builder.environment().forEach((name, value) -> environment.add(name + "=" + value));
         MemorySegment child = arena.allocate(JAVA_INT);
-        String program = builder.command().getFirst();
+        List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", GATE));
+        command.addAll(builder.command());
         int errno =
             Linux.call(
-                "posix_spawnp",
+                "posix_spawn",
                 child.address(),
-                arena.allocateFrom(program).address(),
+                arena.allocateFrom(command.getFirst()).address(),
                 actions,
                 attributes,
-                strings(arena, builder.command()),
+                strings(arena, command),
                 strings(arena, environment));
         if (errno != 0) {
-          throw new IOException(
-              "cannot run %s: %s"
-                  .formatted(program, errno == Linux.ENOENT ? "no such file" : "errno " + errno));
+          throw new IOException("cannot run %s: errno %d".formatted(program(), errno));
         }
         pid = child.get(JAVA_INT, 0);
+        WaitStatus.await(pid, WaitStatus.WUNTRACED);
       } finally {
         pipeEnds.forEach(end -> Linux.call("close", end));
         Linux.call("posix_spawn_file_actions_destroy", actions);
@@ -137,31 +143,18 @@ final class SpawnedProcess extends Process {
   }
 
   /**
-   * Waits for the end of the process and collects its exit value. Call it once.
+   * Notes that the process has ended.
    *
    * @param onEnd runs before {@link #waitFor} returns, so that the supervisor sees the files as the
    *     program left them, and not as a caller has edited them afterwards
    */
-  void reap(Runnable onEnd) {
+  void ended(int value, Runnable onEnd) {
+    exitValue = value;
+    ended.countDown();
     try {
-      collectExitValue();
       onEnd.run();
     } finally {
       noted.countDown();
-    }
-  }
-
-  private void collectExitValue() {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment status = arena.allocate(JAVA_INT);
-      int result;
-      do {
-        result = Linux.call("waitpid", pid, status.address());
-      } while (result == -Linux.EINTR);
-      int signal = status.get(JAVA_INT, 0) & 0x7f;
-      exitValue = signal == 0 ? status.get(JAVA_INT, 0) >> 8 & 0xff : 128 + signal;
-    } finally {
-      ended.countDown();
     }
   }
 

@@ -1,36 +1,31 @@
 package io.mq.ctl.power;
 
-import io.mq.ctl.power.Caller.Mapping;
 import io.mq.ctl.power.DiskRecord.Syncs;
 import io.mq.ctl.power.FileCall.AsynchronousIo;
-import io.mq.ctl.power.FileCall.ChangeNames;
-import io.mq.ctl.power.FileCall.MapWritable;
-import io.mq.ctl.power.FileCall.RemoveDirectory;
 import io.mq.ctl.power.FileCall.Resize;
 import io.mq.ctl.power.FileCall.Sync;
 import io.mq.ctl.power.FileCall.SyncAll;
 import io.mq.ctl.power.FileCall.Target;
+import io.mq.ctl.power.FileCall.Trace;
 import io.mq.ctl.power.FileCall.Write;
-import io.mq.ctl.power.Listener.Held;
-import io.mq.ctl.power.Syscall.Architecture;
+import io.mq.ctl.power.RunningCalls.Running;
+import io.mq.ctl.power.Tracer.Answer;
+import io.mq.ctl.power.Tracer.Held;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.BitFlip;
 import io.mq.shared.fault.Effect.DiskEffect;
 import io.mq.shared.fault.FaultTable;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
@@ -51,20 +46,20 @@ public final class Supervisor implements AutoCloseable {
   private static final int MAX_SYNC_PERIODS = 36_000;
   private static final int MAX_LOSSES = 1_000;
   private static final int MAX_NOTES = 16;
-  private static final int MAX_WRITING_THREADS = 4096;
-  private static final long CHECK_MILLIS = 10;
+  private static final Answer RUN = new Answer.Run(false);
 
   /** A descriptor that has yet to learn that an fsync of its file failed. */
   private record Unreported(long process, Path descriptor, Object file) {}
 
-  private final Path folder;
+  private final DataFolder folder;
   private final boolean isStrict;
   private final DiskFaults faults;
   private final Consumer<String> log;
   private final Architecture architecture;
   private final PageCache cache;
   private final UnsyncedNames names;
-  private final List<Launch> launches = new ArrayList<>();
+  private final RunningCalls running;
+  private final List<Tracer> launches = new ArrayList<>();
   private final Set<Unreported> unreported = new HashSet<>();
   private final Deque<Syncs> syncs = new ArrayDeque<>();
   private final Deque<PowerLoss> losses = new ArrayDeque<>();
@@ -72,14 +67,26 @@ public final class Supervisor implements AutoCloseable {
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
 
-  /**
-   * Synchronous writes that may still be running, by thread. Until one ends, another thread may
-   * save the bytes that it replaces, so it is counted again at its thread's next call.
-   */
-  private final SequencedMap<Integer, Sync> running = new LinkedHashMap<>();
+  private final Tracer.Handler handler =
+      new Tracer.Handler() {
+        @Override
+        public Answer entered(Tracer tracer, Held call) {
+          return enter(tracer, call, true);
+        }
 
-  /** The last launch, until its end has been noted. */
-  private Launch newest;
+        @Override
+        public void returned(int thread, OptionalLong result) {
+          leave(thread, result);
+        }
+
+        @Override
+        public void ended(Tracer tracer) {
+          noteEnd(tracer);
+        }
+      };
+
+  /** The last launch, until the end of all its processes has been noted. */
+  private Tracer newest;
 
   /** Set when a call could not be understood: it may have been a sync. */
   private boolean isBlind;
@@ -100,13 +107,14 @@ public final class Supervisor implements AutoCloseable {
       throw new IOException(lack.get());
     }
     architecture = Architecture.named(System.getProperty("os.arch")).orElseThrow();
-    this.folder = folder.toRealPath();
+    this.folder = new DataFolder(folder, this::note);
     this.isStrict = isStrict;
     this.log = log;
     faults = new DiskFaults(table);
     cache = new PageCache(this.folder, this::note);
-    names = new UnsyncedNames(this.folder);
-    var _ = timer.scheduleWithFixedDelay(() -> tidy(cache::forgetDeleted), 1, 1, TimeUnit.SECONDS);
+    names = new UnsyncedNames(this.folder, this::note);
+    running = new RunningCalls(cache, isStrict ? Optional.of(names) : Optional.empty());
+    var _ = timer.scheduleWithFixedDelay(() -> tidy(cache::forgetUnused), 1, 1, TimeUnit.SECONDS);
   }
 
   /** Returns true for the effects that a supervisor injects. */
@@ -114,30 +122,36 @@ public final class Supervisor implements AutoCloseable {
     return effect instanceof DiskEffect && !(effect instanceof BitFlip);
   }
 
+  /**
+   * Returns true if a process that a supervisor has started, in any JVM, is stopped by a signal.
+   */
+  public static boolean isPaused(long pid) {
+    return Tracer.isPaused(pid);
+  }
+
   /** Starts the program as {@link ProcessBuilder#start} would, in a session of its own. */
   public Process start(ProcessBuilder builder) throws IOException {
-    Launch launch = new Launch(builder);
+    Tracer launch = new Tracer(builder, architecture, handler);
     synchronized (this) {
-      ended(newest);
+      noteEnd(newest);
       newest = launch;
-      launches.removeIf(Launch::isOver);
+      launches.removeIf(Tracer::isOver);
       if (isBlind) {
         cache.clear();
       }
       isBlind = isBlind && !launches.isEmpty();
-      settleAll();
       cache.forgetChangedByOthers();
       names.clear();
       unreported.clear();
       launches.add(launch);
     }
-    return launch.start(architecture, isStrict, this::handle, () -> ended(launch));
+    return launch.start(Syscall.filter(architecture, isStrict));
   }
 
-  private synchronized void ended(Launch launch) {
+  private synchronized void noteEnd(Tracer launch) {
     if (newest != null && newest.equals(launch)) {
-      newest = null;
-      tidy(cache::programEnded);
+      newest = launch.isOver() ? null : launch;
+      tidy(() -> cache.programEnded(launches.stream().allMatch(Tracer::isOver)));
     }
   }
 
@@ -160,7 +174,7 @@ public final class Supervisor implements AutoCloseable {
    * @return empty if the program does not run
    */
   public synchronized Optional<PowerLoss> losePower(OptionalLong seed) {
-    if (launches.stream().noneMatch(Launch::isRunning)) {
+    if (launches.stream().noneMatch(Tracer::isRunning)) {
       return Optional.empty();
     }
     Optional<RandomGenerator> part =
@@ -170,8 +184,7 @@ public final class Supervisor implements AutoCloseable {
 
   /** Counts all that has been written so far as synced, like the command {@code sync}. */
   public synchronized void sync() {
-    names.clear();
-    tidy(cache::syncedAll);
+    tidy(running::syncAll);
   }
 
   /** Returns what has happened since a time, in milliseconds since the epoch. */
@@ -183,136 +196,129 @@ public final class Supervisor implements AutoCloseable {
         List.copyOf(unmodelled));
   }
 
-  private void handle(Launch launch, Held held) {
-    handle(launch, held, true);
-  }
-
-  private synchronized void handle(Launch launch, Held held, boolean mayDelay) {
+  private synchronized Answer enter(Tracer launch, Held held, boolean mayDelay) {
     if (launch.isKilled()) {
-      launch.killCaller(held);
-      return;
+      return RUN; // It has got SIGKILL, so the call does not run.
     }
     try {
-      settle(running.remove(held.thread()));
-      List<FileCall> calls = CallDecoder.decode(held);
-      if (!calls.isEmpty() && isTakenOver(launch, held, calls, mayDelay)) {
-        return;
-      }
+      List<FileCall> calls = CallDecoder.decode(held, folder, cache);
       for (FileCall call : calls) {
-        follow(held, call);
+        Optional<Answer> fault = fault(launch, held, call, mayDelay);
+        if (fault.isPresent()) {
+          return fault.get();
+        }
       }
+      return calls.isEmpty() ? RUN : follow(held.thread(), calls);
     } catch (IOException | RuntimeException e) {
-      // Nothing can be read of a caller that was killed, but then its call does not run either.
-      if (launch.listener().isWaiting(held)) {
+      // A call with a bad pointer or path cannot be understood, but then it fails too.
+      running
+          .of(held.thread())
+          .then(
+              result -> {
+                if (result.orElse(-1) >= 0) {
+                  goBlind(e);
+                }
+              });
+      return new Answer.Run(true);
+    }
+  }
+
+  private Answer follow(int thread, List<FileCall> calls) throws IOException {
+    Running call = running.begin(thread, calls);
+    Caller caller = new Caller(thread);
+    if (calls.getFirst() instanceof Write write) {
+      prepareTear(caller, call, write);
+    }
+    if (syncsFolder(caller, calls.getFirst())) {
+      call.then(
+          result -> {
+            if (result.orElse(-1) >= 0) {
+              countSync();
+            }
+          });
+    }
+    if (!call.isFollowed()) {
+      running.end(thread, OptionalLong.empty());
+    }
+    return new Answer.Run(call.isFollowed());
+  }
+
+  private synchronized void leave(int thread, OptionalLong result) {
+    try {
+      running.end(thread, result);
+    } catch (IOException | RuntimeException e) {
+      // /proc shows nothing of a caller that was killed, but it cannot use a new mapping either.
+      if (result.isEmpty() || !new Caller(thread).isEnding()) {
         goBlind(e);
       }
     }
-    launch.listener().proceed(held);
   }
 
-  /** Applies the faults, and returns true if the call must not proceed now. */
-  private boolean isTakenOver(Launch launch, Held held, List<FileCall> calls, boolean mayDelay)
+  /** Returns the answer of a fault that keeps the call from running now. */
+  private Optional<Answer> fault(Tracer launch, Held held, FileCall call, boolean mayDelay)
       throws IOException {
-    for (FileCall call : calls) {
-      if (call instanceof AsynchronousIo(String name)) {
-        log.accept(
-            name + " would bypass the supervisor, so the program is told that Linux lacks it");
-        launch.listener().fail(held, Linux.ENOSYS);
-        return true;
-      }
-      if (faults.isFull() && grows(call)) {
-        faults.count(Effect.Type.FULL_DISK);
-        launch.listener().fail(held, Linux.ENOSPC);
-        return true;
-      }
-      if (call instanceof Write write && cache.contains(write.file())) {
-        launch.noteUser(held.thread());
-        if (tear(held, write)) {
-          return true;
-        }
-      }
-      if (call instanceof SyncAll || (call instanceof Sync sync && cache.contains(sync.file()))) {
-        long delayMillis = mayDelay ? faults.syncDelayMillis() : 0;
-        if (delayMillis > 0) {
-          faults.count(Effect.Type.SLOW_FORCE);
-          delay(launch, held, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis));
-          return true;
-        }
-        Optional<RandomGenerator> part = faults.cutsPowerAtSync();
-        if (part.isPresent()) {
-          faults.count(Effect.Type.TORN_TAIL);
-          cut("power loss at an fsync", part, List::of);
-          return true;
-        }
-        if (call instanceof Sync sync && fails(held, sync)) {
-          faults.count(Effect.Type.FAIL_FORCE);
-          launch.listener().fail(held, Linux.EIO);
-          return true;
-        }
-        countSync();
-      }
+    Caller caller = new Caller(held.thread());
+    if (call instanceof AsynchronousIo(String name)) {
+      log.accept(name + " would bypass the supervisor, so the program is told that Linux lacks it");
+      return Optional.of(new Answer.Fail(Linux.ENOSYS));
     }
-    return false;
+    if (call instanceof Trace) {
+      note("it calls ptrace, which cannot work under the supervisor");
+    }
+    if (faults.isFull() && grows(caller, call)) {
+      faults.count(Effect.Type.FULL_DISK);
+      return Optional.of(new Answer.Fail(Linux.ENOSPC));
+    }
+    if (!syncsFolder(caller, call)) {
+      return Optional.empty();
+    }
+    long delayMillis = mayDelay ? faults.syncDelayMillis() : 0;
+    if (delayMillis > 0) {
+      faults.count(Effect.Type.SLOW_FORCE);
+      return Optional.of(
+          delay(launch, held, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis)));
+    }
+    Optional<RandomGenerator> part = faults.cutsPowerAtSync();
+    if (part.isPresent()) {
+      faults.count(Effect.Type.TORN_TAIL);
+      cut("power loss at an fsync", part, List::of);
+      return Optional.of(RUN);
+    }
+    Optional<Target> synced = syncedFile(call);
+    if (synced.isPresent() && fails(caller, synced.get())) {
+      faults.count(Effect.Type.FAIL_FORCE);
+      return Optional.of(new Answer.Fail(Linux.EIO));
+    }
+    return Optional.empty();
   }
 
-  private boolean grows(FileCall call) throws IOException {
+  /** Returns the file that a call syncs, alone or along with a change. */
+  private static Optional<Target> syncedFile(FileCall call) {
     return switch (call) {
-      case Write(Target file, _, long to, _) -> to > file.size() && cache.contains(file);
-      case Resize(Target file, long size) -> size > file.size() && cache.contains(file);
+      case Sync sync -> Optional.of(sync.file());
+      case Write write when write.isSynchronous() -> Optional.of(write.file());
+      default -> Optional.empty();
+    };
+  }
+
+  private boolean syncsFolder(Caller caller, FileCall call) throws IOException {
+    Optional<Target> file = syncedFile(call);
+    return call instanceof SyncAll || (file.isPresent() && cache.contains(caller, file.get()));
+  }
+
+  private boolean grows(Caller caller, FileCall call) throws IOException {
+    return switch (call) {
+      case Write(Target file, _, long to, _, _) -> to > file.size() && cache.contains(caller, file);
+      case Resize(Target file, long size, _) -> size > file.size() && cache.contains(caller, file);
       default -> false;
     };
   }
 
-  private void follow(Held held, FileCall call) throws IOException {
-    switch (call) {
-      case Write(Target file, long from, long to, _) when cache.contains(file) ->
-          cache.beforeWrite(file, from, to);
-      case Resize(Target file, long size) when cache.contains(file) ->
-          cache.beforeResize(file, size);
-      case MapWritable(Target file, long from, long to) when cache.contains(file) ->
-          cache.beforeMap(file, from, to);
-      case ChangeNames(List<Path> paths) when isStrict -> names.beforeChange(paths);
-      case RemoveDirectory(Path path) -> names.beforeRemovalOfDirectory(path);
-      case Sync sync -> {
-        cache.noteSync(sync.file().key());
-        settle(sync);
-        if (sync.isWithChange()) {
-          running.put(held.thread(), sync);
-        }
-        if (running.size() > MAX_WRITING_THREADS) {
-          settle(running.pollFirstEntry().getValue());
-        }
-      }
-      case SyncAll() -> {
-        cache.noteSyncOfAll();
-        sync();
-      }
-      case Write _, Resize _, MapWritable _, ChangeNames _, AsynchronousIo _ -> {}
-    }
-  }
-
-  private void settle(Sync sync) throws IOException {
-    if (sync != null) {
-      cache.synced(sync.file().key(), sync.from(), sync.to());
-      names.synced(sync.file().key());
-    }
-  }
-
-  private void settleAll() throws IOException {
-    while (!running.isEmpty()) {
-      settle(running.pollFirstEntry().getValue());
-    }
-  }
-
   /** Holds a call until a time, or until the disk is no longer slow. */
-  private void delay(Launch launch, Held held, long endNanos) {
-    long left = endNanos - System.nanoTime();
-    if (left > 0 && faults.isSlow()) {
-      long step = Math.min(left, TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
-      var _ = timer.schedule(() -> delay(launch, held, endNanos), step, TimeUnit.NANOSECONDS);
-    } else if (launch.listener().isWaiting(held)) {
-      handle(launch, held, false);
-    }
+  private Answer delay(Tracer launch, Held held, long endNanos) {
+    return endNanos - System.nanoTime() > 0 && faults.isSlow()
+        ? new Answer.Hold(() -> delay(launch, held, endNanos))
+        : enter(launch, held, false);
   }
 
   /**
@@ -320,20 +326,20 @@ public final class Supervisor implements AutoCloseable {
    * writes them, and they are gone when they leave the cache: here, at once. It reports the error
    * once to each descriptor that had the file open.
    */
-  private boolean fails(Held held, Sync sync) throws IOException {
+  private boolean fails(Caller caller, Target target) throws IOException {
     boolean fails = faults.failsSync();
     if (!fails && unreported.isEmpty()) {
       return false;
     }
-    Object file = sync.file().key();
-    long caller = new Caller(held.thread()).process();
+    Object file = target.key();
+    long own = caller.process();
     if (fails) {
-      for (ProcessHandle process : launches.getLast().processes()) {
-        for (Path descriptor : new Caller(process.pid()).descriptors(file)) {
-          unreported.add(new Unreported(process.pid(), descriptor.getFileName(), file));
+      for (long process : launches.getLast().processes()) {
+        for (Path descriptor : new Caller(process).descriptors(file)) {
+          unreported.add(new Unreported(process, descriptor.getFileName(), file));
         }
       }
-      settleAll();
+      running.settle(file);
       // Once a page may be gone, nothing must keep the call from failing.
       tidy(
           () -> {
@@ -342,27 +348,34 @@ public final class Supervisor implements AutoCloseable {
             add(PowerLoss.of("failed fsync", lost, List.of()));
           });
     }
-    return unreported.remove(new Unreported(caller, sync.file().path().getFileName(), file))
-        || fails;
+    return unreported.remove(new Unreported(own, target.path().getFileName(), file)) || fails;
   }
 
   /** Cuts the power in the middle of a write, if a fault asks for it and the write can be torn. */
-  private boolean tear(Held held, Write write) throws IOException {
+  private void prepareTear(Caller caller, Running call, Write write) throws IOException {
+    Object key = write.file().key();
     Optional<RandomGenerator> random = faults.tearsWrite();
-    if (random.isEmpty() || write.source().isEmpty() || isBlind) {
-      return false;
+    Optional<Contents> file = cache.contents(key);
+    if (random.isEmpty()
+        || file.isEmpty()
+        || !TornWrite.fits(write)
+        || !cache.contains(caller, write.file())) {
+      return;
     }
-    long length = Math.min(write.to() - write.from(), UnsyncedFile.MAX_CHANGE_BYTES);
-    long kept = UnsyncedFile.tornLength(write.from(), length, write.file().size(), random.get());
-    try (PinnedFile file = new PinnedFile(write.file().path())) {
-      if (kept == 0 || !cache.mayChange(file)) {
-        return false;
-      }
-      byte[] start = new Caller(held.thread()).gather(write.source(), (int) kept);
-      faults.count(Effect.Type.TORN_TAIL);
-      cut("torn write", Optional.empty(), () -> cache.tear(write, file, start));
-      return true;
-    }
+    TornWrite torn = new TornWrite(write, file.get());
+    call.then(
+        result -> {
+          long written = result.orElse(0);
+          // Another call on the file may have synced or acknowledged the bytes of this one.
+          if (written > 0 && call.isAlone() && !isBlind && faults.tearsWrite().isPresent()) {
+            long kept =
+                UnsyncedFile.tornLength(write.from(), written, write.file().size(), random.get());
+            if (kept > 0 && cache.mayChange(key)) {
+              faults.count(Effect.Type.TORN_TAIL);
+              cut("torn write", Optional.empty(), () -> cache.tear(key, torn, kept, written));
+            }
+          }
+        });
   }
 
   private interface LastWrite {
@@ -373,12 +386,10 @@ public final class Supervisor implements AutoCloseable {
     List<PowerLoss.File> files = new ArrayList<>();
     List<String> undone = List.of();
     try {
-      for (Launch launch : launches) {
-        List<ProcessHandle> processes = launch.processes();
-        processes.forEach(this::noteUnfollowedMappings);
-        launch.kill(processes);
+      for (Tracer launch : launches) {
+        launch.kill();
       }
-      settleAll();
+      running.endAll();
       if (!isBlind) {
         files.addAll(lastWrite.apply());
         files.addAll(
@@ -393,25 +404,6 @@ public final class Supervisor implements AutoCloseable {
     isBlind = false;
     faults.powerLost();
     return add(PowerLoss.of(cause, files, undone));
-  }
-
-  /** Finds mappings that became writable through {@code mprotect}, or were dropped when full. */
-  private void noteUnfollowedMappings(ProcessHandle process) {
-    try {
-      for (Mapping mapping : new Caller(process.pid()).sharedMappings()) {
-        Path path = Path.of(mapping.file());
-        if (mapping.isWritable()
-            && path.startsWith(folder)
-            && Caller.target(path).filter(file -> !cache.followsMapping(file)).isPresent()) {
-          note(
-              "it writes `"
-                  + folder.relativize(path)
-                  + "` through a mapping that was not followed");
-        }
-      }
-    } catch (IOException | InvalidPathException e) {
-      // It has ended, or cannot be inspected, which its calls have shown.
-    }
   }
 
   private void goBlind(Exception cause) {
@@ -456,8 +448,8 @@ public final class Supervisor implements AutoCloseable {
     timer.shutdownNow();
     cache.clear();
     names.clear();
-    for (Launch launch : launches) {
-      launch.kill(launch.processes());
+    for (Tracer launch : launches) {
+      launch.kill();
     }
   }
 }

@@ -1,12 +1,8 @@
 package io.mq.ctl.power;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** The system calls that the supervisor sees, with their numbers on x86-64 and arm64. */
 enum Syscall {
@@ -21,7 +17,13 @@ enum Syscall {
   TRUNCATE(76, 45),
   FTRUNCATE(77, 46),
   FALLOCATE(285, 47),
+  IOCTL(16, 29),
   MMAP(9, 222),
+  MREMAP(25, 216),
+  MPROTECT(10, 226),
+  PKEY_MPROTECT(329, 288),
+  REMAP_FILE_PAGES(216, 234),
+  PTRACE(101, 117),
   FSYNC(74, 82),
   FDATASYNC(75, 83),
   MSYNC(26, 227),
@@ -47,7 +49,15 @@ enum Syscall {
   RENAMEAT(264, 38),
   RENAMEAT2(316, 276);
 
+  static final int PROT_WRITE = 2;
+
+  /** The requests of {@code ioctl} that make reflinks. */
+  static final int FICLONE = 0x40049409;
+
+  static final int FICLONERANGE = 0x4020940d;
+
   private static final int MAP_SHARED = 1;
+  private static final List<Syscall> ALL = List.of(values());
 
   // Instructions of classic BPF, and offsets in struct seccomp_data.
   private static final int LOAD = 0x20;
@@ -59,7 +69,7 @@ enum Syscall {
   private static final int ARCHITECTURE_OFFSET = 4;
   private static final int ARGUMENTS_OFFSET = 16;
   private static final long ALLOW = instruction(RETURN, 0, 0, 0x7fff0000);
-  private static final long NOTIFY = instruction(RETURN, 0, 0, 0x7fc00000);
+  private static final long TRACE = instruction(RETURN, 0, 0, 0x7ff00000);
 
   /** Calls of the x32 ABI have this bit in their numbers. */
   private static final int X32 = 0x40000000;
@@ -72,83 +82,65 @@ enum Syscall {
     this.arm = arm;
   }
 
-  /** A processor architecture, and how its kernel numbers system calls. */
-  static final class Architecture {
+  /** Returns the call that has a number; empty if it is of another ABI. */
+  static Optional<Syscall> of(Architecture architecture, int abi, int number) {
+    return ALL.stream()
+        .filter(
+            call -> abi == architecture.abi() && number >= 0 && call.number(architecture) == number)
+        .findFirst();
+  }
 
-    static final Architecture X86_64 = new Architecture(0xc000003e, 317, call -> call.x86);
-    static final Architecture ARM64 = new Architecture(0xc00000b7, 277, call -> call.arm);
+  private int number(Architecture architecture) {
+    return architecture.choose(x86, arm);
+  }
 
-    private final int audit;
-    private final int seccomp;
-    private final Map<Integer, Syscall> calls;
-
-    private Architecture(int audit, int seccomp, Function<Syscall, Integer> number) {
-      this.audit = audit;
-      this.seccomp = seccomp;
-      calls =
-          Arrays.stream(values())
-              .filter(call -> number.apply(call) >= 0)
-              .collect(Collectors.toUnmodifiableMap(number, call -> call));
+  /**
+   * Returns the seccomp filter. It also reports all calls of other ABIs, such as those of 32-bit
+   * programs, so that their syncs cannot go unnoticed.
+   *
+   * @param withNames whether to report changes of directories too
+   */
+  static long[] filter(Architecture architecture, boolean withNames) {
+    List<Long> code = new ArrayList<>();
+    code.add(instruction(LOAD, 0, 0, ARCHITECTURE_OFFSET));
+    code.addAll(List.of(instruction(IF_EQUAL, 1, 0, architecture.abi()), TRACE));
+    code.add(instruction(LOAD, 0, 0, NUMBER_OFFSET));
+    code.addAll(List.of(instruction(IF_AT_LEAST, 0, 1, X32), TRACE));
+    for (Syscall call : ALL) {
+      if (call.number(architecture) >= 0) {
+        List<Long> decision = call.decision(withNames);
+        code.add(instruction(IF_EQUAL, 0, decision.size(), call.number(architecture)));
+        code.addAll(decision);
+      }
     }
-
-    /** Returns the architecture that the property {@code os.arch} names, if it is supported. */
-    static Optional<Architecture> named(String name) {
-      return switch (name) {
-        case "amd64", "x86_64" -> Optional.of(X86_64);
-        case "aarch64" -> Optional.of(ARM64);
-        default -> Optional.empty();
-      };
-    }
-
-    /** Returns the number of the call {@code seccomp}, for which the C library has no function. */
-    int seccomp() {
-      return seccomp;
-    }
-
-    /** Returns the call that a notification names; empty if it is of another ABI. */
-    Optional<Syscall> call(int architecture, int number) {
-      return Optional.ofNullable(architecture == audit ? calls.get(number) : null);
-    }
-
-    /**
-     * Returns the seccomp filter. It also reports all calls of other ABIs, such as those of 32-bit
-     * programs, so that their syncs cannot go unnoticed.
-     *
-     * @param withNames whether to report changes of directories too
-     */
-    long[] filter(boolean withNames) {
-      List<Long> code = new ArrayList<>();
-      code.add(instruction(LOAD, 0, 0, ARCHITECTURE_OFFSET));
-      code.addAll(List.of(instruction(IF_EQUAL, 1, 0, audit), NOTIFY));
-      code.add(instruction(LOAD, 0, 0, NUMBER_OFFSET));
-      code.addAll(List.of(instruction(IF_AT_LEAST, 0, 1, X32), NOTIFY));
-      calls.forEach(
-          (number, call) -> {
-            List<Long> decision = call.decision(withNames);
-            code.add(instruction(IF_EQUAL, 0, decision.size(), number));
-            code.addAll(decision);
-          });
-      code.add(ALLOW);
-      return code.stream().mapToLong(Long::longValue).toArray();
-    }
+    code.add(ALLOW);
+    return code.stream().mapToLong(Long::longValue).toArray();
   }
 
   private List<Long> decision(boolean withNames) {
     int openFlags = withNames ? Linux.O_TRUNC | Linux.O_CREAT : Linux.O_TRUNC;
     return switch (this) {
-      case OPEN -> notifyIfAnyBit(1, openFlags);
-      case OPENAT -> notifyIfAnyBit(2, openFlags);
-      case MMAP -> notifyIfAnyBit(3, MAP_SHARED);
-      default -> List.of(withNames || compareTo(MKDIR) < 0 ? NOTIFY : ALLOW);
+      case OPEN -> traceIfAnyBit(1, openFlags);
+      case OPENAT -> traceIfAnyBit(2, openFlags);
+      case MMAP -> traceIfAnyBit(3, MAP_SHARED);
+      case MPROTECT, PKEY_MPROTECT -> traceIfAnyBit(2, PROT_WRITE);
+      case IOCTL ->
+          List.of(
+              load(1),
+              instruction(IF_EQUAL, 1, 0, FICLONE),
+              instruction(IF_EQUAL, 0, 1, FICLONERANGE),
+              TRACE,
+              ALLOW);
+      default -> List.of(withNames || compareTo(MKDIR) < 0 ? TRACE : ALLOW);
     };
   }
 
-  private static List<Long> notifyIfAnyBit(int argument, int bits) {
-    return List.of(
-        instruction(LOAD, 0, 0, ARGUMENTS_OFFSET + Long.BYTES * argument),
-        instruction(IF_ANY_BIT, 0, 1, bits),
-        NOTIFY,
-        ALLOW);
+  private static List<Long> traceIfAnyBit(int argument, int bits) {
+    return List.of(load(argument), instruction(IF_ANY_BIT, 0, 1, bits), TRACE, ALLOW);
+  }
+
+  private static long load(int argument) {
+    return instruction(LOAD, 0, 0, ARGUMENTS_OFFSET + Long.BYTES * argument);
   }
 
   /** Packs a {@code struct sock_filter}; jumps count the instructions that they skip. */

@@ -41,6 +41,9 @@ final class UnsyncedFile {
 
   private long memory;
 
+  /** Counts the syncs, whole or partial. */
+  private long syncs;
+
   /** Starts to follow a file whose present contents count as synced. */
   UnsyncedFile(Contents contents) throws IOException {
     this.contents = contents;
@@ -52,28 +55,46 @@ final class UnsyncedFile {
     return memory;
   }
 
+  /** Saves what a write to {@code [from, to)} may overwrite, up to the limit. */
+  void beforeWrite(long from, long to) throws IOException {
+    save(from, from + Math.min(to - from, MAX_CHANGE_BYTES));
+  }
+
   /**
-   * Saves what a write to {@code [from, to)} will overwrite.
+   * Notes that {@code [from, to)} has been written.
    *
-   * @return false if that is too much; the caller must then count the file as synced
+   * @return false if that was more than the limit; the caller must then count the file as synced
    */
-  boolean beforeWrite(long from, long to) throws IOException {
+  boolean afterWrite(long from, long to) {
     appended += Math.clamp(to - Math.max(from, syncedSize), 0, Integer.MAX_VALUE);
-    return save(from, to);
+    return Math.min(to, syncedSize) - from <= MAX_CHANGE_BYTES;
   }
 
-  /** Saves what a change of the size will cut off. Returns the same as {@link #beforeWrite}. */
-  boolean beforeResize(long size) throws IOException {
-    boolean saved = save(size, smallestSize);
-    smallestSize = Math.min(smallestSize, size);
-    return saved;
-  }
-
-  private boolean save(long from, long to) throws IOException {
-    long end = Math.min(to, syncedSize);
-    if (end - from > MAX_CHANGE_BYTES) {
-      return false;
+  /** Saves what a change of the size may cut off, unless that is more than the limit. */
+  void beforeResize(long size) throws IOException {
+    if (smallestSize - size <= MAX_CHANGE_BYTES) {
+      save(size, smallestSize);
     }
+  }
+
+  /**
+   * Notes the size that the file really has now, whatever a call has asked for.
+   *
+   * @return false if bytes were cut off unsaved; the caller must then count the file as synced
+   */
+  boolean afterResize() throws IOException {
+    long size = contents.size();
+    for (long page = size - size % PAGE; size < smallestSize && page < smallestSize; page += PAGE) {
+      if (!oldPages.containsKey(page)) {
+        return false;
+      }
+    }
+    smallestSize = Math.min(smallestSize, size);
+    return true;
+  }
+
+  private void save(long from, long to) throws IOException {
+    long end = Math.min(to, syncedSize);
     for (long page = from - from % PAGE; from < end && page < end; page += PAGE) {
       if (!oldPages.containsKey(page)) {
         byte[] bytes = contents.read(page, PAGE);
@@ -82,7 +103,6 @@ final class UnsyncedFile {
         memory += memory(bytes);
       }
     }
-    return true;
   }
 
   @SuppressWarnings("ReferenceEquality") // the shared page takes no memory of its own
@@ -92,6 +112,7 @@ final class UnsyncedFile {
 
   /** Counts the whole file as synced. */
   void synced() throws IOException {
+    syncs++;
     oldPages.clear();
     memory = 0;
     appended = 0;
@@ -104,13 +125,46 @@ final class UnsyncedFile {
    * differ in what they write along with it, so all of a resized file counts as synced.
    */
   void synced(long from, long to) throws IOException {
-    if (to > syncedSize || isTruncated() || contents.size() != syncedSize) {
+    if (isWhole(to)) {
       synced();
-    } else if (from < to) {
-      Map<Long, byte[]> pages = oldPages.subMap(from - from % PAGE, to);
+    } else {
+      syncs++;
+      Map<Long, byte[]> pages = pages(from, to);
       pages.values().forEach(page -> memory -= memory(page));
       pages.clear();
     }
+  }
+
+  private boolean isWhole(long to) throws IOException {
+    return to > syncedSize || isTruncated() || contents.size() != syncedSize;
+  }
+
+  private Map<Long, byte[]> pages(long from, long to) {
+    return from < to ? oldPages.subMap(from - from % PAGE, to) : new TreeMap<>();
+  }
+
+  /**
+   * Begins a sync. It takes effect at once, because it does not cover what is written while it
+   * runs.
+   *
+   * @return takes the sync back if it has failed, unless another one has begun since
+   */
+  Runnable beginSync(long from, long to) throws IOException {
+    Map<Long, byte[]> pages = new TreeMap<>(isWhole(to) ? oldPages : pages(from, to));
+    long oldSyncedSize = syncedSize;
+    long oldSmallestSize = smallestSize;
+    long oldAppended = appended;
+    synced(from, to);
+    long own = syncs;
+    return () -> {
+      if (syncs == own) {
+        oldPages.putAll(pages);
+        memory = oldPages.values().stream().mapToLong(UnsyncedFile::memory).sum();
+        syncedSize = oldSyncedSize;
+        smallestSize = Math.min(smallestSize, oldSmallestSize);
+        appended = Math.max(appended, oldAppended);
+      }
+    };
   }
 
   private boolean isTruncated() {
@@ -125,13 +179,20 @@ final class UnsyncedFile {
   /**
    * Drops a random part of what was not synced, and returns the number of bytes: nothing, all,
    * everything from some sector on, or some of the overwritten pages. An appended part never gets
-   * holes, and a truncation is undone wholly or not at all.
+   * holes. A truncation is undone wholly, or it stays without all or some of the data after it.
    */
   long dropSome(RandomGenerator random) throws IOException {
-    int choice = random.nextInt(isTruncated() ? 2 : 4);
+    int choice = random.nextInt(4);
     long size = contents.size();
     if (choice < 2) {
       return choice == 0 ? drop(_ -> false, size) : dropAll();
+    }
+    if (isTruncated()) {
+      long point = choice == 2 ? 0 : random.nextLong(size + 1) / SECTOR * SECTOR;
+      long kept = Math.min(size, Math.max(smallestSize, point));
+      contents.resize(kept);
+      synced();
+      return size - kept;
     }
     long first = oldPages.isEmpty() ? syncedSize : oldPages.firstKey();
     long last = size > syncedSize || oldPages.isEmpty() ? size : oldPages.lastKey() + PAGE;

@@ -11,14 +11,18 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -34,60 +38,73 @@ final class UnsyncedNames {
   static final int MAX_NAMES = 2048;
 
   /** An empty value says that the name did not exist. */
-  private record Directory(PinnedFile pin, SortedMap<String, Optional<PinnedFile>> before) {}
+  private record Directory(PinnedFile pin, SortedMap<Path, Optional<PinnedFile>> before) {}
 
-  private final Path folder;
+  private final DataFolder folder;
+  private final Consumer<String> unmodelled;
   private final Map<Object, Directory> directories = new LinkedHashMap<>();
+
+  /** The directories whose changes were given up at the limit, until they are synced. */
+  private final Set<Object> overflowed = new HashSet<>();
+
   private int count;
 
-  /** Follows the directories in and below a folder, which is given as a real path. */
-  UnsyncedNames(Path folder) {
+  /** Follows the directories in and below a folder. */
+  UnsyncedNames(DataFolder folder, Consumer<String> unmodelled) {
     this.folder = folder;
+    this.unmodelled = unmodelled;
   }
 
-  /** Saves what one name, or the two names of a rename, stand for. */
-  void beforeChange(List<Path> paths) throws IOException {
-    List<Path> names = new ArrayList<>();
-    for (Path path : paths) {
-      if (!Files.isDirectory(path.getParent())) {
-        return; // The call will fail.
-      }
-      names.add(path.getParent().toRealPath().resolve(path.getFileName()));
+  /** Returns true if a name is in a directory of the data folder. */
+  boolean follows(Path name) {
+    return folder.containsDirectory(name.getParent());
+  }
+
+  /**
+   * Saves what one name, or the two names of a rename, stand for.
+   *
+   * @return what to do if the call succeeds, in case it cannot be undone
+   */
+  Optional<Runnable> beforeChange(List<Path> names) throws IOException {
+    if (names.stream().noneMatch(this::follows)) {
+      return Optional.empty();
     }
-    if (names.stream().noneMatch(name -> name.getParent().startsWith(folder))) {
-      return;
+    if (count >= MAX_NAMES) {
+      return Optional.of(this::overflow);
     }
-    boolean replacesDirectory =
-        names.size() == 2 && Files.isDirectory(names.getLast(), NOFOLLOW_LINKS);
-    if (count >= MAX_NAMES
-        || replacesDirectory
-        || !names.getFirst().getParent().equals(names.getLast().getParent())) {
-      clear();
-      return;
-    }
+    boolean canBeUndone =
+        names.size() == 1
+            || (!Files.isDirectory(names.getLast(), NOFOLLOW_LINKS)
+                && Files.isSameFile(names.getFirst().getParent(), names.getLast().getParent()));
     for (Path name : names) {
-      if (!save(name)) {
-        clear();
-        return;
-      }
+      canBeUndone = canBeUndone && save(name);
+    }
+    return canBeUndone ? Optional.empty() : Optional.of(this::clear);
+  }
+
+  private void overflow() {
+    List<Object> keys = List.copyOf(directories.keySet());
+    keys.forEach(this::synced);
+    overflowed.addAll(keys);
+    if (overflowed.size() > MAX_NAMES) {
+      reportOverflow();
+      overflowed.clear();
     }
   }
 
-  void beforeRemovalOfDirectory(Path path) throws IOException {
-    if (Files.isDirectory(path) && path.toRealPath().startsWith(folder)) {
-      clear();
-    }
+  private void reportOverflow() {
+    unmodelled.accept("it has more than " + MAX_NAMES + " unsynced names in directories");
   }
 
   private boolean save(Path name) throws IOException {
-    Object key = attributes(name.getParent()).orElseThrow().fileKey();
+    Object key = Files.readAttributes(name.getParent(), BasicFileAttributes.class).fileKey();
     Directory directory = directories.get(key);
     if (directory == null) {
       directory = new Directory(new PinnedFile(name.getParent()), new TreeMap<>());
       directories.put(key, directory);
     }
-    String last = name.getFileName().toString();
-    if (last.equals(".") || last.equals("..") || directory.before().containsKey(last)) {
+    Path last = name.getFileName();
+    if (name.endsWith(".") || name.endsWith("..") || directory.before().containsKey(last)) {
       return true;
     }
     Optional<BasicFileAttributes> file = attributes(name);
@@ -104,6 +121,7 @@ final class UnsyncedNames {
 
   /** Counts the names of a directory as synced; does nothing for other files. */
   void synced(Object key) {
+    overflowed.remove(key);
     Directory directory = directories.remove(key);
     if (directory != null) {
       count -= directory.before().size();
@@ -114,6 +132,7 @@ final class UnsyncedNames {
 
   /** Counts all names as synced. */
   void clear() {
+    overflowed.clear();
     List.copyOf(directories.keySet()).forEach(this::synced);
   }
 
@@ -125,12 +144,19 @@ final class UnsyncedNames {
   List<String> lose(BooleanSupplier isLost) throws IOException {
     List<String> undone = new ArrayList<>();
     try {
-      for (Directory directory : directories.values()) {
+      Map<Object, SortedSet<Path>> names = folder.names();
+      if (overflowed.stream().anyMatch(names::containsKey)) {
+        reportOverflow();
+      }
+      for (Map.Entry<Object, Directory> each : directories.entrySet()) {
+        Directory directory = each.getValue();
         // It may have gone with a directory above it.
         if (directory.pin().links() > 0
-            && directory.pin().name().startsWith(folder)
+            && names.containsKey(each.getKey())
             && isLost.getAsBoolean()) {
-          undo(directory.pin().name(), directory.before(), undone);
+          for (Path name : undo(directory.pin().path(), directory.before())) {
+            undone.add(names.get(each.getKey()).first().resolve(name).toString());
+          }
         }
       }
     } finally {
@@ -139,18 +165,19 @@ final class UnsyncedNames {
     return undone;
   }
 
-  private void undo(Path directory, Map<String, Optional<PinnedFile>> before, List<String> undone)
+  private static List<Path> undo(Path directory, Map<Path, Optional<PinnedFile>> before)
       throws IOException {
+    List<Path> undone = new ArrayList<>();
     // Files may have swapped names, so all of them step aside before any comes back.
     Path aside = Files.createDirectory(directory.resolve(".power-loss-" + UUID.randomUUID()));
     Map<Object, Path> present = new HashMap<>();
     Map<Path, PinnedFile> missing = new TreeMap<>();
-    for (Map.Entry<String, Optional<PinnedFile>> entry : before.entrySet()) {
+    for (Map.Entry<Path, Optional<PinnedFile>> entry : before.entrySet()) {
       Path name = directory.resolve(entry.getKey());
       Optional<Object> now = attributes(name).map(BasicFileAttributes::fileKey);
       PinnedFile old = entry.getValue().orElse(null);
       if (!now.equals(old == null ? Optional.empty() : Optional.of(old.key()))) {
-        undone.add(folder.relativize(name).toString());
+        undone.add(entry.getKey());
         if (now.isPresent()) {
           present.put(now.get(), Files.move(name, aside.resolve(entry.getKey())));
         }
@@ -173,6 +200,7 @@ final class UnsyncedNames {
         Files.delete(path);
       }
     }
+    return undone;
   }
 
   private static Optional<BasicFileAttributes> attributes(Path name) throws IOException {

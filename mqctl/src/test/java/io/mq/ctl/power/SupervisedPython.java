@@ -19,9 +19,24 @@ final class SupervisedPython implements AutoCloseable {
 
   private static final String PROGRAM =
       """
-      import ctypes, errno, mmap, os, sys
+      import ctypes, errno, mmap, os, resource, select, signal, struct, sys, threading, time
       from os import *
       libc = ctypes.CDLL(None, use_errno=True)
+      libc.mmap.restype = libc.mremap.restype = ctypes.c_long
+      def c(function, *arguments):
+          "Unlike Python's own functions, this does not retry after EINTR."
+          words = (ctypes.c_long(a) if isinstance(a, int) else a for a in arguments)
+          result = getattr(libc, function)(*words)
+          if result == -1:
+              raise OSError(ctypes.get_errno(), function)
+          return result
+      def fails(function, *arguments):
+          try:
+              c(function, *arguments)
+          except OSError as e:
+              assert e.errno != errno.EINTR
+          else:
+              assert False, function
       def put(name, text, sync=False):
           fd = open(name, O_WRONLY | O_CREAT | O_APPEND)
           write(fd, text.encode())

@@ -1,5 +1,6 @@
 package io.mq.ctl.power;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,6 +16,8 @@ import io.mq.shared.fault.Effect.SlowForce;
 import io.mq.shared.fault.Effect.TornTail;
 import io.mq.shared.fault.FaultSpec;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,6 +85,10 @@ final class SupervisorIT {
     }
   }
 
+  private List<String> unmodelled() {
+    return program.supervisor.record(0).unmodelled();
+  }
+
   private static String text(Path file) {
     return assertDoesNotThrow(() -> Files.readString(file));
   }
@@ -139,6 +146,7 @@ final class SupervisorIT {
         Stream.of("plain", "target", "linked", "moved", "data2/f")
             .map(name -> text(root.resolve(name)))
             .collect(Collectors.joining()));
+    assertEquals(List.of("`hard` has a hard link outside the data folder"), unmodelled());
   }
 
   @Test
@@ -206,6 +214,138 @@ final class SupervisorIT {
 
     assertEquals(PageCache.MAX_FILES, program.losePower().files());
     assertEquals("x", text(data.resolve("0")));
+    assertTrue(unmodelled().getFirst().startsWith("it has more than 2048 unsynced files"));
+  }
+
+  @Test
+  void a_change_that_is_too_large_to_undo_is_reported_unless_it_is_synced() throws Exception {
+    start(
+        "for n in 'ab': put(n, '', True); truncate(n, 17 << 20); put(n, '', True); truncate(n, 0)",
+        "put('a', 'kept', True)");
+
+    program.losePower();
+
+    assertEquals(1, unmodelled().size(), unmodelled().toString());
+    assertTrue(unmodelled().getFirst().startsWith("it cuts more than 16 MiB off `b`"));
+  }
+
+  @Test
+  void a_failed_open_truncates_nothing_that_a_failed_fsync_could_lose() throws Exception {
+    start("put('a', 'kept', True)");
+    assertEquals("EEXIST", program.attempt("open('a', O_WRONLY | O_CREAT | O_EXCL | O_TRUNC)"));
+    inject(new FailForce(1));
+
+    assertEquals("EIO", program.attempt("put('a', '', True)"));
+
+    assertEquals("a=kept", files());
+  }
+
+  @Test
+  void names_need_not_be_text() throws Exception {
+    startStrictly(
+        "mkdir(b'\\xff'); put(b'\\xff/\\xfe', 'old', True); sync_dir(b'\\xff'); sync_dir('.')",
+        "write(open(b'\\xff//\\xfe', O_WRONLY | O_TRUNC), b'x')",
+        "rename(b'\\xff/\\xfe', b'\\xff/\\xfd')");
+
+    program.losePower();
+
+    program.start();
+    program.run("assert read(open(b'\\xff/\\xfe', O_RDONLY), 9) == b'old'");
+    assertEquals(List.of(), unmodelled());
+  }
+
+  @Test
+  void the_program_may_see_its_folder_at_another_path_and_have_other_pids() throws Exception {
+    String mount = Files.createDirectory(root.resolve("mount")).toString();
+    startStrictly(
+        "put('a', 'old', True); symlink('%s/a', '../link'); sync_dir('.')".formatted(mount),
+        // New user, mount and pid namespaces.
+        "ids = getuid(), getgid(); c('unshare', 0x10000000 | 0x20000 | 0x20000000)",
+        "put('/proc/self/setgroups', 'deny')",
+        "for n, i in zip('ug', ids): put(f'/proc/self/{n}id_map', f'{i} {i} 1')",
+        "c('mount', b'.', b'%s', 0, 4096, 0); chdir('%1$s')".formatted(mount),
+        "fork() and wait()",
+        "assert getpid() == 1; fork() or time.sleep(100)",
+        "write(open('../link', O_WRONLY | O_TRUNC), b'x'); put('%s/b', 'new', True)"
+            .formatted(mount));
+    inject(new FullDisk());
+    assertEquals("ENOSPC", program.attempt("put('c', 'x')"));
+
+    program.losePower();
+
+    assertEquals("a=old", files());
+    assertEquals(List.of(), unmodelled());
+  }
+
+  @Test
+  void signals_do_not_interrupt_a_slow_fsync() throws Exception {
+    start(
+        "signal.signal(signal.SIGALRM, lambda *_: None)",
+        "signal.setitimer(signal.ITIMER_REAL, 0.001, 0.001)");
+    inject(new SlowForce(20, 0));
+
+    program.run("for _ in range(10): c('fsync', open('a', O_WRONLY | O_CREAT))");
+  }
+
+  @Test
+  void ignored_signals_neither_interrupt_a_wait_nor_keep_it_from_timing_out() throws Exception {
+    start(
+        "me = getpid()",
+        "fork() or [(kill(me, signal.SIGWINCH), time.sleep(0.01)) for _ in iter(int, 1)]",
+        "poll = select.epoll(); began = time.monotonic()");
+
+    program.run(
+        "assert c('epoll_wait', poll.fileno(), ctypes.create_string_buffer(16), 1, 200) == 0",
+        "assert time.monotonic() - began >= 0.2");
+  }
+
+  @Test
+  void a_program_can_be_paused_and_resumed() throws Exception {
+    start("pass");
+    int pid = (int) program.process.pid();
+    assertFalse(Supervisor.isPaused(pid));
+
+    program.send("kill(getpid(), signal.SIGSTOP); put('a', 'later')");
+    waitFor("the pause").until(() -> Supervisor.isPaused(pid));
+    assertEquals("", files());
+    Linux.call("kill", pid, Linux.SIGCONT);
+
+    assertEquals("ok", program.answer());
+    assertFalse(Supervisor.isPaused(pid));
+  }
+
+  @Test
+  void a_power_loss_among_busy_threads_keeps_all_that_each_had_synced() throws Exception {
+    start(
+        "fd = open('a', O_RDWR | O_CREAT); write(fd, bytes(64)); fsync(fd)",
+        "done = open('../done', O_RDWR | O_CREAT); write(done, bytes(64))",
+        "step = lambda t, n: (pwrite(fd, n, 8 * t), fsync(fd), pwrite(done, n, 8 * t))",
+        "work = lambda t: [step(t, struct.pack('>q', n)) for n in range(1 << 30)]",
+        "for t in range(8): threading.Thread(target=work, args=(t,)).start()");
+    waitFor("some syncs").until(() -> numbers(root.resolve("done")).get(7) > 20);
+
+    program.losePower();
+
+    for (int thread = 0; thread < 8; thread++) {
+      assertTrue(
+          numbers(data.resolve("a")).get(thread) >= numbers(root.resolve("done")).get(thread));
+    }
+    assertEquals(List.of(), unmodelled());
+  }
+
+  private static LongBuffer numbers(Path file) throws IOException {
+    return ByteBuffer.wrap(Files.readAllBytes(file)).asLongBuffer();
+  }
+
+  @Test
+  void strict_mode_is_not_synced_by_calls_that_fail() throws Exception {
+    startStrictly(
+        "mkdir('d'); put('d/a', '1', True); sync_dir('d'); sync_dir('.'); put('lost', '2', True)",
+        "fails('rmdir', b'd'); fails('rename', b'none', b'd/b'); fails('rename', b'lost', b'd')");
+
+    program.losePower();
+
+    assertEquals("d/a=1", files());
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.power.Syscall.Architecture;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -15,11 +14,12 @@ final class SyscallTest {
   private static final int I386 = 0x40000003;
   private static final int ARM64 = 0xc00000b7;
 
-  private static boolean notifies(long[] filter, int architecture, int number, int thirdArgument) {
+  private static boolean reports(long[] filter, int architecture, int number, int argument) {
     int[] data = new int[16];
     data[0] = number;
     data[1] = architecture;
-    data[8] = thirdArgument;
+    data[6] = argument; // as the second argument and as the third
+    data[8] = argument;
     int register = 0;
     for (int at = 0; ; at++) {
       int operand = (int) (filter[at] >> 32);
@@ -31,7 +31,7 @@ final class SyscallTest {
         case 0x35 -> at += Integer.compareUnsigned(register, operand) >= 0 ? ifTrue : ifFalse;
         case 0x45 -> at += (register & operand) != 0 ? ifTrue : ifFalse;
         default -> {
-          return operand == 0x7fc00000;
+          return operand == 0x7ff00000;
         }
       }
     }
@@ -39,25 +39,28 @@ final class SyscallTest {
 
   @Test
   void the_filter_for_arm64_reports_changes_and_syncs_but_no_reads() {
-    long[] filter = Architecture.ARM64.filter(false);
+    long[] filter = Syscall.filter(Architecture.ARM64, false);
 
-    assertTrue(notifies(filter, ARM64, 82, 0), "fsync");
-    assertTrue(notifies(filter, ARM64, 56, Linux.O_TRUNC), "openat");
-    assertFalse(notifies(filter, ARM64, 56, Linux.O_CREAT), "openat");
-    assertFalse(notifies(filter, ARM64, 63, 0), "read");
-    assertFalse(notifies(filter, ARM64, 276, 0), "renameat2");
-    assertTrue(notifies(Architecture.ARM64.filter(true), ARM64, 276, 0), "renameat2");
-    assertEquals(Optional.of(Syscall.FSYNC), Architecture.ARM64.call(ARM64, 82));
+    assertTrue(reports(filter, ARM64, 82, 0), "fsync");
+    assertTrue(reports(filter, ARM64, 56, Linux.O_TRUNC), "openat");
+    assertFalse(reports(filter, ARM64, 56, Linux.O_CREAT), "openat");
+    assertTrue(reports(filter, ARM64, 29, Syscall.FICLONE), "ioctl");
+    assertTrue(reports(filter, ARM64, 29, Syscall.FICLONERANGE), "ioctl");
+    assertFalse(reports(filter, ARM64, 29, 0x5421), "ioctl");
+    assertFalse(reports(filter, ARM64, 63, 0), "read");
+    assertFalse(reports(filter, ARM64, 276, 0), "renameat2");
+    assertTrue(reports(Syscall.filter(Architecture.ARM64, true), ARM64, 276, 0), "renameat2");
+    assertEquals(Optional.of(Syscall.FSYNC), Syscall.of(Architecture.ARM64, ARM64, 82));
   }
 
   @Test
   void calls_of_other_abis_are_reported_and_not_mistaken_for_known_ones() {
-    long[] filter = Architecture.X86_64.filter(false);
+    long[] filter = Syscall.filter(Architecture.X86_64, false);
 
-    assertFalse(notifies(filter, X86_64, 0, 0), "read");
-    assertTrue(notifies(filter, X86_64, 0x40000000, 0), "read of x32");
-    assertTrue(notifies(filter, I386, 118, 0), "fsync of i386");
-    assertEquals(Optional.empty(), Architecture.X86_64.call(I386, 1));
+    assertFalse(reports(filter, X86_64, 0, 0), "read");
+    assertTrue(reports(filter, X86_64, 0x40000000, 0), "read of x32");
+    assertTrue(reports(filter, I386, 118, 0), "fsync of i386");
+    assertEquals(Optional.empty(), Syscall.of(Architecture.X86_64, I386, 1));
   }
 
   @Test
@@ -66,7 +69,7 @@ final class SyscallTest {
         "power losses of other programs need Linux, but this is Mac OS X",
         Requirements.missing("Mac OS X", "aarch64", "15.1").orElseThrow());
     assertTrue(Requirements.missing("Linux", "riscv64", "6.1").orElseThrow().endsWith("riscv64"));
-    assertTrue(Requirements.missing("Linux", "amd64", "5.4.0-1").orElseThrow().contains("5.8"));
+    assertTrue(Requirements.missing("Linux", "amd64", "4.19.0-1").orElseThrow().contains("5.3"));
     assertEquals(Optional.empty(), Requirements.missing("Linux", "aarch64", "5.15.0"));
   }
 }

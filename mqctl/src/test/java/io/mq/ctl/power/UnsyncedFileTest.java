@@ -59,8 +59,15 @@ final class UnsyncedFileTest {
   }
 
   private void write(int position, byte[] bytes) throws IOException {
-    assertTrue(file.beforeWrite(position, position + bytes.length));
+    file.beforeWrite(position, position + bytes.length);
     disk.write(position, bytes);
+    assertTrue(file.afterWrite(position, position + bytes.length));
+  }
+
+  private void resize(int size) throws IOException {
+    file.beforeResize(size);
+    disk.resize(size);
+    assertTrue(file.afterResize());
   }
 
   private static byte[] filled(int length, int value) {
@@ -91,14 +98,24 @@ final class UnsyncedFileTest {
   private void operate(SplittableRandom random, Promise promise, int step) throws IOException {
     int position = random.nextBoolean() ? promise.size() : random.nextInt(4 * PAGE);
     byte[] bytes = filled(random.nextInt(1, random.nextBoolean() ? 100 : 2 * PAGE), step);
-    int choice = random.nextInt(8);
+    int choice = random.nextInt(10);
     if (choice == 0) {
       file.synced();
       promise.sync();
     } else if (choice == 1) {
-      assertTrue(file.beforeResize(position));
-      disk.resize(position);
+      resize(position);
       promise.resize(position);
+    } else if (choice == 8) {
+      // A truncation and a write that both fail.
+      file.beforeResize(position);
+      assertTrue(file.afterResize());
+      file.beforeWrite(position, position + bytes.length);
+    } else if (choice == 9) {
+      // A sync that fails, with a write while it runs.
+      Runnable undo = file.beginSync(0, random.nextBoolean() ? position : Long.MAX_VALUE);
+      write(position, bytes);
+      promise.write(position, bytes);
+      undo.run();
     } else {
       write(position, bytes);
       promise.write(position, bytes);
@@ -120,7 +137,9 @@ final class UnsyncedFileTest {
 
     assertEquals(PAGE, disk.bytesRead);
     assertTrue(file.memory() < 2 * PAGE);
-    assertFalse(file.beforeResize(0), "too much to save");
+    file.beforeResize(0);
+    disk.resize(0);
+    assertFalse(file.afterResize(), "too much to save");
     assertEquals(PAGE, disk.bytesRead);
   }
 
@@ -140,8 +159,7 @@ final class UnsyncedFileTest {
   @Test
   void preallocated_space_does_not_count_as_dropped_bytes() throws IOException {
     synced(new byte[0]);
-    assertTrue(file.beforeResize(1 << 20));
-    disk.resize(1 << 20);
+    resize(1 << 20);
     write(0, filled(41, 1));
 
     assertEquals(41, file.dropAll());
@@ -164,6 +182,23 @@ final class UnsyncedFileTest {
       }
     }
     assertEquals("[1024, 1536, 2048, 2057]", sizes.toString());
+  }
+
+  @Test
+  void a_file_that_is_rewritten_in_place_can_keep_the_truncation_and_lose_the_data()
+      throws IOException {
+    TreeSet<Long> sizes = new TreeSet<>();
+    for (int seed = 0; seed < 100; seed++) {
+      synced(filled(100, 1));
+      resize(0);
+      write(0, filled(SECTOR + 200, 2));
+
+      file.dropSome(new SplittableRandom(seed));
+
+      sizes.add(disk.size());
+      assertArrayEquals(filled(disk.bytes.length, disk.size() == 100 ? 1 : 2), disk.bytes);
+    }
+    assertEquals("[0, 100, 512, 712]", sizes.toString());
   }
 
   @Test

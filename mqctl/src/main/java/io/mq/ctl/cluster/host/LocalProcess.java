@@ -2,6 +2,7 @@ package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.power.Supervisor;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import java.io.IOException;
@@ -75,7 +76,8 @@ record LocalProcess(ProcessIdentity identity) {
 
   /** Returns true if the process is stopped by SIGSTOP. */
   boolean isPaused() {
-    return state() == 'T';
+    char state = state();
+    return state == 'T' || (state == 't' && Supervisor.isPaused(pid()));
   }
 
   /**

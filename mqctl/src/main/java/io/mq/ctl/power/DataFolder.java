@@ -1,0 +1,107 @@
+package io.mq.ctl.power;
+
+import io.mq.ctl.power.FileCall.Target;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Tells which files belong to a node's data folder. It compares devices and inodes, because the
+ * program may see the folder at another path than the supervisor does.
+ */
+final class DataFolder {
+
+  private final Path path;
+  private final Consumer<String> unmodelled;
+
+  DataFolder(Path path, Consumer<String> unmodelled) throws IOException {
+    this.path = path.toRealPath();
+    this.unmodelled = unmodelled;
+  }
+
+  Path path() {
+    return path;
+  }
+
+  /** Returns true if a file is on the folder's device, so that it could be moved into it. */
+  boolean sharesDevice(Path file) throws IOException {
+    return Files.getAttribute(file, "unix:dev").equals(Files.getAttribute(path, "unix:dev"));
+  }
+
+  /** Returns true if the name by which a caller has reached a file is in the folder. */
+  boolean contains(Caller caller, Target file) throws IOException {
+    if (Files.isDirectory(file.path())) {
+      return containsDirectory(file.path());
+    }
+    if (!Files.isSymbolicLink(file.path())) {
+      return containsDirectory(file.path().getParent());
+    }
+    // /proc shows the name as in the caller's mount namespace, but ignores a mere chroot.
+    Path directory = Files.readSymbolicLink(file.path()).getParent();
+    if (directory == null) {
+      return false;
+    }
+    Path inCaller = caller.inRoot(directory);
+    return containsDirectory(Files.exists(inCaller) ? inCaller : directory);
+  }
+
+  /** Returns true for the folder itself and the directories below it. */
+  boolean containsDirectory(Path directory) {
+    try {
+      Object wanted = key(path);
+      Object below = null;
+      for (Path at = directory; ; at = at.resolve("..")) {
+        Object key = key(at);
+        if (key.equals(wanted) || key.equals(below)) {
+          return key.equals(wanted);
+        }
+        below = key;
+      }
+    } catch (IOException e) {
+      return false; // The directories of the folder exist, and the supervisor may search them.
+    }
+  }
+
+  private static Object key(Path file) throws IOException {
+    return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+  }
+
+  /** Returns the relative names of all files and directories, by their keys. */
+  Map<Object, SortedSet<Path>> names() throws IOException {
+    Map<Object, SortedSet<Path>> names = new HashMap<>();
+    Files.walkFileTree(
+        path,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult preVisitDirectory(Path file, BasicFileAttributes attributes) {
+            return visitFile(file, attributes);
+          }
+
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            names
+                .computeIfAbsent(attributes.fileKey(), _ -> new TreeSet<>())
+                .add(path.relativize(file));
+            return FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException e) {
+            if (!(e instanceof NoSuchFileException)) {
+              unmodelled.accept("`" + path.relativize(file) + "` cannot be read");
+            }
+            return FileVisitResult.CONTINUE;
+          }
+        });
+    return names;
+  }
+}
