@@ -51,8 +51,9 @@ final class IgnoredSignals {
   void follow(Tracee tracee, Stop stop) {
     Wait wait = waits.get(tracee.thread());
     if (wait != null && !stop.isExit()) {
-      if (tracee.architecture().isEpollWait(stop.number()) && (int) stop.argument(3) >= 0) {
-        wait.timeoutNanos = TimeUnit.MILLISECONDS.toNanos((int) stop.argument(3));
+      int millis = (int) stop.argument(3);
+      if (tracee.architecture().isEpollWait(stop.number()) && millis >= 0) {
+        wait.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(millis);
       }
       tracee.resumeUntilCall(0);
       return;

@@ -423,11 +423,13 @@ final class PageCache {
         unmodelled.accept("`" + name + "` has a hard link outside the data folder");
         continue;
       }
+      boolean wasTruncated = entry.model.isTruncated();
       memory -= entry.model.memory();
       long bytes = loss.apply(entry.model);
       memory += entry.model.memory();
       if (bytes > 0) {
-        lost.add(describe(key, name, bytes, !entry.hasGoneBack && entry.mappedTo == 0));
+        lost.add(
+            describe(key, name, bytes, !entry.hasGoneBack && entry.mappedTo == 0, wasTruncated));
       }
     }
     return lost;
@@ -452,18 +454,22 @@ final class PageCache {
     if (!mayChange(key)) {
       return List.of();
     }
+    boolean wasTruncated = entries.get(key).model.isTruncated();
     write.keep(kept, entries.get(key).pin);
     forget(key);
-    return List.of(describe(key, folder.names().get(key).first(), written - kept, true));
+    return List.of(
+        describe(key, folder.names().get(key).first(), written - kept, true, wasTruncated));
   }
 
-  private PowerLoss.File describe(Object key, Path name, long bytes, boolean isSequential) {
+  private PowerLoss.File describe(
+      Object key, Path name, long bytes, boolean isSequential, boolean wasTruncated) {
     Long synced = syncTimes.getOrDefault(key, allSyncedNanos);
     return new PowerLoss.File(
         name.toString(),
         bytes,
         synced == null ? -1 : (System.nanoTime() - synced) / 1_000_000,
-        isSequential);
+        isSequential,
+        wasTruncated);
   }
 
   /**

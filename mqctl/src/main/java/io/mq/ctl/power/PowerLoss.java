@@ -39,8 +39,10 @@ public record PowerLoss(
    * @param name relative to the data folder
    * @param unsyncedMillis the time since its last sync, or -1 if it was never synced
    * @param isSequential whether it was written from front to back, as a log is
+   * @param wasTruncated whether it was truncated since its last sync, which puts older data at risk
    */
-  public record File(String name, long bytes, long unsyncedMillis, boolean isSequential) {
+  public record File(
+      String name, long bytes, long unsyncedMillis, boolean isSequential, boolean wasTruncated) {
 
     /** Returns a text such as {@code `a.log`: 41 kB, not synced since it started}. */
     public String describe() {
@@ -81,10 +83,11 @@ public record PowerLoss(
     }
     File file = listed.getFirst();
     String text =
-        "%s had not synced `%s` %s; %s dropped%s."
+        "%s had %s %s; %s dropped%s."
             .formatted(
                 node,
-                file.name(),
+                (file.wasTruncated() ? "truncated `%s`, and not synced it" : "not synced `%s`")
+                    .formatted(file.name()),
                 file.since(),
                 size(file.bytes()) + (file.bytes() == 1 ? " was" : " were"),
                 files == 1

@@ -72,8 +72,7 @@ final class SpawnedProcess extends Process {
         List<String> environment = new ArrayList<>();
         builder.environment().forEach((name, value) -> environment.add(name + "=" + value));
         MemorySegment child = arena.allocate(JAVA_INT);
-        List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", GATE));
-        command.addAll(builder.command());
+        List<String> command = gatedCommand(environment);
         int errno =
             Linux.call(
                 "posix_spawn",
@@ -94,6 +93,19 @@ final class SpawnedProcess extends Process {
         Linux.call("posix_spawnattr_destroy", attributes);
       }
     }
+  }
+
+  /** A shell drops variables with names such as {@code a.b}, so {@code env} sets these again. */
+  private List<String> gatedCommand(List<String> environment) {
+    List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", GATE));
+    List<String> dropped =
+        environment.stream().filter(each -> !each.matches("(?s)[A-Za-z_]\\w*=.*")).toList();
+    if (!dropped.isEmpty() && !program().contains("=")) {
+      command.addAll(List.of("env", "--"));
+      command.addAll(dropped);
+    }
+    command.addAll(builder.command());
+    return command;
   }
 
   private void prepareFiles(Arena arena, long actions) throws IOException {

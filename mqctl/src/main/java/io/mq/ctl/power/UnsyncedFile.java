@@ -167,7 +167,8 @@ final class UnsyncedFile {
     };
   }
 
-  private boolean isTruncated() {
+  /** Returns true if synced bytes have been cut off since the last sync. */
+  boolean isTruncated() {
     return smallestSize < syncedSize;
   }
 

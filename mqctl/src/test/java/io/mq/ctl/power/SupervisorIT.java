@@ -474,12 +474,34 @@ final class SupervisorIT {
   }
 
   @Test
+  void a_program_gets_variables_that_a_shell_would_drop() throws Exception {
+    start("pass");
+    ProcessBuilder builder = new ProcessBuilder("printenv", "node.name");
+    builder.environment().put("node.name", "n1");
+
+    assertEquals("n1", program.supervisor.start(builder).inputReader().readLine());
+  }
+
+  @Test
+  void a_torn_write_into_a_file_that_is_rewritten_in_place_names_the_truncation() throws Exception {
+    start("put('a', 'old', True)");
+    inject(new TornTail());
+
+    assertNull(program.attempt("write(open('a', O_WRONLY | O_TRUNC), b'12')"));
+
+    assertEquals("a=1", files());
+    String text = program.supervisor.record(0).losses().getFirst().describe("n1");
+    assertTrue(text.startsWith("n1 had truncated `a`, and not synced it for "), text);
+  }
+
+  @Test
   void a_program_that_does_not_exist_is_named() throws Exception {
     start("pass");
 
-    IOException e =
-        assertThrows(
-            IOException.class, () -> program.supervisor.start(new ProcessBuilder("/no/such")));
+    ProcessBuilder builder = new ProcessBuilder("/no/such");
+    builder.environment().clear();
+
+    IOException e = assertThrows(IOException.class, () -> program.supervisor.start(builder));
 
     assertEquals("cannot run /no/such: no such file", e.getMessage());
   }

@@ -99,29 +99,35 @@ final class UnsyncedFileTest {
     int position = random.nextBoolean() ? promise.size() : random.nextInt(4 * PAGE);
     byte[] bytes = filled(random.nextInt(1, random.nextBoolean() ? 100 : 2 * PAGE), step);
     int choice = random.nextInt(10);
-    if (choice == 0) {
-      file.synced();
-      promise.sync();
-    } else if (choice == 1) {
-      resize(position);
-      promise.resize(position);
-    } else if (choice == 8) {
-      // A truncation and a write that both fail.
-      file.beforeResize(position);
-      assertTrue(file.afterResize());
-      file.beforeWrite(position, position + bytes.length);
-    } else if (choice == 9) {
-      // A sync that fails, with a write while it runs.
-      Runnable undo = file.beginSync(0, random.nextBoolean() ? position : Long.MAX_VALUE);
-      write(position, bytes);
-      promise.write(position, bytes);
-      undo.run();
-    } else {
-      write(position, bytes);
-      promise.write(position, bytes);
-      if (choice == 2) {
-        file.synced(position, position + bytes.length);
-        promise.sync(position, position + bytes.length);
+    switch (choice) {
+      case 0 -> {
+        file.synced();
+        promise.sync();
+      }
+      case 1 -> {
+        resize(position);
+        promise.resize(position);
+      }
+      case 8 -> {
+        // A truncation and a write that both fail.
+        file.beforeResize(position);
+        assertTrue(file.afterResize());
+        file.beforeWrite(position, position + bytes.length);
+      }
+      case 9 -> {
+        // A sync that fails, with a write while it runs.
+        Runnable undo = file.beginSync(0, random.nextBoolean() ? position : Long.MAX_VALUE);
+        write(position, bytes);
+        promise.write(position, bytes);
+        undo.run();
+      }
+      default -> {
+        write(position, bytes);
+        promise.write(position, bytes);
+        if (choice == 2) {
+          file.synced(position, position + bytes.length);
+          promise.sync(position, position + bytes.length);
+        }
       }
     }
   }
