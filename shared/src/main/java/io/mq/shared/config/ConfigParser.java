@@ -1,5 +1,6 @@
 package io.mq.shared.config;
 
+import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
@@ -86,11 +87,43 @@ final class ConfigParser {
     return new ConfigException("line 1: the file exceeds " + (MAX_BYTES >> 20) + " MiB");
   }
 
+  /** Like {@link #parse}, but rejects what that skips: tags and further documents. */
+  static ConfigValue parseWhole(String written, boolean json, String ifEmpty)
+      throws ConfigException {
+    ConfigValue root = parse(written, json, ifEmpty);
+    try (JsonParser in = parser(withoutByteOrderMark(written), json)) {
+      int documents = 0;
+      for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+        String place = "line " + in.currentTokenLocation().getLineNr() + ": the file has ";
+        if (in.getTypeId() instanceof String tag && !tag.equals("tag:yaml.org,2002:str")) {
+          throw new ConfigException(
+              place + "a YAML tag, which has no effect; write the value itself, in quotes");
+        }
+        boolean isContent = token != JsonToken.VALUE_NULL && !in.getText().isEmpty();
+        JsonStreamContext at = in.getParsingContext();
+        boolean beginsDocument =
+            token.isStructStart() ? at.getParent().inRoot() : token.isScalarValue() && at.inRoot();
+        if (beginsDocument && isContent && ++documents > 1) {
+          throw new ConfigException(place + "a second document; move its content into the first");
+        }
+      }
+    } catch (JsonProcessingException e) {
+      throw invalid(e, json);
+    } catch (IOException e) {
+      throw new ConfigException(e.getMessage());
+    }
+    return root;
+  }
+
+  private static String withoutByteOrderMark(String text) {
+    return text.startsWith("\uFEFF") ? text.substring(1) : text;
+  }
+
   static ConfigValue parse(String written, boolean json, String ifEmpty) throws ConfigException {
     if (written.length() > MAX_BYTES) {
       throw tooLarge();
     }
-    String text = written.startsWith("\uFEFF") ? written.substring(1) : written;
+    String text = withoutByteOrderMark(written);
     try {
       return document(text, json, ifEmpty);
     } catch (ConfigException e) {
@@ -128,9 +161,7 @@ final class ConfigParser {
 
   private static ConfigValue document(String text, boolean json, String ifEmpty)
       throws ConfigException {
-    TSFBuilder<?, ?> factory = json ? JsonFactory.builder() : YAMLFactory.builder();
-    factory.enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).streamReadConstraints(LIMITS);
-    try (JsonParser in = factory.build().createParser(text)) {
+    try (JsonParser in = parser(text, json)) {
       try {
         if (in.nextToken() == null) {
           throw new ConfigException("line 1: the file is empty; " + ifEmpty);
@@ -143,6 +174,19 @@ final class ConfigParser {
             "line " + in.currentLocation().getLineNr() + ": " + Json.describe(e));
       }
     } catch (JsonProcessingException e) {
+      throw invalid(e, json);
+    } catch (IOException e) {
+      throw new ConfigException(e.getMessage());
+    }
+  }
+
+  private static JsonParser parser(String text, boolean json) throws IOException {
+    TSFBuilder<?, ?> factory = json ? JsonFactory.builder() : YAMLFactory.builder();
+    factory.enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).streamReadConstraints(LIMITS);
+    return factory.build().createParser(text);
+  }
+
+  private static ConfigException invalid(JsonProcessingException e, boolean json) {
       JsonLocation location = e.getLocation();
       String where = location == null ? "" : "line " + Math.max(1, location.getLineNr()) + ": ";
       // YAML's errors give the context, then the problem, each followed by an indented excerpt.
@@ -152,10 +196,7 @@ final class ConfigParser {
               .filter(line -> !line.isEmpty() && !line.startsWith(" "))
               .limit(2)
               .collect(Collectors.joining(", "));
-      throw new ConfigException(where + "invalid " + (json ? "JSON" : "YAML") + ": " + what);
-    } catch (IOException e) {
-      throw new ConfigException(e.getMessage());
-    }
+      return new ConfigException(where + "invalid " + (json ? "JSON" : "YAML") + ": " + what);
   }
 
   private ConfigValue value(String fullPath) throws IOException, ConfigException {

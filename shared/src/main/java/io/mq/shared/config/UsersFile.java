@@ -41,6 +41,12 @@ public final class UsersFile {
   public static final String PREFIX_RULE =
       "the beginning of topic names, of 1 to 249 bytes, or \"*\" for all topics";
 
+  /** Marks a prefix that is meant exactly as it is written, whatever it looks like. */
+  private static final String LITERAL = "literal:";
+
+  private static final String LITERAL_ADVICE =
+      ". If topic names really begin like this, put " + LITERAL + " in front";
+
   private static final int MAX_USERS = 10_000;
   private static final int MAX_PREFIX_BYTES = 249;
   private static final int NEW_SECRET_BYTES = 24;
@@ -55,9 +61,14 @@ public final class UsersFile {
   /** The errors of the parser that quote nothing, and the line of all others. */
   private static final Pattern SAFE_PART =
       Pattern.compile(
-          "line [0-9]+(: the file (?:is empty|exceeds|has more).*| has a (?:tab|no-break).*)?");
+          "line [0-9]+(: the file (?:is empty|exceeds|has more|has a second document|has a YAML tag).*| has a (?:tab|no-break).*)?");
 
-  private UsersFile() {}
+  /** The lines of the file, which show how a value is spelled. */
+  private final List<String> lines;
+
+  private UsersFile(String text) {
+    this.lines = text.lines().toList();
+  }
 
   /** Returns true if a user may have this name. */
   public static boolean isName(String name) {
@@ -67,6 +78,20 @@ public final class UsersFile {
   /** Returns true if a user may have this secret. */
   public static boolean isSecret(String secret) {
     return secret.matches("[!-~]{16,256}");
+  }
+
+  /** Returns why a valid secret cannot be meant as one, as the end of a sentence about it. */
+  public static Optional<String> mistakeInSecret(String secret) {
+    return UsersFileMistakes.ofSecret(secret);
+  }
+
+  /** Like {@link #mistakeInSecret}, for a text that {@link #prefix} accepts. */
+  public static Optional<String> mistakeInPrefix(String text) {
+    return unlessLiteral(text, UsersFileMistakes.ofPrefix(text));
+  }
+
+  private static Optional<String> unlessLiteral(String text, Optional<String> mistake) {
+    return mistake.filter(_ -> !text.startsWith(LITERAL)).map(found -> found + LITERAL_ADVICE);
   }
 
   /** Returns a random secret. */
@@ -81,8 +106,11 @@ public final class UsersFile {
    * empty text is invalid, so that an unset variable in a script grants nothing.
    */
   public static Optional<String> prefix(String text) {
-    String prefix = text.endsWith("*") ? text.substring(0, text.length() - 1) : text;
-    return text.isEmpty()
+    String prefix =
+        text.startsWith(LITERAL)
+            ? text.substring(LITERAL.length())
+            : text.substring(0, text.length() - (text.endsWith("*") ? 1 : 0));
+    return (prefix.isEmpty() && !text.equals("*"))
             || prefix.getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX_BYTES
             || prefix.chars().anyMatch(Character::isISOControl)
         ? Optional.empty()
@@ -91,7 +119,12 @@ public final class UsersFile {
 
   /** Returns the text that {@link #prefix} reads as this prefix. */
   public static String spell(String prefix) {
-    return prefix.isEmpty() || prefix.endsWith("*") ? prefix + "*" : prefix;
+    if (prefix.isEmpty()) {
+      return "*";
+    }
+    boolean isPlain =
+        !prefix.endsWith("*") && !prefix.startsWith(LITERAL) && mistakeInPrefix(prefix).isEmpty();
+    return isPlain ? prefix : LITERAL + prefix;
   }
 
   /** Reads the users of a file. */
@@ -116,7 +149,7 @@ public final class UsersFile {
   /** Parses the text of a file, which errors name. */
   public static List<User> parse(Path file, String text) throws ConfigException {
     try {
-      return users(document(text));
+      return new UsersFile(text).users(document(text));
     } catch (ConfigException e) {
       throw new ConfigException("users file " + file + ", " + e.getMessage());
     }
@@ -126,7 +159,7 @@ public final class UsersFile {
     // JSON is YAML, except for the tabs that may indent it.
     boolean isJson = text.stripLeading().matches("(?s)\\{\\s*\".*");
     try {
-      return ConfigValue.parse(text, isJson, "write users: [] for no users");
+      return ConfigParser.parseWhole(text, isJson, "write users: [] for no users");
     } catch (ConfigException e) {
       Matcher safe = SAFE_PART.matcher(e.getMessage());
       boolean hasLine = safe.lookingAt();
@@ -140,7 +173,7 @@ public final class UsersFile {
     }
   }
 
-  private static List<User> users(ConfigValue root) throws ConfigException {
+  private List<User> users(ConfigValue root) throws ConfigException {
     requireFields(root, List.of("users"));
     ConfigValue list = root.field("users").orElse(root);
     if (!(list.value() instanceof List<?> all) || all.size() > MAX_USERS) {
@@ -165,7 +198,7 @@ public final class UsersFile {
     return List.copyOf(users);
   }
 
-  private static User user(ConfigValue entry) throws ConfigException {
+  private User user(ConfigValue entry) throws ConfigException {
     requireFields(entry, FIELDS);
     ConfigValue name = entry.field("name").orElse(entry);
     if (!isName(name.written())) {
@@ -187,18 +220,33 @@ public final class UsersFile {
     if (secret.isPresent() && !isSecret(secret.get().written())) {
       throw error(secret.get(), field + " must have " + SECRET_RULE);
     }
+    Optional<String> mistake = secret.map(ConfigValue::written).flatMap(UsersFile::mistakeInSecret);
+    if (mistake.isPresent()) {
+      throw error(secret.get(), field + " " + mistake.get());
+    }
     return secret.map(ConfigValue::written);
   }
 
-  private static List<String> prefixes(Right right, ConfigValue field) throws ConfigException {
+  private List<String> prefixes(Right right, ConfigValue field) throws ConfigException {
     List<String> prefixes = new ArrayList<>();
-    for (ConfigValue each : field.value() instanceof List ? field.elements() : List.of(field)) {
+    boolean isList = field.value() instanceof List;
+    for (ConfigValue each : isList ? field.elements() : List.of(field)) {
       prefixes.add(
           prefix(each.value() == null ? "" : each.written())
               .orElseThrow(
                   () -> error(each, "each entry of " + right.word() + " must be " + PREFIX_RULE)));
+      Optional<String> mistake =
+          unlessLiteral(each.written(), UsersFileMistakes.ofEntry(each, isList, lineOf(each)));
+      if (mistake.isPresent()) {
+        throw error(each, "an entry of " + right.word() + " " + mistake.get());
+      }
     }
     return prefixes;
+  }
+
+  /** YAML also counts rare characters as the end of a line. */
+  private String lineOf(ConfigValue value) {
+    return lines.get(Math.clamp(value.line() - 1, 0, lines.size() - 1));
   }
 
   private static void requireFields(ConfigValue object, List<String> known) throws ConfigException {

@@ -37,6 +37,45 @@ final class UsersFileTest {
   }
 
   @Test
+  void unusual_values_that_can_only_mean_one_thing_are_accepted() throws Exception {
+    String text =
+        """
+        ---
+        users:
+          - name: a
+            secret: pa$$w0rd{with}${signs
+            previous_secret: null
+            produce: [all, "my topic", orders.*, $SYS/, "[eu]", "literal:a,b*"]
+            consume:
+              - my topic
+        ---
+        # nothing more
+        """;
+
+    User user = parse(text).getFirst();
+
+    assertEquals(
+        List.of("all", "my topic", "orders.", "$SYS/", "[eu]", "a,b*"),
+        user.prefixes().get(Right.PRODUCE));
+    assertEquals(List.of("my topic"), user.prefixes().get(Right.CONSUME));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "users: [];---;users: [{name: a}]                  | line 3: the file has a second document",
+        "users:;- name: a;  secret: #hunter2hunter2hunter2 | line 3: secret must have",
+        "users:;- name: a;  produce:;  - a;    - b         | line 4: an entry of produce looks like"
+      })
+  void what_yaml_would_drop_or_join_is_an_error(String lines, String expected) {
+    String message =
+        assertThrows(ConfigException.class, () -> parse(lines.replace(';', '\n'))).getMessage();
+
+    assertTrue(message.contains(expected), message);
+  }
+
+  @Test
   void json_may_be_indented_with_tabs() throws Exception {
     assertEquals("[a]", parse("{\n\t\"users\": [\n\t\t{\"name\": \"a\"}\n\t]\n}").toString());
   }
@@ -45,10 +84,10 @@ final class UsersFileTest {
   @ValueSource(
       strings = {
         "*", "a*", "null", "~", "no", "007", "1e5", "#a", "a: b", "'", "\"", "&a", "- a", " a ",
-        "ü", "!a", "%", "@", "`", "|", "\\"
+        "ü", "!a", "%", "@", "`", "|", "\\", "a,b", "a b", "*.fifo", "true", "all", "literal:a", "${A}"
       })
   void what_is_written_is_read_again(String text) throws Exception {
-    String secret = text.replaceAll("[^!-~]", "") + "0123456789012345";
+    String secret = text.replaceAll("[^!-~]|[$]", "") + "0123456789012345";
     List<User> users =
         List.of(
             new User(
@@ -90,6 +129,25 @@ final class UsersFileTest {
         "users: [{name: a, produce: [*]}]                    | quotes around",
         "users: [{name: a, produce: ['']}]                   | each entry of produce",
         "users: [{name: a, produce: [null]}]                 | each entry of produce",
+        "users: [{name: a, produce: 'orders,replies'}]       | several prefixes",
+        "users: [{name: a, produce: ['a*;b*']}]              | several prefixes",
+        "users: [{name: a, produce: [orders replies]}]       | put commas",
+        "users: [{name: a, produce: ['*.fifo']}]             | a pattern",
+        "users: [{name: a, produce: ['.*']}]                 | a pattern",
+        "users: [{name: a, produce: ['orders.#']}]           | a pattern",
+        "users: [{name: a, produce: ['${STAGE}-orders']}]    | a variable",
+        "users: [{name: a, produce: [“orders”]}]             | stray quote",
+        "users: [{name: a, produce: ['literal:']}]           | each entry of produce",
+        "users: [{name: a, manage: true}]                    | for all topics",
+        "users: [{name: a, manage: [false]}]                 | for all topics",
+        "users: [{name: a, manage: All}]                     | for all topics",
+        "users: [{name: a, secret: '${SECRET}'}]             | not expanded",
+        "users: [{name: a, previous_secret: '{{.SECRET}}'}]  | not expanded",
+        "users: [{name: a, secret: $SHOP_PASSWORD_1}]        | not expanded",
+        "users: [{name: a, secret: $2b$12$SECRET}]           | password hash",
+        "users: [{name: a, secret: 'sha256:SECRET'}]         | password hash",
+        "users: [{name: a, secret: !env SECRET}]             | a YAML tag",
+        "{\"users\": []} {\"users\": []}                     | a second document",
         "users: [{name: a}, {name: a}]                       | the same name",
         "users: [{name: a, secret: SECRET}, {name: b, previous_secret: SECRET}] | the same secret"
       })

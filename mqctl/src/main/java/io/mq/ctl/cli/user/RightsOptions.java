@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.user;
 
+import java.util.Optional;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.Right;
 import io.mq.shared.config.UsersFile;
@@ -63,6 +64,10 @@ final class RightsOptions {
   }
 
   private static String prefix(Right right, String text) {
+    Optional<String> mistake = UsersFile.mistakeInPrefix(text);
+    if (mistake.isPresent()) {
+      throw ClusterException.usage("--%s \"%s\" %s.".formatted(right.word(), text, mistake.get()));
+    }
     return UsersFile.prefix(text)
         .orElseThrow(
             () ->

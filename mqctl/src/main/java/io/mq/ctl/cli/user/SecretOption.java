@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.user;
 
+import java.util.Optional;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.User;
 import io.mq.shared.config.UsersFile;
@@ -26,6 +27,10 @@ final class SecretOption {
     String secret = new String(in.readNBytes(MAX_INPUT_BYTES), StandardCharsets.UTF_8).strip();
     if (!UsersFile.isSecret(secret)) {
       throw ClusterException.usage("the secret on stdin must have " + UsersFile.SECRET_RULE + ".");
+    }
+    Optional<String> mistake = UsersFile.mistakeInSecret(secret);
+    if (mistake.isPresent()) {
+      throw ClusterException.usage("the secret on stdin " + mistake.get() + ".");
     }
     return secret;
   }
