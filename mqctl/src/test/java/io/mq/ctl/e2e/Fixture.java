@@ -11,6 +11,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -27,7 +28,12 @@ record Fixture(Tool mqctl, Path folder) {
   /** Returns the commits of all releases. */
   static List<String> releases() throws IOException {
     try (Stream<Path> files = Files.list(ARCHIVES)) {
-      return files.map(file -> file.getFileName().toString().replace(".zip", "")).sorted().toList();
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> name.endsWith(".zip"))
+          .map(name -> name.replace(".zip", ""))
+          .sorted()
+          .toList();
     }
   }
 
@@ -59,19 +65,30 @@ record Fixture(Tool mqctl, Path folder) {
 
   /** Sends the requests of a transcript to a cluster, and expects the release's responses. */
   void replay(String transcript, String cluster) throws IOException, InterruptedException {
-    String url = mqctl.clientUrls(cluster).getFirst();
+    replay(folder.resolve(transcript), mqctl.clientUrls(cluster).getFirst());
+  }
+
+  /** Does the same with the requests that a release has served in a new cluster. */
+  static void replayRequests(String release, String url) throws IOException, InterruptedException {
+    replay(ARCHIVES.resolve(release + ".jsonl"), url);
+  }
+
+  private static void replay(Path transcript, String url) throws IOException, InterruptedException {
     try (HttpClient http =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NORMAL)
             .build()) {
-      for (String line : Files.readAllLines(folder.resolve(transcript))) {
+      for (String line : Files.readAllLines(transcript)) {
         JsonObject recorded = Json.parse(line);
         HttpRequest.Builder request =
             HttpRequest.newBuilder(URI.create(url + recorded.text("path")))
                 .method(
                     recorded.text("method"),
-                    HttpRequest.BodyPublishers.ofString(recorded.text("body")));
+                    recorded.has("body")
+                        ? HttpRequest.BodyPublishers.ofString(recorded.text("body"))
+                        : HttpRequest.BodyPublishers.ofByteArray(
+                            Base64.getDecoder().decode(recorded.text("bodyBase64"))));
         recorded
             .object("headers")
             .fields()
@@ -82,10 +99,28 @@ record Fixture(Tool mqctl, Path folder) {
           response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
         } while (response.statusCode() == 503 && ++attempts < 50);
 
-        String context = line + "\ngot " + response.body();
-        assertEquals(recorded.number("status"), response.statusCode(), context);
-        assertContains(recorded.fields().get("response"), Json.parseAny(response.body()), context);
+        assertAlike(recorded, response, line + "\ngot " + response.body());
       }
+    }
+  }
+
+  private static void assertAlike(
+      JsonObject recorded, HttpResponse<String> response, String context) throws IOException {
+    String body = response.body().replace(response.uri().getAuthority(), "ADDRESS");
+    assertEquals(recorded.number("status"), response.statusCode(), context);
+    if (recorded.has("response")) {
+      assertContains(recorded.fields().get("response"), Json.parseAny(body), context);
+    }
+    if (recorded.has("responseText")) {
+      assertEquals(recorded.text("responseText"), body, context);
+    }
+    if (recorded.has("responseHeaders")) {
+      recorded
+          .object("responseHeaders")
+          .fields()
+          .forEach(
+              (name, value) ->
+                  assertEquals(value, response.headers().firstValue(name).orElse(null), context));
     }
   }
 

@@ -47,6 +47,16 @@ class ReleasesIT {
 
   @ParameterizedTest
   @MethodSource(RELEASES)
+  void the_requests_that_a_release_served_get_its_answers(String release) throws Exception {
+    try (Tool mqctl = new Tool()) {
+      mqctl.run("cluster up -n 1").done();
+
+      Fixture.replayRequests(release, mqctl.clientUrls("default").getFirst());
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RELEASES)
   void a_run_can_be_checked_reported_and_shrunk(String release) throws Exception {
     try (Tool mqctl = new Tool()) {
       Path folder = Fixture.unpack(release, mqctl).folder();

@@ -120,6 +120,7 @@ class ToolIT {
       mqctl.run("topic purge t").done();
       assertTrue(mqctl.run("topic show t -o json").done().contains("\"delayed\":0"));
       mqctl.run("topic redrive t").done();
+      assertTrue(mqctl.run("topic redrive t --to missing").err().contains("missing"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.mq.node.api;
 
+import io.mq.node.auth.Caller;
 import io.mq.node.http.ApiException;
 import io.mq.node.http.HttpRequest;
 import io.mq.node.http.InFlightLimit;
@@ -7,6 +8,7 @@ import io.mq.node.http.Transfer;
 import io.mq.node.loop.ReplicaPort;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Refusal;
@@ -18,6 +20,7 @@ import io.mq.node.replica.ReplicaStatus;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -31,6 +34,8 @@ import java.util.function.Function;
 public final class ReplicaClient {
 
   private static final int MAX_ATTRIBUTE_CHARS = 65_536;
+  private static final String ANY_IS_FULL =
+      "the topic or one of its subscribers has reached its limit";
 
   private final ReplicaPort replica;
   private final int timeoutMillis;
@@ -91,6 +96,58 @@ public final class ReplicaClient {
         replica.execute(Requests.inSession(request, command), memory(request));
     return withTimeout(pending, ErrorCode.OUTCOME_UNKNOWN, commandTimedOut)
         .thenApplyAsync(answer -> result(answer, type), request.selector());
+  }
+
+  /** Like {@link #start}, with the failures of {@link #explain}. */
+  CompletableFuture<Result.Appended> startPut(HttpRequest request, Command.Put put)
+      throws ApiException {
+    return start(request, put, Result.Appended.class)
+        .exceptionallyCompose(
+            failure ->
+                failure instanceof ApiException e && e.code() == ErrorCode.TOPIC_FULL
+                    ? request.onThread(
+                        () -> {
+                          throw explain(e, put, request.caller());
+                        })
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /**
+   * Returns the failure of a put, which says so if a subscriber is the cause. The state machine
+   * does not record that, so it is looked up afterwards.
+   */
+  public ApiException explain(ApiException failure, Command.Put put, Caller caller) {
+    if (failure.code() != ErrorCode.TOPIC_FULL) {
+      return failure;
+    }
+    List<Result.TopicInfo> limited;
+    try {
+      limited =
+          queryLocally(new Query.ListLimitedSubscribers(put.topic()), Result.Topics.class).topics();
+    } catch (ApiException e) {
+      return new ApiException(ErrorCode.TOPIC_FULL, ANY_IS_FULL);
+    }
+    if (limited.isEmpty()) {
+      return failure;
+    }
+    long bytes = put.messages().stream().mapToLong(Message::size).sum();
+    return new ApiException(
+        ErrorCode.TOPIC_FULL,
+        limited.stream()
+            .filter(
+                topic ->
+                    topic
+                        .settings()
+                        .limits()
+                        .areExceededBy(
+                            topic.messages() + put.messages().size(), topic.bytes() + bytes))
+            .findFirst()
+            .map(
+                full ->
+                    (caller.sees(full.topic()) ? "the subscriber " + full.topic() : "a subscriber")
+                        + " has reached its limit, which blocks puts to its source; take its"
+                        + " messages, raise its limit, or set its dropsOldest")
+            .orElse(ANY_IS_FULL));
   }
 
   /** Returns the memory of a request, for the replica. */

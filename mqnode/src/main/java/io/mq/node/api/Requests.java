@@ -113,13 +113,8 @@ final class Requests {
     if (json.has("messages") == json.has("messagesBase64")) {
       throw ApiException.badRequest("specify either messages or messagesBase64");
     }
-    for (String option : MESSAGE_FIELDS) {
-      if (json.has(option)) {
-        throw ApiException.badRequest(
-            option + " is a field of each message: {\"messages\":[{\"" + option + "\":..}]}");
-      }
-    }
-    UnknownFields.checkBody(request, json, List.of("messages", "messagesBase64"), "field");
+    requireNoIgnoredDelay(json);
+    UnknownFields.checkBody(request, json, List.of("messages", "messagesBase64"));
     boolean isText = json.has("messages");
     if (json.fields().get("messages") instanceof List<?> list
         && !list.isEmpty()
@@ -138,6 +133,23 @@ final class Requests {
     return messages;
   }
 
+  /**
+   * Rejects a delay that is misspelled or misplaced. Other unknown fields are only warned of, but
+   * without this one, a message would be delivered before its time.
+   */
+  private static void requireNoIgnoredDelay(JsonObject json) throws ApiException {
+    for (Map.Entry<String, Object> field : json.fields().entrySet()) {
+      if (field.getValue() instanceof Number delay
+          && delay.doubleValue() > 0
+          && UnknownFields.meant(field.getKey(), List.of("delayMillis")).isPresent()) {
+        throw ApiException.badRequest(
+            field.getKey()
+                + " would not delay the message; delayMillis is a field of each message:"
+                + " {\"messages\":[{\"message\":..,\"delayMillis\":..}]}");
+      }
+    }
+  }
+
   private static void checkCount(List<?> messages) throws ApiException {
     if (messages.size() > MAX_PUT_MESSAGES) {
       throw new ApiException(
@@ -151,11 +163,13 @@ final class Requests {
     checkCount(objects);
     List<Message> messages = new ArrayList<>(objects.size());
     UnknownFields unknown = new UnknownFields();
+    boolean hasTwoBodies = false;
     for (JsonObject json : objects) {
-      unknown.check(json, MESSAGE_FIELDS, "message option");
-      if (json.has("message") && json.has("messageBase64")) {
-        throw ApiException.badRequest("specify either message or messageBase64");
+      if (!json.has("delayMillis")) {
+        requireNoIgnoredDelay(json);
       }
+      unknown.add(json.fields().keySet(), MESSAGE_FIELDS);
+      hasTwoBodies |= json.has("message") && json.has("messageBase64");
       TreeMap<String, String> attributes = new TreeMap<>();
       if (json.has("attributes")) {
         JsonObject texts = json.object("attributes");
@@ -176,6 +190,9 @@ final class Requests {
                   : message(json.text("message"))));
     }
     unknown.warn(request);
+    if (hasTwoBodies) {
+      request.warn("ignored beside messageBase64", List.of("message"));
+    }
     return messages;
   }
 
@@ -195,7 +212,7 @@ final class Requests {
   /** Returns the receipts in {@code {"receipts":["5-1"]}}. */
   static List<Receipt> receipts(HttpRequest request) throws ApiException, JsonException {
     JsonObject json = json(request);
-    UnknownFields.checkBody(request, json, List.of("receipts"), "field");
+    UnknownFields.checkBody(request, json, List.of("receipts"));
     List<String> texts = json.texts("receipts");
     if (texts.isEmpty() || texts.size() > MAX_RECEIPTS) {
       throw ApiException.badRequest(

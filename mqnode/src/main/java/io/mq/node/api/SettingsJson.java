@@ -10,6 +10,7 @@ import io.mq.node.queue.command.TopicSettings.Limits;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -66,10 +67,22 @@ final class SettingsJson {
 
   /**
    * Returns the settings of a new topic from the body of a request, which may have other fields.
+   * Release 00dd57ab ignored the body, so one that mentions no setting need not be a JSON object.
    */
   static TopicSettings create(HttpRequest request) throws ApiException, JsonException {
-    JsonObject json = Requests.json(request);
-    UnknownFields.checkBody(request, json, NAMES, "setting");
+    JsonObject json;
+    try {
+      json = Requests.json(request);
+    } catch (JsonException e) {
+      // Without the zeros of UTF-16.
+      String text = new String(request.body(), StandardCharsets.ISO_8859_1).replace("\0", "");
+      if (NAMES.stream().anyMatch(text::contains)) {
+        throw e;
+      }
+      request.warn("ignored a body that is no JSON object", List.of());
+      return TopicSettings.DEFAULT;
+    }
+    UnknownFields.checkBody(request, json, NAMES);
     return apply(json, TopicSettings.DEFAULT);
   }
 

@@ -1,24 +1,19 @@
 package io.mq.node.api;
 
-import io.mq.node.http.ApiException;
 import io.mq.node.http.HttpRequest;
 import io.mq.shared.json.JsonObject;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Collects the fields of a request that this version does not know. Programs may send fields of
- * their own, so these are ignored with a {@code Warning} header. A field that resembles a known one
- * is rejected instead, because the client expects it to have an effect. Not thread-safe.
+ * their own, which earlier releases ignored, so a name alone is never a reason to reject a request.
+ * {@code Warning} headers name the fields, and the known ones that they resemble. Not thread-safe.
  */
 final class UnknownFields {
 
@@ -32,66 +27,43 @@ final class UnknownFields {
 
   private final Set<String> ignored = new TreeSet<>();
 
-  /**
-   * Checks the fields of an object.
-   *
-   * @param what a known field is, such as {@code setting}
-   * @throws ApiException if one looks like a misspelling
-   */
-  void check(JsonObject json, List<String> known, String what) throws ApiException {
-    check(json.fields().keySet(), known, what);
+  private final Set<String> resembled = new TreeSet<>();
+
+  /** Warns of the top-level fields of a body that are ignored. */
+  static void checkBody(HttpRequest request, JsonObject json, List<String> known) {
+    new UnknownFields().add(json.fields().keySet(), known).warn(request);
   }
 
-  /** Checks the top-level fields of a body, and warns of those that are ignored. */
-  static void checkBody(HttpRequest request, JsonObject json, List<String> known, String what)
-      throws ApiException {
-    UnknownFields unknown = new UnknownFields();
-    unknown.check(json, known, what);
-    unknown.warn(request);
-  }
-
-  /** Checks the names in the query string, and warns of those that are ignored. */
-  static void checkQuery(HttpRequest request, List<String> known) throws ApiException {
+  /** Warns of the names in the query string that are ignored. */
+  static void checkQuery(HttpRequest request, List<String> known) {
     if (request.query() != null) {
-      UnknownFields unknown = new UnknownFields();
-      unknown.check(request.queryNames(), known, "parameter");
-      unknown.warn(request);
+      new UnknownFields().add(request.queryNames(), known).warn(request);
     }
   }
 
-  private void check(Set<String> names, List<String> known, String what) throws ApiException {
+  /** Adds those of the fields of one object that are not known, and returns this. */
+  UnknownFields add(Set<String> names, List<String> known) {
     for (String name : names) {
-      if (!known.contains(name)) {
-        Optional<String> meant = meant(name, known);
-        if (meant.isPresent()) {
-          throw ApiException.badRequest(
-              "unknown " + what + " " + name + "; did you mean " + meant.get() + "?");
-        }
-        if (ignored.size() < MAX_NAMED) {
-          ignored.add(name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)));
-        }
+      if (!known.contains(name) && ignored.size() < MAX_NAMED) {
+        ignored.add(name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)));
+        meant(name, known).filter(meant -> !names.contains(meant)).ifPresent(resembled::add);
       }
     }
+    return this;
   }
 
-  /** Adds the header if a field was ignored. Names are percent-encoded. */
+  /** Adds the headers if a field was ignored. */
   void warn(HttpRequest request) {
     if (!ignored.isEmpty()) {
-      warn(request, "ignored unknown fields", ignored);
+      request.warn("ignored unknown fields", ignored);
     }
-  }
-
-  /** Adds a {@code Warning} header about some names. */
-  static void warn(HttpRequest request, String text, Collection<String> names) {
-    String encoded =
-        names.stream()
-            .map(name -> URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"))
-            .collect(Collectors.joining(", "));
-    request.addResponseHeader("Warning", "299 - \"" + text + ": " + encoded + "\"");
+    if (!resembled.isEmpty()) {
+      request.warn("did you mean", resembled);
+    }
   }
 
   /** Returns the known name that differs only in case, separators, its unit, or typos. */
-  private static Optional<String> meant(String name, List<String> known) {
+  static Optional<String> meant(String name, List<String> known) {
     if (name.length() > MAX_NAME_LENGTH) {
       return Optional.empty();
     }

@@ -173,7 +173,7 @@ final class V1Routes {
     long idleMillis = DEFAULT_IDLE_MILLIS;
     if (request.body().length > 0) {
       JsonObject json = Requests.json(request);
-      UnknownFields.checkBody(request, json, List.of("idleMillis"), "field");
+      UnknownFields.checkBody(request, json, List.of("idleMillis"));
       if (json.has("idleMillis")) {
         idleMillis = json.number("idleMillis", MIN_IDLE_MILLIS, MAX_IDLE_MILLIS);
       }
@@ -225,10 +225,9 @@ final class V1Routes {
     String topic = Requests.topic(request);
     TopicSettings settings =
         request.body().length == 0 ? TopicSettings.DEFAULT : SettingsJson.create(request);
-    requireOtherTopics(topic, TopicSettings.DEFAULT, settings);
     IndirectRights.checkSettings(request.caller(), topic, TopicSettings.DEFAULT, settings);
     replica.execute(request, new Command.CreateTopic(topic, settings), Result.TopicChanged.class);
-    warnOfMissingTopics(request, settings);
+    warnOfTargets(request, topic, namedTopics(settings));
     return json(201, "topic", topic);
   }
 
@@ -238,11 +237,10 @@ final class V1Routes {
     TopicSettings before =
         replica.query(new Query.ShowTopic(topic), Result.TopicInfo.class).settings();
     TopicSettings after = SettingsJson.read(changes, before);
-    requireOtherTopics(topic, before, after);
     IndirectRights.checkSettings(request.caller(), topic, before, after);
     replica.execute(
         request, new Command.ChangeSettings(topic, before, after), Result.TopicChanged.class);
-    warnOfMissingTopics(request, after);
+    warnOfTargets(request, topic, namedTopics(after));
     return json(200, "topic", topic);
   }
 
@@ -254,20 +252,18 @@ final class V1Routes {
         .toList();
   }
 
-  /** A topic that has named itself since an older release can still change other settings. */
-  private static void requireOtherTopics(String topic, TopicSettings before, TopicSettings after)
-      throws ApiException {
-    if (namedTopics(after).contains(topic) && !namedTopics(before).contains(topic)) {
-      throw ApiException.badRequest(
-          "deadLetterTopic and source must name another topic than " + topic);
+  /**
+   * Warns of topics to or from which no message can move. That is no error, because programs may
+   * create topics in any order.
+   */
+  private void warnOfTargets(HttpRequest request, String topic, List<String> targets) {
+    for (String target : targets) {
+      if (target.equals(topic)) {
+        request.warn("no message moves from a topic to itself", List.of(target));
+      } else if (isMissing(target)) {
+        request.warn("no such topic yet", List.of(target));
+      }
     }
-  }
-
-  /** Programs may create topics in any order, so settings may name one that comes later. */
-  private void warnOfMissingTopics(HttpRequest request, TopicSettings settings) {
-    namedTopics(settings).stream()
-        .filter(this::isMissing)
-        .forEach(name -> UnknownFields.warn(request, "no such topic yet", List.of(name)));
   }
 
   private boolean isMissing(String topic) {
@@ -288,7 +284,7 @@ final class V1Routes {
   private CompletableFuture<HttpResponse> put(HttpRequest request)
       throws ApiException, JsonException {
     Command.Put put = new Command.Put(Requests.topic(request), Requests.messages(request));
-    return replica.start(request, put, Result.Appended.class).thenApply(V1Routes::appended);
+    return replica.startPut(request, put).thenApply(V1Routes::appended);
   }
 
   private static HttpResponse appended(Result.Appended appended) {
@@ -311,17 +307,13 @@ final class V1Routes {
     int max =
         (int) Requests.number(request, "max", 1, MAX_REDRIVEN_MESSAGES, MAX_REDRIVEN_MESSAGES);
     String topic = Requests.topic(request);
-    if (topic.equals(to)) {
-      throw ApiException.badRequest("to must name another topic than " + topic);
-    }
     IndirectRights.checkRedrive(request.caller(), replica, topic, target);
     long moved =
         replica
             .execute(request, new Command.Redrive(topic, target, max), Result.Counted.class)
             .messages();
-    // Asked afterwards, so that a retry in a session gets its first answer.
-    if (moved == 0 && target.filter(this::isMissing).isPresent()) {
-      throw new ApiException(ErrorCode.TOPIC_UNKNOWN, "the target topic " + to + " does not exist");
+    if (moved == 0) {
+      warnOfTargets(request, topic, target.stream().toList());
     }
     return json(200, "count", moved);
   }

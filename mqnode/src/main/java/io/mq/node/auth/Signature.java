@@ -1,6 +1,7 @@
 package io.mq.node.auth;
 
 import io.mq.node.auth.DeniedException.Reason;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -9,15 +10,15 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -78,14 +79,16 @@ public record Signature(String accessKey, String secretKey) {
     for (String part : scope.split("/")) {
       key = Digests.hmac(key, part);
     }
-    String rest = afterPath(request, parts.group(3));
+    String rest = afterQuery(request, parts.group(3));
     byte[] signature = HexFormat.of().parseHex(parts.group(4));
     for (String path : spellings(request.path())) {
-      byte[] canonical =
-          String.join("\n", request.method(), path, rest).getBytes(StandardCharsets.UTF_8);
-      String text = String.join("\n", ALGORITHM, time, scope, Digests.sha256(canonical));
-      if (MessageDigest.isEqual(Digests.hmac(key, text), signature)) {
-        return;
+      for (String query : querySpellings(request.query())) {
+        byte[] canonical =
+            String.join("\n", request.method(), path, query, rest).getBytes(StandardCharsets.UTF_8);
+        String text = String.join("\n", ALGORITHM, time, scope, Digests.sha256(canonical));
+        if (MessageDigest.isEqual(Digests.hmac(key, text), signature)) {
+          return;
+        }
       }
     }
     throw new DeniedException(
@@ -95,17 +98,41 @@ public record Signature(String accessKey, String secretKey) {
 
   /** AWS SDKs encode a path once more before they sign it. Many versions of curl do not. */
   private static List<String> spellings(String path) {
-    String encoded =
-        URLEncoder.encode(path, StandardCharsets.UTF_8)
-            .replace("%2F", "/")
-            .replace("%7E", "~")
-            .replace("*", "%2A");
-    return Stream.of(path, encoded).distinct().toList();
+    return Stream.of(path, encode(path).replace("%2F", "/")).distinct().toList();
   }
 
-  /** Returns the lines of the canonical request that follow its path. */
-  private static String afterPath(ReceivedRequest request, String signedHeaders) {
-    StringBuilder lines = new StringBuilder(sorted(request.query())).append('\n');
+  /**
+   * The specification signs each parameter in one encoding, however it is sent: botocore sends a
+   * space as a plus, and signs it as %20. Given a whole URL, it signs the query as it is sent.
+   */
+  private static List<String> querySpellings(String query) {
+    return query == null
+        ? List.of("")
+        : Stream.of(sorted(query, Signature::reencode), sorted(query, text -> text))
+            .distinct()
+            .toList();
+  }
+
+  /** Invalid UTF-8 stays as it is, so that different texts never have the same signature. */
+  private static String reencode(String sent) {
+    try {
+      String decoded = URLDecoder.decode(sent, StandardCharsets.UTF_8);
+      return decoded.indexOf(0xFFFD) < 0 ? encode(decoded) : sent;
+    } catch (IllegalArgumentException e) {
+      return sent;
+    }
+  }
+
+  private static String encode(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8)
+        .replace("+", "%20")
+        .replace("%7E", "~")
+        .replace("*", "%2A");
+  }
+
+  /** Returns the lines of the canonical request that follow its query. */
+  private static String afterQuery(ReceivedRequest request, String signedHeaders) {
+    StringBuilder lines = new StringBuilder();
     for (String name : signedHeaders.split(";")) {
       String value = request.header(name);
       lines.append(name.toLowerCase(Locale.ROOT)).append(':');
@@ -131,17 +158,14 @@ public record Signature(String accessKey, String secretKey) {
             + TIME.format(now));
   }
 
-  private static String sorted(String query) {
-    if (query == null) {
-      return "";
-    }
-    List<String> pairs = new ArrayList<>(Arrays.asList(query.split("&")));
-    pairs.removeIf(String::isEmpty);
-    pairs.replaceAll(pair -> pair.contains("=") ? pair : pair + "=");
-    // By name first: as whole texts, Tag.10=x would come before Tag.1=x.
-    pairs.sort(
-        Comparator.comparing((String pair) -> pair.substring(0, pair.indexOf('=')))
-            .thenComparing(Comparator.naturalOrder()));
-    return String.join("&", pairs);
+  private static String sorted(String query, UnaryOperator<String> spelling) {
+    return Stream.of(query.split("&"))
+        .filter(pair -> !pair.isEmpty())
+        .map(pair -> (pair.contains("=") ? pair : pair + "=").split("=", 2))
+        .map(pair -> Map.entry(spelling.apply(pair[0]), spelling.apply(pair[1])))
+        // By name first: as whole texts, Tag.10=x would come before Tag.1=x.
+        .sorted(Map.Entry.<String, String>comparingByKey().thenComparing(Map.Entry::getValue))
+        .map(pair -> pair.getKey() + "=" + pair.getValue())
+        .collect(Collectors.joining("&"));
   }
 }

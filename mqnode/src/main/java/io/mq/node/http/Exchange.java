@@ -5,6 +5,7 @@ import io.mq.node.auth.DeniedException;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -72,7 +73,6 @@ final class Exchange {
       }
       permit.checkHeaders();
       route.api().authenticate(request);
-      requireNoEncoding();
     } catch (RuntimeException e) {
       respond(null, e);
       return;
@@ -84,25 +84,18 @@ final class Exchange {
     }
   }
 
-  /** No route decompresses, and a handler would take the compressed bytes for the content. */
-  private void requireNoEncoding() throws ApiException {
-    String encoding = request.header("Content-Encoding");
-    if (encoding != null
-        && !encoding.isBlank()
-        && !encoding.equalsIgnoreCase("identity")
-        && !RouteTable.isStandIn(route)) {
-      setResponseHeader("Accept-Encoding", "identity");
-      throw new ApiException(
-          ErrorCode.UNSUPPORTED_MEDIA_TYPE,
-          "Content-Encoding " + encoding + " is not supported; send the body without this header");
-    }
-  }
-
   private Void received(byte[] bytes, Throwable failure) {
     if (failure != null) {
       return respond(null, failure);
     }
     body = bytes;
+    if (bytes.length > 0) {
+      request
+          .contentEncoding()
+          .ifPresent(
+              label ->
+                  request.warn("used the body as sent, ignoring Content-Encoding", List.of(label)));
+    }
     if (bytes.length > Transfer.STEP_BYTES) {
       // This may be the selector's thread, and parsing a long body would delay all connections.
       port.threads().execute(this::handle);

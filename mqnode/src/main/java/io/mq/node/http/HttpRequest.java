@@ -5,7 +5,10 @@ import io.mq.node.auth.DeniedException;
 import io.mq.node.auth.ReceivedRequest;
 import io.mq.node.tls.Certificates;
 import java.net.InetSocketAddress;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -15,10 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.util.Fields;
 import org.eclipse.jetty.util.HostPort;
 
 /**
@@ -30,10 +31,13 @@ public final class HttpRequest implements ReceivedRequest {
   private static final Pattern WILDCARD_HOST =
       Pattern.compile("(?<=//)(0\\.0\\.0\\.0|\\[[0:]+])(?=:)");
 
+  /** All warnings of a response must fit into the headers that servers and proxies allow. */
+  private static final int MAX_WARNING_LENGTH = 600;
+
   private final Exchange exchange;
   private final Request jetty;
   private final RouteTable.Match match;
-  private Fields queryFields;
+  private Map<String, Optional<String>> queryFields;
 
   HttpRequest(Exchange exchange, Request jetty, RouteTable.Match match) {
     this.exchange = exchange;
@@ -46,9 +50,9 @@ public final class HttpRequest implements ReceivedRequest {
     return jetty.getMethod();
   }
 
-  /** Returns {@code http} or {@code https}. */
-  public String scheme() {
-    return isSecure() ? "https" : "http";
+  /** Returns the URL at which the client has called this port, perhaps through a proxy. */
+  public String publicUrl() {
+    return PublicUrl.of(isSecure(), this::header);
   }
 
   Optional<PortTls> portTls() {
@@ -111,23 +115,45 @@ public final class HttpRequest implements ReceivedRequest {
 
   /** Returns the first value of a parameter in the query string, or null. */
   public String queryParam(String name) throws ApiException {
-    return queryFields().getValue(name);
+    if (!queryFields().containsKey(name)) {
+      return null;
+    }
+    return queryFields()
+        .get(name)
+        .orElseThrow(
+            () ->
+                ApiException.badRequest("invalid percent-encoding in the query string " + query()));
   }
 
   /** Returns the names of all parameters in the query string. */
-  public Set<String> queryNames() throws ApiException {
-    return queryFields().getNames();
+  public Set<String> queryNames() {
+    return queryFields().keySet();
   }
 
-  private Fields queryFields() throws ApiException {
-    try {
-      if (queryFields == null) {
-        queryFields = Request.extractQueryParameters(jetty);
+  /** A value that cannot be decoded is empty. It is an error only if the route reads it. */
+  private Map<String, Optional<String>> queryFields() {
+    if (queryFields == null) {
+      queryFields = new LinkedHashMap<>();
+      for (String pair : query() == null ? new String[0] : query().split("&", -1)) {
+        String[] parts = pair.split("=", 2);
+        if (!pair.isEmpty()) {
+          queryFields.putIfAbsent(
+              decode(parts[0]).orElse(parts[0]), decode(parts.length == 2 ? parts[1] : ""));
+        }
       }
-      return queryFields;
-    } catch (HttpException.RuntimeException | IllegalArgumentException | IllegalStateException e) {
-      throw ApiException.badRequest("invalid percent-encoding in the query string " + query());
     }
+    return queryFields;
+  }
+
+  private static Optional<String> decode(String field) {
+    byte[] bytes = field.getBytes(StandardCharsets.UTF_8);
+    return PercentEncoding.field(bytes, 0, bytes.length);
+  }
+
+  /** Returns the {@code Content-Encoding} of the body, unless that says it has none. */
+  public Optional<String> contentEncoding() {
+    return Optional.ofNullable(header("Content-Encoding"))
+        .filter(label -> !label.isBlank() && !label.equalsIgnoreCase("identity"));
   }
 
   @Override
@@ -182,9 +208,26 @@ public final class HttpRequest implements ReceivedRequest {
     exchange.setResponseHeader(name, value);
   }
 
-  /** Like {@link #setResponseHeader}, but keeps earlier values. */
-  public void addResponseHeader(String name, String value) {
-    exchange.addResponseHeader(name, value);
+  /**
+   * Adds a {@code Warning} header, for a request that is served although it looks like a mistake.
+   *
+   * @param text in ASCII, without quotes
+   * @param names from the request, which are percent-encoded
+   */
+  public void warn(String text, Collection<String> names) {
+    StringBuilder warning = new StringBuilder(text);
+    String separator = ": ";
+    for (String name : names) {
+      String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+      warning.append(separator);
+      if (warning.length() + encoded.length() > MAX_WARNING_LENGTH) {
+        warning.append("...");
+        break;
+      }
+      warning.append(encoded);
+      separator = ", ";
+    }
+    exchange.addResponseHeader("Warning", "299 - \"" + warning + "\"");
   }
 
   /** Returns the memory of this request, in which to reserve that of the response. */

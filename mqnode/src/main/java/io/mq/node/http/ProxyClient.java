@@ -15,6 +15,7 @@ import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
 import org.eclipse.jetty.http.HttpCookieStore;
+import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -96,9 +97,13 @@ public final class ProxyClient implements AutoCloseable {
    */
   public CompletableFuture<Reply> send(
       HttpRequest request, String nodeUrl, Map<String, String> more, long timeoutMillis) {
+    // Jetty would parse the URL with java.net.URI, which finds no host in a name such as stack_mq1.
+    HttpURI node = HttpURI.from(request.withScheme(nodeUrl));
     Request call =
         client
-            .newRequest(request.withScheme(nodeUrl))
+            .newRequest(node.getScheme() + "://placeholder")
+            .host(node.getHost())
+            .port(node.getPort())
             .method(request.method())
             .path(request.target())
             .timeout(timeoutMillis, TimeUnit.MILLISECONDS)

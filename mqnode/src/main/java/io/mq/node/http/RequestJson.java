@@ -14,7 +14,8 @@ public final class RequestJson {
   /**
    * Parses the body of a request.
    *
-   * @throws ApiException TOO_LARGE if it exceeds a limit, BUSY if memory is low
+   * @throws ApiException TOO_LARGE if it exceeds a limit, BUSY if memory is low,
+   *     UNSUPPORTED_MEDIA_TYPE if it is compressed
    * @throws JsonException if it is no JSON object
    */
   public static JsonObject parse(HttpRequest request, int maxValues)
@@ -23,10 +24,22 @@ public final class RequestJson {
       return Json.parse(request.body(), new JsonLimits(maxValues, request.memory()::reserve));
     } catch (JsonException e) {
       if (e.kind() == JsonException.Kind.INVALID) {
+        requireNoCompression(request);
         throw e;
       }
       boolean isTooLarge = e.kind() == JsonException.Kind.TOO_LARGE;
       throw new ApiException(isTooLarge ? ErrorCode.TOO_LARGE : ErrorCode.BUSY, e.getMessage());
+    }
+  }
+
+  /** Programs also put labels such as {@code utf-8} into the header, which explain no error. */
+  private static void requireNoCompression(HttpRequest request) throws ApiException {
+    String label = request.contentEncoding().orElse("");
+    if (label.matches("(?i).*\\b(gzip|deflate|compress|br|zstd|lz4|snappy)\\b.*")) {
+      request.setResponseHeader("Accept-Encoding", "identity");
+      throw new ApiException(
+          ErrorCode.UNSUPPORTED_MEDIA_TYPE,
+          "Content-Encoding " + label + " is not supported for JSON; send it uncompressed");
     }
   }
 }

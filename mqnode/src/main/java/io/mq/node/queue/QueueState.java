@@ -254,6 +254,12 @@ public class QueueState {
               name,
               target ->
                   new Result.Topics(topics.originsOf(target).map(t -> t.info(atMillis)).toList()));
+      case Query.ListLimitedSubscribers(String name) ->
+          new Result.Topics(
+              topics.subscribersOf(name).stream()
+                  .filter(TopicQueue::mayRefuse)
+                  .map(t -> t.info(atMillis))
+                  .toList());
       case Query.ShowTime _ -> new Result.Counted(atMillis);
       case ShowTopic(String name) -> withTopic(name, topic -> topic.info(atMillis));
       case Peek(String name, int max) -> withTopic(name, topic -> topic.peek(max, atMillis));

@@ -321,18 +321,12 @@ final class TopicQueue {
     for (int i = 0; i < put.count(); i++) {
       bytes += duplicates.containsKey(i) ? 0 : put.size(i);
     }
-    return isOverLimit(size() + put.count() - duplicates.size(), bytes);
-  }
-
-  private boolean isOverLimit(long count, long bytes) {
-    Limits limits = settings.limits();
-    return (limits.messages() > 0 && count > limits.messages())
-        || (limits.bytes() > 0 && bytes > limits.bytes());
+    return settings.limits().areExceededBy(size() + put.count() - duplicates.size(), bytes);
   }
 
   private void dropOldest() {
     boolean drops = settings.limits().dropsOldest();
-    while (drops && isOverLimit(size(), bytes())) {
+    while (drops && settings.limits().areExceededBy(size(), bytes())) {
       drops = messages.dropOldest();
     }
   }

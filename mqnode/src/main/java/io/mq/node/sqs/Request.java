@@ -84,7 +84,7 @@ record Request(
 
   /** Returns the URL of a queue, at the address to which the client sent the request. */
   String url(String queue) {
-    return http.scheme() + "://" + http.header("Host") + "/" + Queue.ACCOUNT + "/" + queue;
+    return http.publicUrl() + "/" + Queue.ACCOUNT + "/" + queue;
   }
 
   /** Returns the name of the queue that the request is for. */

@@ -48,7 +48,7 @@ final class SendOperations {
     requireFifoIds(queue, request.parameters(), SqsError.MISSING_PARAMETER);
     Outgoing outgoing = outgoing(queue, request, request.parameters(), "");
     requireLength(queue, outgoing, "are invalid");
-    return put(queue, List.of(outgoing)).getFirst();
+    return put(request, queue, List.of(outgoing)).getFirst();
   }
 
   Map<String, Object> sendBatch(Request request) throws SqsException, ApiException {
@@ -75,15 +75,22 @@ final class SendOperations {
       }
     }
     if (!outgoing.isEmpty()) {
-      var results = put(queue, List.copyOf(outgoing.values())).iterator();
+      var results = put(request, queue, List.copyOf(outgoing.values())).iterator();
       outgoing.keySet().forEach(id -> batch.succeed(id, results.next()));
     }
     return batch.result();
   }
 
-  private List<Map<String, Object>> put(Queue queue, List<Outgoing> outgoing) throws ApiException {
+  private List<Map<String, Object>> put(Request request, Queue queue, List<Outgoing> outgoing)
+      throws ApiException {
     List<Message> messages = outgoing.stream().map(Outgoing::message).toList();
-    Result.Appended appended = putOnce(queue, new Command.Put(queue.name(), messages));
+    Command.Put put = new Command.Put(queue.name(), messages);
+    Result.Appended appended;
+    try {
+      appended = putOnce(queue, put);
+    } catch (ApiException e) {
+      throw replica.explain(e, put, request.caller());
+    }
     List<Map<String, Object>> results = new ArrayList<>();
     for (int i = 0; i < outgoing.size(); i++) {
       Map<String, Object> result = new LinkedHashMap<>(outgoing.get(i).digests());

@@ -310,7 +310,7 @@ public final class FakeReplica implements ReplicaPort {
               ? info(show.topic())
               : new Result.Refused(Refusal.TOPIC_UNKNOWN);
       case Query.Oldest _ -> throw new IllegalStateException("no API asks for it");
-      case Query.ListOrigins _ -> new Result.Topics(List.of());
+      case Query.ListOrigins _, Query.ListLimitedSubscribers _ -> new Result.Topics(List.of());
       case Query.ShowTime _ -> new Result.Counted(0);
       case Query.FindDelivered ignored -> new Result.Counted(0);
       case Query.Peek peek -> {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -124,13 +125,25 @@ final class OpenApiTest {
   }
 
   @Test
-  void a_compressed_body_is_not_stored() throws Exception {
+  void a_raw_message_is_stored_whatever_its_encoding_but_compressed_json_is_refused()
+      throws Exception {
+    String path = "/v1/topics/a/messages";
+    HttpResponse<String> raw = node.http.call("POST", path, "m", "Content-Encoding", "gzip");
+    HttpResponse<String> json =
+        node.http.call(
+            "POST", path, "m", "Content-Encoding", "gzip", "Content-Type", "application/json");
+
     assertEquals(
-        415,
-        node.http
-            .call("POST", "/v1/topics/a/messages", "m", "Content-Encoding", "gzip")
-            .statusCode());
-    assertEquals(404, node.http.call("GET", "/v1/topics/a/messages", null).statusCode());
+        List.of("299 - \"used the body as sent, ignoring Content-Encoding: gzip\""),
+        raw.headers().allValues("Warning"));
+    assertEquals(415, json.statusCode());
+    assertEquals(
+        "{\"messages\":[{\"id\":1,\"message\":\"m\"}]}", node.http.call("GET", path, null).body());
+  }
+
+  private HttpResponse<String> call(String method, String path, String body) throws Exception {
+    return node.http.call(
+        method, "/v1/topics/" + path, body.replace('\'', '"'), "Content-Type", "application/json");
   }
 
   @ParameterizedTest
@@ -138,35 +151,58 @@ final class OpenApiTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "POST  | a/messages | {'messages':['m'],'delayMillis':9}        | field of each message",
-        "POST  | a/messages | {'messages':[{'message':'','messageBase64':''}]} | either message",
-        "POST  | a/messages/return | {'receipts':['1-1'],'receipt':'2-1'} | did you mean receipts",
-        "POST  | a/messages/redrive?to=a | {}   | another topic than a",
-        "PUT   | b | {'deadLetterTopic':'b'}    | another topic than b",
-        "PATCH | a | {'source':'a'}             | another topic than a"
+        "POST  | a/messages | {'messages':['m'],'group':'g'} | ignored unknown fields: group",
+        "POST  | a/messages | {'messages':[{'message':'','messageId':1}]} | fields: messageId",
+        "POST  | a/messages | {'messages':[{'message':'','groupId':'g'}]} | did you mean: group",
+        "POST  | a/messages | {'messages':[{'message':'','messageBase64':''}]} | Base64: message",
+        "POST  | a/messages?x=%E9 | {'messages':['m']} | ignored unknown fields: x",
+        "GET   | a?Consistency=local | {}       | did you mean: consistency",
+        "PUT   | b | {'deadLetterTopic':'b'}    | to itself: b",
+        "PATCH | a | {'source':'a'}             | to itself: a",
+        "PUT   | b | {'max_messages':1}         | did you mean: maxMessages",
+        "PUT   | b | {'leaseSeconds':1}         | did you mean: leaseMillis",
+        "PUT   | b | {'soruce':'a'}             | did you mean: source",
+        "PUT   | b | null                       | no JSON object"
       })
-  void a_part_of_a_request_that_could_have_no_effect_is_refused(
+  void a_request_that_looks_like_a_mistake_is_served_with_a_warning(
+      String method, String path, String body, String warning) throws Exception {
+    HttpResponse<String> response = call(method, path, body);
+
+    assertTrue(response.statusCode() < 300, response.body());
+    assertTrue(
+        response.headers().allValues("Warning").getLast().endsWith(warning + "\""),
+        response.headers().toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "POST | a/messages | {'messages':['m'],'delayMillis':9}          | would not delay",
+        "POST | a/messages | {'messages':[{'message':'','delay':9}]}     | would not delay",
+        "POST | a/messages/redrive?to=%E9 | {}                           | percent-encoding",
+        "PUT  | b          | {'maxMessages':1,}                          | JSON"
+      })
+  void a_request_that_would_get_a_wrong_result_is_refused(
       String method, String path, String body, String detail) throws Exception {
-    HttpResponse<String> response =
-        node.http.call(
-            method,
-            "/v1/topics/" + path,
-            body.replace('\'', '"'),
-            "Content-Type",
-            "application/json");
+    HttpResponse<String> response = call(method, path, body);
 
     assertEquals(400, response.statusCode());
     assertTrue(response.body().contains(detail), response.body());
   }
 
   @Test
-  void a_misspelled_parameter_is_refused_and_a_foreign_one_is_named() throws Exception {
-    assertTrue(
-        node.http
-            .answer("POST", "/v1/topics/a/messages/lease?waitSeconds=5", null)
-            .matches("400 .*did you mean waitMillis.*"));
-    assertEquals(
-        Optional.of("299 - \"ignored unknown fields: nocache\""),
-        node.http.call("GET", "/v1/topics?nocache=1", null).headers().firstValue("Warning"));
+  void warnings_of_many_long_names_fit_into_the_response() throws Exception {
+    String fields =
+        IntStream.range(0, 10)
+            .mapToObj(n -> "'" + n + "€".repeat(63) + "':1")
+            .collect(Collectors.joining(","));
+
+    HttpResponse<String> response =
+        call("POST", "a/messages", "{'messages':[{'message':''," + fields + "}]," + fields + "}");
+
+    assertEquals(201, response.statusCode());
+    assertTrue(response.headers().allValues("Warning").toString().length() < 2_000);
   }
 }

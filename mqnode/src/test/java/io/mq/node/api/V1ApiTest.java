@@ -98,12 +98,6 @@ final class V1ApiTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "{'delayMilis':1} | unknown setting delayMilis; did you mean delayMillis?",
-        "{'max_messages':1} | did you mean maxMessages?",
-        "{'leaseSeconds':1} | did you mean leaseMillis?",
-        "{'timeToLive':1} | did you mean timeToLiveMillis?",
-        "{'Ordered':true} | did you mean ordered?",
-        "{'soruce':'b'} | did you mean source?",
         "{'delayMillis':-1} | delayMillis must be a whole number from 0 to 86400000; got -1",
         "{'ordered':'yes'} | ordered must be true or false",
         "{'deduplication':'on'} | deduplication must be off, by_id or by_content",
@@ -130,22 +124,6 @@ final class V1ApiTest {
         created.headers().allValues("Warning"));
     assertTrue(answer("GET", "/v1/topics/a", null).endsWith("{\"ordered\":true}}"));
     assertEquals(400, node.http.call("PATCH", "/v1/topics/a", body).statusCode());
-  }
-
-  @Test
-  void a_misspelled_option_of_a_message_is_rejected_and_another_field_is_ignored()
-      throws Exception {
-    answer("PUT", "/v1/topics/a", null);
-
-    String misspelled =
-        answer("POST", MESSAGES, "{\"messages\":[{\"message\":\"m\",\"groupId\":\"g\"}]}", JSON);
-    HttpResponse<String> foreign =
-        node.http.call("POST", MESSAGES, "{\"messages\":[{\"message\":\"m\",\"id\":7}]}", JSON);
-
-    assertTrue(misspelled.matches("400 .*groupId; did you mean group\\?.*"), misspelled);
-    assertEquals("{\"firstMessageId\":1,\"count\":1}", foreign.body());
-    assertEquals(
-        List.of("299 - \"ignored unknown fields: id\""), foreign.headers().allValues("Warning"));
   }
 
   @Test

@@ -65,6 +65,31 @@ final class SignatureTest {
   }
 
   @Test
+  void botocore_signs_parameters_in_another_encoding_than_it_sends_them() throws Exception {
+    String query = "Action=SendMessage&MessageBody=a+b%2B%C3%BC%2A~&a+b=&a-=1";
+    headers.put("host", "127.0.0.1:9324");
+    sign(
+        "sqs",
+        "host;x-amz-date",
+        "b854b7284f7d86e70948474a77ef4ce189b3b582eed39f42145f4b3a93bd370e");
+
+    pair.verify(new FakeRequest("GET", "/", query, headers, ""), SIGNED);
+    FakeRequest changed = new FakeRequest("GET", "/", query.replace("%2B", "+"), headers, "");
+    assertThrows(DeniedException.class, () -> pair.verify(changed, SIGNED));
+  }
+
+  @Test
+  void botocore_signs_the_query_of_a_whole_url_as_it_is() throws Exception {
+    headers.put("host", "127.0.0.1:9324");
+    sign(
+        "sqs",
+        "host;x-amz-date",
+        "7155660b9d1d3610f7a95bb80b62152b973352421cbbf5eaf49149adefb50e08");
+
+    pair.verify(new FakeRequest("GET", "/", "b=a+b&a=x:y", headers, ""), SIGNED);
+  }
+
+  @Test
   void other_requests_are_refused() {
     assertEquals(Reason.UNAUTHENTICATED, refused(pair, SIGNED));
     signGet();

@@ -103,7 +103,10 @@ final class ReferenceQueues {
       case Query.ShowTopic(String name) ->
           find(name).map(this::info).orElse(refused(Refusal.TOPIC_UNKNOWN));
       case Query.ShowTime _ -> new Result.Counted(now);
-      case Query.FindDelivered _, Query.ListOrigins _, Query.Oldest _ ->
+      case Query.FindDelivered _,
+          Query.ListOrigins _,
+          Query.ListLimitedSubscribers _,
+          Query.Oldest _ ->
           throw new IllegalStateException("not compared");
       case Query.Peek(String name, int max) ->
           find(name)

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rules of AWS's guide and service model, for queues from any API. JSON has ' in place of ". */
 @Timeout(180)
@@ -362,14 +364,53 @@ final class LikeAwsTest {
   }
 
   @Test
-  void in_v1_a_missing_target_fails_a_redrive_and_is_a_warning_in_settings() throws Exception {
+  void in_v1_a_missing_target_is_a_warning() throws Exception {
     HttpResponse<String> created =
         http.call("PUT", "/v1/topics/a", "{\"deadLetterTopic\":\"later\"}");
+    HttpResponse<String> redriven =
+        http.call("POST", "/v1/topics/a/messages/redrive?to=later", null);
 
-    assertEquals(
-        Optional.of("299 - \"no such topic yet: later\""), created.headers().firstValue("Warning"));
-    assertTrue(
-        http.answer("POST", "/v1/topics/a/messages/redrive?to=later", null)
-            .matches("404 .*target topic later.*"));
+    for (HttpResponse<String> response : List.of(created, redriven)) {
+      assertEquals(
+          Optional.of("299 - \"no such topic yet: later\""),
+          response.headers().firstValue("Warning"));
+    }
+    assertEquals("{\"count\":0}", redriven.body());
+  }
+
+  @Test
+  void every_api_names_the_subscriber_that_blocks_its_source() throws Exception {
+    http.call("PUT", "/v1/topics/news", "{\"maxMessages\":2}");
+    http.call("PUT", "/v1/topics/large", "{\"source\":\"news\",\"maxMessages\":9}");
+    http.call("PUT", "/v1/topics/small", "{\"source\":\"news\",\"maxMessages\":1}");
+    send("news", "first");
+
+    for (String answer :
+        List.of(
+            http.answer("POST", "/v1/topics/news/messages", "m"),
+            call("SendMessage", "{'QueueUrl':'news','MessageBody':'m'}").text("message"))) {
+      assertTrue(answer.contains("the subscriber small has reached its limit"), answer);
+    }
+    String own = http.answer("POST", "/v1/topics/small/messages", "m");
+    assertTrue(own.matches("507 .*the topic has reached its limit.*"), own);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "X-Forwarded-Proto: HTTPS, http                              | https://OWN",
+        "Forwarded: for=192.0.2.1;Proto=https;host=\"mq:8443\", proto=http | https://mq:8443",
+        "X-Forwarded-Host: mq&X-Forwarded-Proto: https&X-Forwarded-Port: 443 | https://mq",
+        "X-Forwarded-Host: [::1]&X-Forwarded-Port: 81&X-Forwarded-Prefix: /sqs/ |"
+            + " http://[::1]:81/sqs",
+        "X-Forwarded-Port: 81                                        | http://OWN",
+        "X-Forwarded-Proto: ftp&X-Forwarded-Host: a/b<               | http://OWN"
+      })
+  void behind_a_proxy_a_queue_has_the_url_that_the_client_called(String headers, String expected)
+      throws Exception {
+    String url = call("CreateQueue", "{'QueueName':'q'}", headers.split("&|: ")).text("QueueUrl");
+
+    assertEquals(expected.replace("OWN", "127.0.0.1:" + api.port()) + "/000000000000/q", url);
   }
 }

@@ -1,10 +1,10 @@
 package io.mq.shared.config;
 
-import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -187,16 +187,16 @@ final class ConfigParser {
   }
 
   private static ConfigException invalid(JsonProcessingException e, boolean json) {
-      JsonLocation location = e.getLocation();
-      String where = location == null ? "" : "line " + Math.max(1, location.getLineNr()) + ": ";
-      // YAML's errors give the context, then the problem, each followed by an indented excerpt.
-      String what =
-          e.getOriginalMessage()
-              .lines()
-              .filter(line -> !line.isEmpty() && !line.startsWith(" "))
-              .limit(2)
-              .collect(Collectors.joining(", "));
-      return new ConfigException(where + "invalid " + (json ? "JSON" : "YAML") + ": " + what);
+    JsonLocation location = e.getLocation();
+    String where = location == null ? "" : "line " + Math.max(1, location.getLineNr()) + ": ";
+    // YAML's errors give the context, then the problem, each followed by an indented excerpt.
+    String what =
+        e.getOriginalMessage()
+            .lines()
+            .filter(line -> !line.isEmpty() && !line.startsWith(" "))
+            .limit(2)
+            .collect(Collectors.joining(", "));
+    return new ConfigException(where + "invalid " + (json ? "JSON" : "YAML") + ": " + what);
   }
 
   private ConfigValue value(String fullPath) throws IOException, ConfigException {

@@ -61,7 +61,8 @@ public final class UsersFile {
   /** The errors of the parser that quote nothing, and the line of all others. */
   private static final Pattern SAFE_PART =
       Pattern.compile(
-          "line [0-9]+(: the file (?:is empty|exceeds|has more|has a second document|has a YAML tag).*| has a (?:tab|no-break).*)?");
+          "line [0-9]+(: the file (?:is empty|exceeds|has more|has a second document|has a YAML"
+              + " tag).*| has a (?:tab|no-break).*)?");
 
   /** The lines of the file, which show how a value is spelled. */
   private final List<String> lines;

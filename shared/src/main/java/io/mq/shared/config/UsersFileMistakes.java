@@ -78,7 +78,8 @@ final class UsersFileMistakes {
         && !line.contains("\"")
         && !line.contains("'")
         && !(isInList && line.strip().startsWith("- " + text))) {
-      return ofPrefix(text).or(() -> Optional.of("has a space; put commas between the prefixes of a list"));
+      return ofPrefix(text)
+          .or(() -> Optional.of("has a space; put commas between the prefixes of a list"));
     }
     return ofPrefix(text);
   }

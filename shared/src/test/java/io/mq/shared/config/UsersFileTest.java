@@ -64,7 +64,8 @@ final class UsersFileTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "users: [];---;users: [{name: a}]                  | line 3: the file has a second document",
+        "users: [];---;users: [{name: a}]                  | line 3: the file has a second"
+            + " document",
         "users:;- name: a;  secret: #hunter2hunter2hunter2 | line 3: secret must have",
         "users:;- name: a;  produce:;  - a;    - b         | line 4: an entry of produce looks like"
       })
@@ -84,7 +85,8 @@ final class UsersFileTest {
   @ValueSource(
       strings = {
         "*", "a*", "null", "~", "no", "007", "1e5", "#a", "a: b", "'", "\"", "&a", "- a", " a ",
-        "ü", "!a", "%", "@", "`", "|", "\\", "a,b", "a b", "*.fifo", "true", "all", "literal:a", "${A}"
+        "ü", "!a", "%", "@", "`", "|", "\\", "a,b", "a b", "*.fifo", "true", "all", "literal:a",
+            "${A}"
       })
   void what_is_written_is_read_again(String text) throws Exception {
     String secret = text.replaceAll("[^!-~]|[$]", "") + "0123456789012345";

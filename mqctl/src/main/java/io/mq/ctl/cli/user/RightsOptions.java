@@ -1,12 +1,12 @@
 package io.mq.ctl.cli.user;
 
-import java.util.Optional;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.Right;
 import io.mq.shared.config.UsersFile;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options that name rights. Each may be repeated. */

@@ -1,6 +1,5 @@
 package io.mq.ctl.cli.user;
 
-import java.util.Optional;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.User;
 import io.mq.shared.config.UsersFile;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Where a new secret comes from. Never from an argument, which the process list would show. */

@@ -12,6 +12,9 @@ public sealed interface Query {
   /** Lists the topics from which a topic has dead letters, or will get them. */
   record ListOrigins(String topic) implements Query {}
 
+  /** Lists the subscribers of a topic that refuse puts when they are full. */
+  record ListLimitedSubscribers(String topic) implements Query {}
+
   /** Returns the first {@code max} ready messages without removing them. */
   record Peek(String topic, int max) implements Query {}
 
@@ -31,6 +34,7 @@ public sealed interface Query {
       case ListTopics() -> "topics";
       case ShowTopic(String topic) -> "show " + topic;
       case ListOrigins(String topic) -> "origins of " + topic;
+      case ListLimitedSubscribers(String topic) -> "limited subscribers of " + topic;
       case Peek(String topic, int max) -> "peek " + topic + " up to " + max;
       case Oldest(String topic) -> "oldest of " + topic;
       case FindDelivered(String topic, long messageId) -> "find " + topic + " #" + messageId;

@@ -74,6 +74,10 @@ public record TopicSettings(
    *     lease. Otherwise it is refused
    */
   public record Limits(long messages, long bytes, boolean dropsOldest) {
+    /** Returns true if a topic may not hold so much. */
+    public boolean areExceededBy(long count, long size) {
+      return (messages > 0 && count > messages) || (bytes > 0 && size > bytes);
+    }
 
     /** Unlimited. */
     public static final Limits NONE = new Limits(0, 0, false);
