@@ -40,7 +40,7 @@ record Finding(
     Map<Long, Operation> operations =
         history.operations().stream().collect(Collectors.toMap(Operation::op, Function.identity()));
     List<Finding> all = new ArrayList<>();
-    // They are about the first violation, which is the worst.
+    // They are about the first finding, which is the worst.
     List<String> hints = new ArrayList<>(verdict.texts("hints"));
     for (JsonObject violation : verdict.objects("violations")) {
       List<Operation> evidence = new ArrayList<>(select(violation, "ops", operations));
@@ -52,7 +52,8 @@ record Finding(
       hints.clear();
     }
     for (JsonObject breach : verdict.objects("findings")) {
-      all.add(of(breach, breach.number("time", 0), List.of(), history));
+      all.add(of(breach, breach.number("time", 0), List.of(), history).with(hints));
+      hints.clear();
     }
     Map<String, Finding> first = new LinkedHashMap<>();
     all.forEach(finding -> first.putIfAbsent(finding.kind(), finding));
@@ -78,6 +79,9 @@ record Finding(
 
   private Finding with(List<String> hints) {
     StringBuilder all = new StringBuilder(explanation);
+ if (!hints.isEmpty() && !explanation.endsWith(".")) {
+ all.append('.');
+}
     hints.forEach(hint -> all.append(' ').append(hint).append('.'));
     return new Finding(kind, topic, all.toString(), atNanos, operations, sentences, cycle);
   }

@@ -1,5 +1,6 @@
 package io.mq.ctl.report;
 
+import io.mq.ctl.chaos.txn.Transactions;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.workload.Workloads;
@@ -66,6 +67,7 @@ record ReportData(String journal, String run) {
                 "detail",
                 verdict.text("reason", "")));
     run.put("command", verdict.has("run") ? verdict.object("run").text("command", "") : "");
+    run.put("version", verdict.text("system_version", ""));
     run.put("schedule", Files.exists(folder.schedule()) ? Files.readString(folder.schedule()) : "");
     run.put("counts", counts(verdict));
     run.put("findings", findings.stream().map(ReportData::asMap).toList());
@@ -102,6 +104,12 @@ record ReportData(String journal, String run) {
     map.put("topic", finding.topic());
     map.put("says", finding.explanation());
     map.put("cycle", finding.cycle());
+    Map<String, String> members = new LinkedHashMap<>();
+    for (Operation each : finding.cycle().isEmpty() ? List.<Operation>of() : finding.operations()) {
+      String name = Transactions.name(each);
+      members.put(name, finding.sentences().get(each.op()).replace(" " + name, ""));
+    }
+    map.put("members", members);
     map.put("operations", finding.operations().stream().map(Operation::op).toList());
     return map;
   }
@@ -139,7 +147,8 @@ record ReportData(String journal, String run) {
     }
     run.put("operations", operations);
     run.put("sampled", step);
-    run.put("end", millis(all.stream().mapToLong(Finding::end).max().orElse(0)));
+    // One microsecond more, so that rounding never puts the last answer after the end.
+    run.put("end", millis(all.stream().mapToLong(Finding::end).max().orElse(0) + 1_000));
     run.put(
         "workload",
         millis(

@@ -1,5 +1,6 @@
 package io.mq.ctl.report;
 
+import io.mq.ctl.chaos.txn.Transactions;
 import io.mq.ctl.chaos.files.SentMessage;
 import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.verdict.NodeReport;
@@ -109,7 +110,7 @@ final class RunJournal {
             report.leads() && (isNew || !before.leads() || before.term() != report.term());
         String says =
             isElected
-                ? node + " leads term " + report.term() + "."
+                ? leads(report, reports)
                 : !isNew && before.isDown() && !report.isDown() ? node + " is back." : "";
         add(0, report.nanos(), node, says, new Detail.NodeChanged(state(report)));
       }
@@ -117,6 +118,14 @@ final class RunJournal {
         addCondition(before, report);
       }
     }
+  }
+
+  /** A single node leads nothing, and many systems have no terms. */
+  private static String leads(NodeReport leader, List<NodeReport> reports) {
+    if (reports.stream().allMatch(report -> report.node().equals(leader.node()))) {
+      return leader.node() + " is up.";
+    }
+    return leader.node() + (leader.term() > 0 ? " leads term " + leader.term() + "." : " leads.");
   }
 
   private void addCondition(NodeReport before, NodeReport report) {
@@ -178,6 +187,9 @@ final class RunJournal {
   private static String text(Operation operation) {
     if (operation.foundEmpty()) {
       return "empty";
+    }
+    if (operation.f().equals("txn")) {
+      return Transactions.name(operation);
     }
     boolean isNamed = operation.value() != null || operation.kind() == Kind.DEQUEUE;
     return isNamed ? Objects.toString(operation.value(), "") : operation.topic();

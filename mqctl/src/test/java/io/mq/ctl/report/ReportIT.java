@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.LongStream;
 import io.mq.ctl.Browser;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.shared.json.Json;
@@ -154,6 +155,47 @@ class ReportIT {
     browser.key("ArrowLeft");
     assertEquals("n2 to n1: request_vote, term 4 (lost)", text("#now"));
     assertEquals("lost", text(".message.selected path + text"));
+    assertEquals(Optional.empty(), browser.error());
+  }
+
+  @Test
+  void a_single_database_shows_its_cycle_with_labels_that_fit() throws Exception {
+    RunFolder folder = new RunFolder(path);
+    String steps = "[[\"r\",1," + Json.write(LongStream.range(1_000, 1_030).boxed().toList()) + "]]";
+    Files.writeString(
+        folder.history(),
+        """
+        {"history":2,"workload":"txn-list-append"}
+        {"index":0,"time":1000,"process":"c1","op":0,"type":"invoke","f":"txn","topic":"t","value":[["r",1,null]]}
+        {"index":1,"time":9000,"process":"c1","op":0,"type":"ok","f":"txn","topic":"t","value":%s,"node":"n1"}
+        """
+            .formatted(steps));
+    Files.writeString(
+        folder.events(),
+        """
+        {"events":1,"nodes":["n1"]}
+        {"time":0,"type":"role","node":"n1","role":"LEADER","term":0}
+        """);
+    Files.writeString(
+        folder.verdict(),
+        """
+        {"verdict":"VIOLATION","system_version":"db <b>7</b>","violations":[{"kind":"G2","ops":[0],
+         "cycle":[{"from":"T0","to":"T0","kind":"rw","sentence":"%s"}]}]}
+        """
+            .formatted("x".repeat(500)));
+    Report.write(folder);
+
+    open(folder);
+
+    assertTrue(text(".cycle .member").toString().contains("1000,1001"));
+    assertEquals(
+        true,
+        browser.evaluate(
+            "[...document.querySelectorAll('#findings, .cycle div')].every((e) => e.scrollWidth <= e.clientWidth)"));
+    assertEquals(
+        "hidden", browser.evaluate("getComputedStyle(document.querySelector('#stage')).visibility"));
+    assertEquals(false, browser.evaluate("document.body.innerHTML.includes('term 0')"));
+    assertEquals("Version of the system: db <b>7</b>", text("#version"));
     assertEquals(Optional.empty(), browser.error());
   }
 

@@ -22,7 +22,7 @@ const middle = ({t0, t1, lost}) => lost ? t1 + 1e-6 : (t0 + t1) / 2;
 /** Returns the client that sends or gets a message, if one does. Services have a dash in their names. */
 const clientOf = ({w, to}) => [w, to].find((name) => !/^n\d+$|-/.test(name));
 
-const WHOLE = {kind: 'the whole run', operations: [], says: '', cycle: []};
+const WHOLE = {kind: 'the whole run', operations: [], says: '', cycle: [], members: {}};
 
 /** Long times are easier to read in seconds. */
 const inSeconds = (text) => text.replace(/\b(\d{4,}(?:\.\d+)?) ms/g, (all, millis) => `${(millis / 1000).toFixed(3)} s`);
@@ -61,6 +61,8 @@ class Report {
     document.body.classList.toggle('broken', run.verdict === 'VIOLATION');
     byId('counts').innerHTML = Object.entries(run.counts).map(([name, count]) =>
       `<div><dt>${escape(name)}</dt><dd>${count.toLocaleString('en')}</dd></div>`).join('');
+    byId('version').hidden = !run.version;
+    byId('version').textContent = `Version of the system: ${run.version}`;
     byId('command').textContent = run.command;
     byId('schedule').textContent = run.schedule;
     const [messages, all] = run.messages;
@@ -90,6 +92,7 @@ class Report {
       ...this.happened.map((event) => ({t: event.t, message: null})),
       ...this.recording.messages.map((message) => ({t: middle(message), message})),
     ].sort((a, b) => a.t - b.t);
+    document.body.classList.toggle('evidence', this.recording.nodes.length < 2 || this.finding.cycle.length > 0);
     this.layout();
     const at = this.recording.violation ? this.recording.violation.t : 0;
     const [from, to] = this.period(at);
@@ -123,7 +126,7 @@ class Report {
         `<li><button data-step="${event.id}"${event.who === '!!' ? ' class="fault"' : ''}><i>${(event.t / 1000).toFixed(3)}</i><span>${escape(told(event))}</span></button></li>`);
       return `<button data-finding="${i}" aria-expanded="${isOpen}"${finding === WHOLE ? ' class="calm"' : ''}>${escape(finding.kind)}${
         finding.topic ? ` <i>in ${escape(finding.topic)}</i>` : ''}</button>${
-        isOpen ? `<div class="closeup">${finding.says ? `<p>${escape(sentence(finding.says))}</p>` : ''}${drawCycle(finding.cycle)}<ol>${steps.join('')}</ol></div>` : ''}`;
+        isOpen ? `<div class="closeup">${finding.says ? `<p>${escape(sentence(finding.says))}</p>` : ''}${drawCycle(finding.cycle, finding.members)}<ol>${steps.join('')}</ol></div>` : ''}`;
     }).join('');
   }
 
@@ -240,7 +243,7 @@ class Report {
         byId('findings').querySelector(`[data-finding="${finding}"]`).focus();
       } else if (step) {
         this.seek(this.recording.events[step - 1].t);
-        byId('stage').scrollIntoView({block: 'nearest'});
+        if (!document.body.classList.contains('evidence')) byId('stage').scrollIntoView({block: 'nearest'});
       }
     };
     addEventListener('keydown', (event) => this.key(event));

@@ -25,7 +25,7 @@ export function label(node, impaired, t) {
   if (impaired && impaired.until > t) return impaired.how === 'stall' ? 'paused' : impaired.how.replace('-', ' ');
   if (node.membership === 'removed') return 'removed';
   if (!node.role) return 'runs';
-  if (node.role === 'leader') return `leads term ${node.term}`;
+  if (node.role === 'leader') return node.term ? `leads term ${node.term}` : 'leads';
   if (node.role === 'candidate') return `wants term ${node.term}`;
   if (node.role === 'pre-candidate') return 'may I?';
   if (node.membership === 'learner') return `learns from ${node.leader || 'nobody'}`;
@@ -165,12 +165,12 @@ export class Ring {
     const leads = node.role === 'leader';
     const asks = node.role.endsWith('candidate');
     const words = label(node, impaired, t);
-    frame.setAttribute('aria-label', `${name}, ${words}, term ${node.term}${this.hasLogs ? `, ${queueOf(node)}` : ''}`);
+    frame.setAttribute('aria-label', `${name}, ${words}${node.term ? `, term ${node.term}` : ''}${this.hasLogs ? `, ${queueOf(node)}` : ''}`);
     const line = down ? 'var(--fault)' : asks ? 'var(--ink)' : 'var(--c)';
     // The disc hides the links behind it, also that of a node that is down.
     let drawing = `<circle cx="${x}" cy="${y}" r="${r}" style="fill:var(--paper)"/><g style="${
       colours(node.term)}" opacity="${down ? 0.6 : 1}"><circle cx="${x}" cy="${y}" r="${r}" style="fill:${leads ? 'var(--c)' : 'var(--paper)'};stroke:${line};stroke-width:${leads ? 0 : 3};${down ? 'stroke-dasharray:3 5' : ''}"/>`;
-    if (leads) {
+    if (leads && node.term) {
       const z = r * 0.72;
       const left = x + r * 0.68;
       drawing += `<path d="M${left} ${y - r * 1.32 - z / 2}V${y - r * 0.6}" style="stroke:var(--c);stroke-width:3.5;stroke-linecap:round"/>${

@@ -234,7 +234,7 @@ export class RunTimeline extends Timeline {
 
   /** Flags wait until all lanes are there. */
   drawFlag(context, x, y, term) {
-    this.flags.push({x, y, term});
+    if (term) this.flags.push({x, y, term});
   }
 
   drawNodes(context) {
@@ -292,7 +292,10 @@ export class RunTimeline extends Timeline {
   place(context, operation, isUnknown) {
     const part = this.clip(operation.from, operation.to, 5);
     if (!part) return null;
-    const text = words(operation);
+    let text = words(operation);
+    // Beside a bar in the middle, half of the width is left. The mouse shows the rest of the text.
+    const room = Math.max(part[1], (this.width - this.left - part[1]) / 2) - 14;
+    while (text.length > 2 && context.measureText(text).width > room) text = `${text.slice(0, Math.floor(text.length * 0.9) - 1)}…`;
     const needs = context.measureText(text).width + 14;
     const [x, width] = isUnknown ? [Math.min(part[0], this.width - needs), needs] : part;
     if (needs <= width) return {x, width, from: x, to: x + width, text, textX: x + 7, isInside: true};

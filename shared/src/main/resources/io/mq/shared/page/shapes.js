@@ -52,7 +52,12 @@ export function logCell(x, y, cell, how, z) {
     content(cell, z, how === SAFE ? 'var(--o)' : 'var(--ink)')}</g>`;
 }
 
-/** An operation of a client: dashed while open, solid once it has the answer. Wide ones show all their text. */
+/** The width of a bold digit in a cell of size 1. */
+const LETTER_WIDTH = 0.37;
+
+const clipped = (text, most) => text.length > most ? `${text.slice(0, most - 1)}…` : text;
+
+/** An operation of a client: dashed while open, solid once it has the answer. Wide ones show as much text as fits. */
 export function clientCell(x, y, operation, z, width = z) {
   const {cell, outcome} = operation;
   // What was put is solid, what was got has an outline.
@@ -62,7 +67,7 @@ export function clientCell(x, y, operation, z, width = z) {
   const doubt = outcome === 'unknown' || outcome === 'failed' ? stroke(CROSS, 'var(--fault)', 1.6, z / 10) : '';
   return `<g transform="translate(${x} ${y})"><rect x="${-width / 2}" y="${-z / 2}" width="${width}" height="${z}" rx="3" style="${look};stroke:${
     outcome === 'unknown' ? 'var(--fault)' : 'var(--ink)'};stroke-width:1.6"/>${
-    cell.text && (width > z || (cell.kind === 'note' && cell.text.length < 3)) ? letter(cell.text, z, colour, 0, true) : content(cell, z, colour)}${doubt}</g>`;
+    cell.text && (width > z || (cell.kind === 'note' && cell.text.length < 3)) ? letter(clipped(cell.text, Math.max(2, Math.floor(width / z / LETTER_WIDTH))), z, colour, 0, true) : content(cell, z, colour)}${doubt}</g>`;
 }
 
 const disc = (radius, fill, line, path, dashed) =>
