@@ -87,7 +87,7 @@ public final class ChaosLauncher {
     if (temporary.isEmpty()) {
       Cluster cluster = selected.get();
       try (SystemUnderTest system = Systems.open(cluster, settings.workload().workload())) {
-        return run(system, plan(planner, system.traits()));
+        return run(system, plan(planner, system.traits()), texts(cluster));
       }
     }
     // Reports mistakes in the schedule before any node is started.
@@ -113,7 +113,7 @@ public final class ChaosLauncher {
               START_MILLIS,
               Progress.NONE);
       try (SystemUnderTest system = Systems.open(cluster, settings.workload().workload())) {
-        return run(system, schedule);
+        return run(system, schedule, texts(cluster));
       }
     } catch (ClusterException e) {
       if (Thread.interrupted()) {
@@ -143,7 +143,7 @@ public final class ChaosLauncher {
             schedule.seed().orElse(seed),
             Latency.of(settings.workload().optionsByName()),
             DiskFaults.needSupervisor(schedule))) {
-      return run(system, schedule);
+      return run(system, schedule, program);
     }
   }
 
@@ -193,13 +193,28 @@ public final class ChaosLauncher {
     return clusters.open(clusters.home().folder(name));
   }
 
-  private ChaosRun.Result run(SystemUnderTest system, Schedule schedule) throws IOException {
+  /** Returns the texts in which the nodes and clients of a cluster may use variables. */
+  private List<String> texts(Cluster cluster) {
+    return cluster
+        .state()
+        .program()
+        .map(other -> other.program().texts())
+        .orElse(spec.startsCluster() ? List.of("MQNODE MQ_HEAP MQ_JAVA_OPTS") : List.of());
+  }
+
+  private ChaosRun.Result run(SystemUnderTest system, Schedule schedule, List<String> texts)
+      throws IOException {
     // A cluster that keeps running may still have topics of earlier runs.
     String prefix = spec.startsCluster() ? "" : Long.toString(System.currentTimeMillis(), 36) + "-";
     WorkloadPlan plan = settings.workload();
     Generator generator =
-        plan.workload().generator(new Workload.Setup(prefix, plan.topics(), system.nodes().size()));
-    ChaosRun.Result result = new ChaosRun(system, generator, settings, log).run(schedule, spec);
+        plan.workload()
+            .generator(
+                new Workload.Setup(
+                    prefix, plan.topics(), system.nodes().size(), spec.maelstrom().isEmpty()));
+    ChaosRun.Result result =
+        new ChaosRun(system, generator, settings, log)
+            .run(schedule, spec.with(UsedVariables.find(texts, System.getenv())));
     Report.write(result.folder());
     return result;
   }

@@ -21,8 +21,10 @@ import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.chaos.workload.Generator.Drained;
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.config.Durations;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
+import io.mq.shared.config.ConfigException;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.HistoryWriter;
@@ -49,6 +51,9 @@ import java.util.function.Consumer;
  * drains it and checks the history. After an interrupt, clears all faults and ends early.
  */
 public final class ChaosRun {
+
+  /** The option that says how long nodes may take to converge before their final reads. */
+  public static final String CONVERGE = "converge";
 
   private static final long PROGRESS_MILLIS = 2_000;
   private static final long PREPARE_MILLIS = 10_000;
@@ -81,13 +86,18 @@ public final class ChaosRun {
     static final Patience DEFAULT = new Patience(60_000, 10_000);
   }
 
-  /** The folder and verdict of a run. */
-  public record Result(RunFolder folder, RunVerdict verdict, Optional<MaelstromFigures> figures) {
+  /** The folder and verdict of a run, and the version of the system if that is known. */
+  public record Result(
+      RunFolder folder,
+      RunVerdict verdict,
+      Optional<MaelstromFigures> figures,
+      Optional<String> version) {
 
     /** Returns everything for programs. The names are stable. */
     public Map<String, Object> asMap() {
       Map<String, Object> map = new LinkedHashMap<>(verdict.asMap());
       figures.map(MaelstromFigures::asMap).ifPresent(map::putAll);
+      version.ifPresent(text -> map.put("system_version", text));
       return map;
     }
 
@@ -95,6 +105,7 @@ public final class ChaosRun {
     public List<String> counts() {
       List<String> lines = new ArrayList<>(verdict.counts());
       figures.map(MaelstromFigures::lines).ifPresent(lines::addAll);
+      version.ifPresent(text -> lines.add("version of the system: " + text));
       return lines;
     }
 
@@ -134,6 +145,7 @@ public final class ChaosRun {
         RunFolder.create(
             settings.runs(), settings.name(), seed, LocalDateTime.now(ZoneId.systemDefault()));
     Files.writeString(folder.schedule(), ScheduleFile.write(schedule));
+    Optional<String> version = system.version();
     Facts facts;
     RunClock clock = RunClock.startNow();
     History.Header header = header(seed, spec);
@@ -156,7 +168,8 @@ public final class ChaosRun {
     }
     RunVerdict verdict = RunVerdict.judge(folder, facts, settings.minimumAcknowledged());
     Result result =
-        new Result(folder, verdict, MaelstromFigures.read(folder, verdict.history().history()));
+        new Result(
+            folder, verdict, MaelstromFigures.read(folder, verdict.history().history()), version);
     Map<String, Object> json = result.asMap();
     json.put("run", spec.asMap(folder.schedule().toString()));
     Files.writeString(folder.verdict(), Json.writePretty(json) + "\n");
@@ -223,13 +236,27 @@ public final class ChaosRun {
       }
       final long healedNanos = clock.nanos();
       if (interrupted.isEmpty() && !hasProgramFailed()) {
-        recoverAndDrain();
+        recoverAndDrain(0);
+      }
+      // One failed start does not show that data can never be read again.
+      int nodes = system.nodes().size();
+      boolean wasRetried =
+          interrupted.isEmpty()
+              && !hasProgramFailed()
+              && DiskFindings.refusing(system, nemesis.results()).size() == nodes
+              && Recovery.startAgain(system);
+      if (wasRetried) {
+        recoverAndDrain(nodes);
       }
       monitor.finish();
       List<Breach> breaches = new ArrayList<>(monitor.breaches());
       DiskFindings disks = DiskFindings.collect(system, clock, nemesis.results());
+      if (wasRetried && interrupted.isEmpty() && disks.isUnrecoverable(nodes, nemesis.results())) {
+        breaches.addFirst(disks.unrecoverable());
+      }
       recovery
-          .filter(each -> each.hasStalled() && disks.refusing().isEmpty() && !isOutOfSight())
+          .filter(each -> each.hasStalled() && disks.refusing().isEmpty())
+          .filter(_ -> !nemesis.hasEscape() && !isOutOfSight())
           .ifPresent(each -> breaches.addFirst(stalled(each, healedNanos)));
       return new Facts(
           schedule,
@@ -316,17 +343,20 @@ public final class ChaosRun {
           .anyMatch(breach -> breach.kind() == InvariantChecker.Kind.PROGRAM_FAILED);
     }
 
-    private void recoverAndDrain() {
+    /** Numbers its clients after those of earlier attempts. */
+    private void recoverAndDrain(int earlierClients) {
       Patience patience = settings.patience();
       try {
         Recovery result =
             Recovery.await(
                 system,
                 generator,
-                i -> load.client("recovery" + (i + 1), true, i),
+                i -> load.client("recovery" + (earlierClients + i + 1), true, i),
                 patience.recoveryMillis(),
                 2 * patience.idleMillis(),
-                () -> !DiskFindings.refusing(system, nemesis.results()).isEmpty());
+                () ->
+                    nemesis.hasEscape()
+                        || !DiskFindings.refusing(system, nemesis.results()).isEmpty());
         recovery = Optional.of(result);
         log(
             result.succeeded()
@@ -336,10 +366,20 @@ public final class ChaosRun {
           drained =
               Optional.of(
                   generator.drain(
-                      i -> load.client("drain" + (i + 1), true, i), patience.idleMillis()));
+                      i -> load.client("drain" + (earlierClients + i + 1), true, i),
+                      convergeMillis()));
         }
       } catch (InterruptedException e) {
         interrupted = Optional.of("interrupted after the faults were cleared");
+      }
+    }
+
+    private long convergeMillis() {
+      String chosen = settings.workload().optionsByName().get(CONVERGE);
+      try {
+        return chosen == null ? settings.patience().idleMillis() : Durations.parseMillis(chosen);
+      } catch (ConfigException e) {
+        throw ClusterException.usage(CONVERGE + ": " + e.getMessage() + ".");
       }
     }
 

@@ -8,7 +8,9 @@ import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -19,16 +21,44 @@ import java.util.Optional;
  * @param nodes size of the cluster to start for the run, if any
  * @param file cluster file of the cluster to start for the run, if any
  * @param maelstrom command that starts a node written for Maelstrom, if the run tests such nodes
+ * @param environment the variables that the nodes and clients use
  */
 public record RunSpec(
     Optional<Integer> nodes,
     Optional<Path> file,
     Optional<String> maelstrom,
-    WorkloadPlan workload) {
+    WorkloadPlan workload,
+    List<Variable> environment) {
+
+  /**
+   * An environment variable.
+   *
+   * @param value null for a secret, which is never recorded
+   */
+  public record Variable(String name, String value) {
+
+    /** Returns it for a shell, which refuses to run the command while a secret is not set. */
+    String assignment() {
+      return name + "=" + (value == null ? "\"${" + name + ":?}\"" : quoted(value));
+    }
+  }
+
+  /** Creates arguments without environment variables. */
+  public RunSpec(
+      Optional<Integer> nodes,
+      Optional<Path> file,
+      Optional<String> maelstrom,
+      WorkloadPlan workload) {
+    this(nodes, file, maelstrom, workload, List.of());
+  }
 
   /** Creates the arguments of a run that tests a cluster. */
   public RunSpec(Optional<Integer> nodes, Optional<Path> file, WorkloadPlan workload) {
     this(nodes, file, Optional.empty(), workload);
+  }
+
+  RunSpec with(List<Variable> variables) {
+    return new RunSpec(nodes, file, maelstrom, workload, variables);
   }
 
   /** Returns true if the run has a cluster of its own. */
@@ -38,7 +68,9 @@ public record RunSpec(
 
   /** Returns the command that repeats the run with a schedule file. */
   public String command(String schedule) {
-    StringBuilder command = new StringBuilder("mqctl chaos run");
+    StringBuilder command = new StringBuilder();
+    environment.forEach(variable -> command.append(variable.assignment()).append(' '));
+    command.append("mqctl chaos run");
     nodes.ifPresent(number -> command.append(" -n ").append(number));
     file.ifPresent(path -> command.append(" -f ").append(quoted(path.toString())));
     maelstrom.ifPresent(node -> command.append(" --maelstrom ").append(quoted(node)));
@@ -61,7 +93,7 @@ public record RunSpec(
     if (workload.ratePerSecond() != defaults.ratePerSecond()) {
       command.append(" --rate ").append(workload.ratePerSecond());
     }
-    if (workload.topics() != defaults.topics()) {
+    if (workload.topics() != workload.workload().defaultKeys()) {
       command.append(" --topics ").append(workload.topics());
     }
     if (workload.sessions() != defaults.sessions()) {
@@ -81,6 +113,7 @@ public record RunSpec(
     nodes.ifPresent(number -> map.put("nodes", number));
     file.ifPresent(path -> map.put("file", path.toAbsolutePath().toString()));
     maelstrom.ifPresent(node -> map.put("maelstrom", node));
+    map.put("environment", environment.stream().map(Json::fields).toList());
     map.put("workload", Json.fields(workload));
     // Release 00dd57ab had these outside of the workload, where its users still look for them.
     map.put("clients", workload.clients());
@@ -102,11 +135,19 @@ public record RunSpec(
       throw ClusterException.usage(folder.path() + " has no verdict.json: the run did not finish.");
     }
     JsonObject run = Json.parse(Files.readString(folder.verdict())).object("run");
+    List<Variable> environment = new ArrayList<>();
+    for (JsonObject variable : run.objects("environment")) {
+      if (!variable.text("name").matches("\\w+")) {
+        throw variable.wrong("name", "the name of an environment variable");
+      }
+      environment.add(new Variable(variable.text("name"), variable.text("value", null)));
+    }
     return new RunSpec(
         run.has("nodes") ? Optional.of((int) run.number("nodes")) : Optional.empty(),
         run.has("file") ? Optional.of(Path.of(run.text("file"))) : Optional.empty(),
         Optional.ofNullable(run.text("maelstrom", null)),
-        workload(run));
+        workload(run),
+        environment);
   }
 
   private static WorkloadPlan workload(JsonObject run) throws IOException {

@@ -3,6 +3,7 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.host.DetachedServer;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.Signal;
@@ -303,6 +304,11 @@ public final class Cluster {
     try (ClusterLock _ = ClusterLock.take(folder)) {
       List<NodeId> all = state().nodeIds();
       List<NodeId> stopped = new NodeProcesses(this, progress).stop(all, graceMillis);
+      for (NodeRecord node : state().nodes()) {
+        if (DetachedServer.stop(folder, node, graceMillis)) {
+          progress.node(node.id(), "had a server that had detached from its command; stopped it");
+        }
+      }
       host().stopProxies(folder, state());
       host().shutDown();
       if (purge) {

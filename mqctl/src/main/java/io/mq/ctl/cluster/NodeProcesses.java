@@ -56,7 +56,7 @@ public final class NodeProcesses {
       throw ClusterException.failed(
           "most nodes are paused, so no leader can be elected; run mqctl resume all.");
     }
-    SetupStep.run(cluster, progress, timeoutMillis);
+    FileCommands.setUp(cluster, progress, timeoutMillis);
     await(running, true, timeoutMillis);
   }
 

@@ -65,7 +65,9 @@ public final class ClusterFileReader {
           "setup",
           "user",
           "leader_only",
-          "workload");
+          "workload",
+          "version",
+          "converge");
 
   /** The fields that only apply to other programs. */
   private static final List<String> PROGRAM_FIELDS =
@@ -305,7 +307,30 @@ public final class ClusterFileReader {
             setup.isPresent() ? words(setup.get()) : List.of(),
             text(root, "user"),
             isTrue(root, "leader_only"),
-            text(root, "workload")));
+            text(root, "workload"),
+            version(root),
+            converge(root)));
+  }
+
+  /** A number, such as the version of the file, has always been ignored. */
+  private List<String> version(ConfigValue root) throws ConfigException {
+    Optional<ConfigValue> found = root.field("version");
+    if (found.isEmpty()) {
+      return List.of();
+    }
+    if (String.valueOf(found.get().value()).matches("v?[0-9][\\w.+-]*")) {
+      warnings.accept(found.get().place() + "expected a command that prints the version, ignored.");
+      return List.of();
+    }
+    return words(found.get());
+  }
+
+  private static Optional<String> converge(ConfigValue root) throws ConfigException {
+    Optional<String> time = text(root, "converge");
+    if (time.isPresent() && !OtherSystem.isTimeToConverge(time.get())) {
+      throw root.field("converge").orElseThrow().wrong("expected " + OtherSystem.TIMES_TO_CONVERGE);
+    }
+    return time;
   }
 
   private static Optional<String> text(ConfigValue root, String field) throws ConfigException {

@@ -168,6 +168,18 @@ public record OtherProgram(
     return fields;
   }
 
+  /** Returns the words of all its commands, and the texts of its files. */
+  public List<String> texts() {
+    List<String> texts = new ArrayList<>(command);
+    texts.addAll(files.values());
+    system.ifPresent(
+        other -> {
+          texts.addAll(other.client());
+          texts.addAll(other.setup());
+        });
+    return texts;
+  }
+
   /** Returns the command with all placeholders replaced. */
   public List<String> command(Map<String, String> values) {
     return command.stream().map(word -> fill(word, values)).toList();

@@ -1,5 +1,6 @@
 package io.mq.ctl.config;
 
+import io.mq.shared.config.ConfigException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,8 @@ import java.util.function.UnaryOperator;
  * @param user who runs the nodes and owns their data if mqctl runs as root
  * @param leaderOnly whether followers refuse requests, so that clients must go to the leader
  * @param workload of chaos runs that name none
+ * @param version the command that prints the system's version; empty if there is none
+ * @param converge how long the nodes may take to converge after a chaos run, such as {@code 30s}
  */
 public record OtherSystem(
     List<String> client,
@@ -27,15 +30,31 @@ public record OtherSystem(
     List<String> setup,
     Optional<String> user,
     boolean leaderOnly,
-    Optional<String> workload) {
+    Optional<String> workload,
+    List<String> version,
+    Optional<String> converge) {
+
+  /** Describes the values that {@link #isTimeToConverge} accepts. */
+  public static final String TIMES_TO_CONVERGE = "a duration from 1s to 1h, such as 30s";
+
+  /** Returns true for a valid value of {@code converge}. */
+  public static boolean isTimeToConverge(String text) {
+    try {
+      long millis = Durations.parseMillis(text);
+      return millis >= 1_000 && millis <= 3_600_000;
+    } catch (ConfigException e) {
+      return false;
+    }
+  }
 
   /** Copies the collections. */
   public OtherSystem {
     client = List.copyOf(client);
     setup = List.copyOf(setup);
+    version = List.copyOf(version);
   }
 
-  /** Returns a copy in which both commands are rewritten. */
+  /** Returns a copy in which all commands are rewritten. */
   OtherSystem withCommands(UnaryOperator<List<String>> rewrite) {
     return new OtherSystem(
         rewrite.apply(client),
@@ -45,7 +64,9 @@ public record OtherSystem(
         rewrite.apply(setup),
         user,
         leaderOnly,
-        workload);
+        workload,
+        rewrite.apply(version),
+        converge);
   }
 
   /** Returns the fields of a cluster file. */
@@ -65,6 +86,10 @@ public record OtherSystem(
       fields.put("leader_only", true);
     }
     workload.ifPresent(name -> fields.put("workload", name));
+    if (!version.isEmpty()) {
+      fields.put("version", version);
+    }
+    converge.ifPresent(time -> fields.put("converge", time));
     return fields;
   }
 }

@@ -48,8 +48,16 @@ final class Callers {
 
   private static final int SESSION = 3;
 
-  /** A connection from one node to a port of another that passes no proxy. */
-  record Bypass(NodeId from, NodeId to, int port) {}
+  /** A way from one node to a port of another that passes no proxy. */
+  record Bypass(NodeId from, NodeId to, int port, boolean isUdp) {
+
+    String describe() {
+      return isUdp
+          ? "%s can receive UDP on port %s, and the proxies carry only TCP".formatted(to, port)
+          : "%s is connected to port %s of %s around the proxies; nodes must name each other by {peer_port} or {proxied_port}"
+              .formatted(from, port, to);
+    }
+  }
 
   private final Map<NodeId, Path> folders = new TreeMap<>();
   private final List<ProxyConfig.Node> nodes;
@@ -136,10 +144,12 @@ final class Callers {
     }
   }
 
-  /** Returns the connections that nodes have with each other around the proxies right now. */
+  /** Returns the ways on which nodes reach each other around the proxies right now. */
   List<Bypass> bypasses() {
     Map<String, Sockets.Entry> byFile = new HashMap<>();
-    Sockets.all().forEach(socket -> byFile.put(socket.file(), socket));
+    List<Sockets.Entry> udp = Sockets.udp();
+    Stream.concat(Sockets.all().stream(), udp.stream())
+        .forEach(socket -> byFile.put(socket.file(), socket));
     Map<Sockets.Entry, NodeId> owners = new HashMap<>();
     Marks marks = new Marks();
     for (Path process : marks.marked()) {
@@ -154,6 +164,9 @@ final class Callers {
             .ifPresent(node -> own.forEach(socket -> owners.put(socket, node)));
       }
     }
+    Map<Sockets.Entry, NodeId> ofUdp = new HashMap<>(owners);
+    ofUdp.keySet().retainAll(udp);
+    owners.keySet().removeAll(ofUdp.keySet());
     Set<Integer> listening =
         owners.keySet().stream()
             .filter(Sockets.Entry::isListening)
@@ -168,9 +181,32 @@ final class Callers {
                       && listening.contains(accepted.localPort())
                       && dialled.remotePort() == accepted.localPort()
                       && dialled.localPort() == accepted.remotePort()) {
-                    found.add(new Bypass(from, to, accepted.localPort()));
+                    found.add(new Bypass(from, to, accepted.localPort(), false));
                   }
                 }));
+    found.addAll(udpBypasses(ofUdp));
+    return found;
+  }
+
+  /**
+   * The kernel does not tell who sends to a UDP socket, so one that is not connected may hear from
+   * any node. A connected one, such as that of a resolver, hears only from its peer.
+   */
+  private List<Bypass> udpBypasses(Map<Sockets.Entry, NodeId> owners) {
+    List<Bypass> found = new ArrayList<>();
+    owners.forEach(
+        (socket, to) ->
+            folders.keySet().stream()
+                .filter(from -> !from.equals(to))
+                .filter(
+                    from ->
+                        socket.remotePort() == 0
+                            || owners.entrySet().stream()
+                                .anyMatch(
+                                    other ->
+                                        other.getValue().equals(from)
+                                            && other.getKey().localPort() == socket.remotePort()))
+                .forEach(from -> found.add(new Bypass(from, to, socket.localPort(), true))));
     return found;
   }
 
@@ -239,8 +275,7 @@ final class Callers {
     }
 
     private Optional<Identity> byVariable(Path process) {
-      List<String> variables =
-          List.of(String.join("\n", Sockets.lines(process.resolve("environ"))).split("\0"));
+      List<String> variables = Sockets.variables(process);
       if (variables.stream().anyMatch(each -> each.startsWith(ProxyConfig.CLIENT_VARIABLE + "="))) {
         return Optional.of(new Identity.Client());
       }

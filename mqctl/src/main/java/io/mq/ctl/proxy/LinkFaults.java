@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.WeakHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
@@ -77,6 +78,7 @@ public final class LinkFaults implements AutoCloseable {
   private final boolean seesMessages;
   private volatile boolean carriedTraffic;
   private int held;
+  private long changes;
 
   /** Creates the faults of proxies, which cannot tell messages apart. */
   public LinkFaults(Collection<NodeId> nodes, BiConsumer<NodeId, String> log) {
@@ -215,10 +217,19 @@ public final class LinkFaults implements AutoCloseable {
     return !tables.values().stream().allMatch(FaultTable::isEmpty);
   }
 
-  /** Waits until some fault is active. */
-  synchronized void awaitAny() throws InterruptedException {
+  /** Waits until some fault is active, and returns how often the faults have changed. */
+  synchronized long awaitAny() throws InterruptedException {
     while (!isAnyActive()) {
       wait();
+    }
+    return changes;
+  }
+
+  /** Waits until the faults have changed more often than that, or the time has passed. */
+  synchronized void awaitChange(long seen, long millis) throws InterruptedException {
+    long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    while (changes == seen && endNanos - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
     }
   }
 
@@ -252,6 +263,7 @@ public final class LinkFaults implements AutoCloseable {
   }
 
   private synchronized void wakeWaiting() {
+    changes++;
     notifyAll();
   }
 

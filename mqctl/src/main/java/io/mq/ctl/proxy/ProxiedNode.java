@@ -127,7 +127,8 @@ final class ProxiedNode implements AutoCloseable {
         }
         if (status.isPresent() && !status.equals(last)) {
           String role = status.get().role().toLowerCase(Locale.ROOT);
-          addEvent("role", role + " in term " + status.get().term(), status);
+          long term = status.get().term();
+          addEvent("role", term > 0 ? role + " in term " + term : role, status);
         }
         last = status;
         Thread.sleep(POLL_MILLIS);

@@ -78,15 +78,11 @@ public final class ProxyServer implements AutoCloseable {
   private void watchBypasses(Callers callers) {
     try {
       while (true) {
-        faults.awaitAny();
+        long seen = faults.awaitAny();
         for (Callers.Bypass bypass : callers.bypasses()) {
-          faults.doubt(
-              bypass.from(),
-              bypass.to(),
-              "%s is connected to port %s of %s around the proxies; nodes must name each other by {peer_port} or {proxied_port}"
-                  .formatted(bypass.from(), bypass.port(), bypass.to()));
+          faults.doubt(bypass.from(), bypass.to(), bypass.describe());
         }
-        Thread.sleep(BYPASS_MILLIS);
+        faults.awaitChange(seen, BYPASS_MILLIS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

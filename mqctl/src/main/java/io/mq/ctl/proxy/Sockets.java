@@ -3,6 +3,7 @@ package io.mq.ctl.proxy;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * TCP sockets and the processes that own them, from {@code /proc}. Sees only processes whose files
- * this user may read, and none on systems without {@code /proc}.
+ * Sockets and the processes that own them, from {@code /proc}. Sees only processes whose files this
+ * user may read, and none on systems without {@code /proc}.
  */
 public final class Sockets {
 
@@ -61,9 +62,54 @@ public final class Sockets {
             .filter(process -> !Collections.disjoint(openFiles(process), sockets));
   }
 
-  /** Returns the sockets that some process has open. */
+  /**
+   * Returns true if one of these processes listens on a port, or may do so: it hides its files, and
+   * its user owns the socket.
+   */
+  public static boolean mayListen(List<Path> processes, int port) {
+    List<Entry> sockets =
+        all().stream().filter(each -> each.isListening() && each.localPort() == port).toList();
+    for (Path process : processes) {
+      List<String> files = openFiles(process);
+      List<String> status = lines(process.resolve("status"));
+      boolean isHidden =
+          files.stream().allMatch(String::isEmpty)
+              && status.stream().noneMatch(line -> line.startsWith("State:\tZ"));
+      for (Entry socket : sockets) {
+        String ofUser = "Uid:.*\\t" + socket.user() + "(\\t.*)?";
+        if (files.contains(socket.file())
+            || (isHidden && status.stream().anyMatch(line -> line.matches(ofUser)))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Returns the environment with which a process was started, as {@code NAME=value}. */
+  public static List<String> variables(Path process) {
+    try {
+      // Decodes as the JVM has encoded the variables of its children.
+      Charset charset = Charset.forName(System.getProperty("native.encoding"));
+      return List.of(
+          new String(Files.readAllBytes(process.resolve("environ")), charset).split("\0"));
+    } catch (IOException e) {
+      return List.of();
+    }
+  }
+
+  /** Returns the TCP sockets that some process has open. */
   static List<Entry> all() {
-    return Stream.of("net/tcp", "net/tcp6")
+    return entries("net/tcp", "net/tcp6");
+  }
+
+  /** Returns the UDP sockets. Those that are not connected have the remote port 0. */
+  static List<Entry> udp() {
+    return entries("net/udp", "net/udp6");
+  }
+
+  private static List<Entry> entries(String... tables) {
+    return Stream.of(tables)
         .flatMap(table -> lines(PROC.resolve(table)).stream().skip(1))
         .map(line -> SPACES.split(line.strip()))
         .filter(fields -> fields.length > INODE && !fields[INODE].equals("0"))

@@ -79,9 +79,9 @@ record Finding(
 
   private Finding with(List<String> hints) {
     StringBuilder all = new StringBuilder(explanation);
- if (!hints.isEmpty() && !explanation.endsWith(".")) {
- all.append('.');
-}
+    if (!hints.isEmpty() && !explanation.endsWith(".")) {
+      all.append('.');
+    }
     hints.forEach(hint -> all.append(' ').append(hint).append('.'));
     return new Finding(kind, topic, all.toString(), atNanos, operations, sentences, cycle);
   }

@@ -1,8 +1,8 @@
 package io.mq.ctl.report;
 
-import io.mq.ctl.chaos.txn.Transactions;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.files.SentMessages;
+import io.mq.ctl.chaos.txn.Transactions;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;

@@ -1,8 +1,8 @@
 package io.mq.ctl.report;
 
-import io.mq.ctl.chaos.txn.Transactions;
 import io.mq.ctl.chaos.files.SentMessage;
 import io.mq.ctl.chaos.files.SentMessages;
+import io.mq.ctl.chaos.txn.Transactions;
 import io.mq.ctl.chaos.verdict.NodeReport;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;

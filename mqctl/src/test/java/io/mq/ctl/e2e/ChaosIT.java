@@ -64,9 +64,7 @@ class ChaosIT {
       assertEquals(4, run.status(), run.toString());
       List<String> kinds = verdict().texts("kinds");
       assertTrue(!Collections.disjoint(kinds, List.of("LOST", "DUPLICATE")), run.toString());
-      assertTrue(
-          run.out().matches("(?s).*VIOLATION (After|The old leader|All nodes|n. and) .*"),
-          run.out());
+      assertTrue(run.out().matches("(?s).*VIOLATION [^\\n]*(messages|gets) .*"), run.out());
     }
   }
 

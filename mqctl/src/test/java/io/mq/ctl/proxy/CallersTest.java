@@ -40,8 +40,19 @@ class CallersTest {
     start(N2, "c = socket.create_connection(('127.0.0.1', " + port + "))");
     assertEquals("accepted", server.inputReader().readLine());
 
-    assertEquals(List.of(new Callers.Bypass(N2, N1, port)), callers("ours").bypasses());
+    assertEquals(List.of(new Callers.Bypass(N2, N1, port, false)), callers("ours").bypasses());
     assertEquals(List.of(), callers("theirs").bypasses());
+  }
+
+  @Test
+  void a_udp_socket_is_a_way_around_the_proxies_unless_its_peer_is_no_node() throws IOException {
+    String open = "s = socket.socket(type=socket.SOCK_DGRAM); s.bind(('127.0.0.1', 0)); ";
+    Process listener = start(N1, open + "print(s.getsockname()[1])");
+    Process connected = start(N2, open + "s.connect(s.getsockname()); print('connected')");
+    int port = Integer.parseInt(listener.inputReader().readLine());
+    assertEquals("connected", connected.inputReader().readLine());
+
+    assertEquals(List.of(new Callers.Bypass(N2, N1, port, true)), callers("ours").bypasses());
   }
 
   private Process start(NodeId node, String code) throws IOException {

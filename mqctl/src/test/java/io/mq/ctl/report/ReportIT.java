@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.stream.LongStream;
 import io.mq.ctl.Browser;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.shared.json.Json;
@@ -14,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -161,7 +161,8 @@ class ReportIT {
   @Test
   void a_single_database_shows_its_cycle_with_labels_that_fit() throws Exception {
     RunFolder folder = new RunFolder(path);
-    String steps = "[[\"r\",1," + Json.write(LongStream.range(1_000, 1_030).boxed().toList()) + "]]";
+    String steps =
+        "[[\"r\",1," + Json.write(LongStream.range(1_000, 1_030).boxed().toList()) + "]]";
     Files.writeString(
         folder.history(),
         """
@@ -191,9 +192,11 @@ class ReportIT {
     assertEquals(
         true,
         browser.evaluate(
-            "[...document.querySelectorAll('#findings, .cycle div')].every((e) => e.scrollWidth <= e.clientWidth)"));
+            "[...document.querySelectorAll('#findings, .cycle div')].every((e) => e.scrollWidth <="
+                + " e.clientWidth)"));
     assertEquals(
-        "hidden", browser.evaluate("getComputedStyle(document.querySelector('#stage')).visibility"));
+        "hidden",
+        browser.evaluate("getComputedStyle(document.querySelector('#stage')).visibility"));
     assertEquals(false, browser.evaluate("document.body.innerHTML.includes('term 0')"));
     assertEquals("Version of the system: db <b>7</b>", text("#version"));
     assertEquals(Optional.empty(), browser.error());

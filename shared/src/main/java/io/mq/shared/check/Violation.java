@@ -64,7 +64,7 @@ public record Violation(
 
     /** Two creations of the same topic succeeded. */
     public static final Kind TOPIC_CREATED_TWICE =
-        new Kind("TOPIC_CREATED_TWICE", "an acknowledged topic is gone");
+        new Kind("TOPIC_CREATED_TWICE", "a topic was created twice");
 
     public static final Kind TOPIC_BEFORE_CREATION =
         new Kind("TOPIC_BEFORE_CREATION", "a topic was used before it was created");

@@ -12,7 +12,9 @@ import io.mq.shared.history.Operation;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -38,6 +40,8 @@ public final class Nemesis {
    * @param nanos when it began
    * @param evidence the traffic that a network fault has affected; empty if that is not counted
    * @param behind the nodes that may not have caught up after a restart when it stopped others
+   * @param op its number in the history; -1 if it is not there
+   * @param escape why a victim kept serving although it was stopped or paused; else empty
    */
   public record Result(
       PlannedFault plan,
@@ -45,21 +49,29 @@ public final class Nemesis {
       String problem,
       long nanos,
       Optional<FaultEvidence> evidence,
-      List<NodeId> behind) {
+      List<NodeId> behind,
+      long op,
+      String escape) {
 
     public Result(PlannedFault plan, List<NodeId> victims, String problem) {
-      this(plan, victims, problem, 0, Optional.empty(), List.of());
+      this(plan, victims, problem, 0, Optional.empty(), List.of(), -1, "");
+    }
+
+    /** Returns true if the fault has touched anything, even if some traffic escaped it. */
+    public boolean hasActed() {
+      return !victims.isEmpty()
+          && evidence.map(FaultEvidence::hasActed).orElse(true)
+          && escape.isEmpty();
     }
 
     public boolean hadEffect() {
-      return !victims.isEmpty()
-          && evidence.map(FaultEvidence::hasActed).orElse(true)
-          && doubt().isEmpty();
+      return hasActed() && doubt().isEmpty();
     }
 
-    /** Returns why traffic may have escaped the fault, if something suggests that. */
+    /** Returns why traffic or a server may have escaped the fault, if something suggests that. */
     public Optional<String> doubt() {
-      return evidence.map(FaultEvidence::doubt).filter(doubt -> !doubt.isEmpty());
+      return Optional.of(evidence.map(FaultEvidence::doubt).orElse(escape))
+          .filter(doubt -> !doubt.isEmpty());
     }
 
     /** Returns a text such as {@code isolate of n1 at 7012.00 ms}. */
@@ -95,6 +107,9 @@ public final class Nemesis {
   private final List<PlannedFault> waiting;
   private final List<Active> active = new ArrayList<>();
   private final List<Result> results = new ArrayList<>();
+
+  /** Why servers escaped the faults that stopped them, by the number of the fault. */
+  private final Map<Long, String> escapes = new HashMap<>();
 
   /**
    * Creates a nemesis; {@link #run} starts it.
@@ -172,6 +187,11 @@ public final class Nemesis {
     }
   }
 
+  /** Returns true if a server has kept serving although it was stopped or paused. */
+  public boolean hasEscape() {
+    return !escapes.isEmpty();
+  }
+
   /** Returns the outcome of each fault that has ended. */
   public List<Result> results() {
     return List.copyOf(results);
@@ -236,6 +256,7 @@ public final class Nemesis {
         return;
       }
       long op = recorder.beginFault(beganNanos, plan.kind(), injected.detail(), nodes);
+      target.takeEscape().ifPresent(escape -> escapes.put(op, escape));
       log.accept(plan.kind() + ": " + nodes + " " + injected.detail());
       // Counts from now: on a busy machine, injecting can take as long as the fault should last.
       active.add(
@@ -250,6 +271,7 @@ public final class Nemesis {
   private void recordEnd(Active ended, String problem) {
     PlannedFault plan = ended.plan();
     String nodes = names(ended.injected().victims());
+    target.takeEscape().ifPresent(escape -> escapes.putIfAbsent(ended.op(), escape));
     Result result =
         new Result(
             plan,
@@ -257,7 +279,9 @@ public final class Nemesis {
             "",
             ended.beganNanos(),
             ended.injected().evidence().get(),
-            ended.behind());
+            ended.behind(),
+            ended.op(),
+            escapes.getOrDefault(ended.op(), ""));
     String end = "ended" + problem + result.traffic().map(text -> "; it " + text).orElse("");
     recorder.endFault(clock.nanos(), ended.op(), plan.kind(), end, nodes);
     if (plan.forMillis() > 0 || !problem.isEmpty()) {

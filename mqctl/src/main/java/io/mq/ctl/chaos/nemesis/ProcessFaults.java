@@ -32,7 +32,7 @@ final class ProcessFaults {
 
   static Injected pause(PlannedFault plan, Target target) {
     List<NodeId> paused = target.system().pause(target.select(plan.nodes()));
-    return new Injected("paused", paused, () -> target.system().resume(paused));
+    return new Injected("paused", paused, () -> target.resume(paused));
   }
 
   static Fault load(PlannedFault plan) {

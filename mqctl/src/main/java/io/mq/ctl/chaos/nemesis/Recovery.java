@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -128,7 +129,8 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
       // However late it is, each node is asked once.
       boolean askedAll = isServing || i + 1 >= nodes;
       if (problem.isEmpty()
-          || ((isServing || millis >= stallMillis) && isHopeless.getAsBoolean())
+          || ((isServing || millis >= stallMillis || (down.isPresent() && areAllDown(system)))
+              && isHopeless.getAsBoolean())
           || (askedAll && !isServing && upMillis >= stallMillis)) {
         return new Recovery(millis, isServing, problem.orElse(""));
       }
@@ -144,6 +146,31 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
       }
       Thread.sleep(POLL_MILLIS);
     }
+  }
+
+  private static boolean areAllDown(SystemUnderTest system) {
+    return system.status().nodes().stream().allMatch(node -> node.condition() == Condition.DOWN);
+  }
+
+  /**
+   * Starts each node that is down once more.
+   *
+   * @return false if the command of some node could not be run, for example because its port is in
+   *     use, which says nothing about its data
+   */
+  public static boolean startAgain(SystemUnderTest system) {
+    boolean haveAllRun = true;
+    for (NodeId node : system.nodes()) {
+      try {
+        system.start(List.of(node));
+      } catch (ClusterException e) {
+        // A node is unreachable if it was started and did not answer.
+        haveAllRun &=
+            e.kind() == ClusterException.Kind.UNREACHABLE
+                || e.getMessage().startsWith(node + " exited immediately");
+      }
+    }
+    return haveAllRun;
   }
 
   private static boolean isStarved(long lostMillis, long millis) {

@@ -140,6 +140,11 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
   /** Pauses nodes and returns those that ran. They resume by themselves if this program ends. */
   List<NodeId> pause(List<NodeId> nodes);
 
+  /** Returns true if a node that is stopped or paused still serves: the signal has missed it. */
+  default boolean hasEscaped(NodeId node) {
+    return false;
+  }
+
   /** Resumes those nodes that are paused. */
   void resume(List<NodeId> nodes);
 
@@ -182,6 +187,11 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
    * @return stops it
    */
   Runnable follow(Consumer<NodeEvent> events, Consumer<Checkpoint> checkpoints);
+
+  /** Returns the version of the system, if there is a way to ask for it. */
+  default Optional<String> version() {
+    return Optional.empty();
+  }
 
   /** Returns the last line that a node has printed, or an empty string. */
   String lastOutput(NodeId node);

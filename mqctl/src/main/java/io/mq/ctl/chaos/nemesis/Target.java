@@ -9,6 +9,7 @@ import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -24,6 +25,7 @@ public final class Target {
   private final List<FaultPlan> active = new ArrayList<>();
   private final Set<NodeId> stopped = new TreeSet<>();
   private final CatchUp catchUp;
+  private Optional<String> escape = Optional.empty();
 
   /**
    * Creates a target.
@@ -122,7 +124,34 @@ public final class Target {
     int most = system.traits().keepsData() ? nodes.size() : (all().size() - 1) / 2;
     List<NodeId> ended = system.stop(nodes.subList(0, Math.min(most, nodes.size())), gracefully);
     stopped.addAll(ended);
+    lookForEscape(ended);
     return ended;
+  }
+
+  /** Resumes paused nodes. */
+  void resume(List<NodeId> nodes) {
+    lookForEscape(nodes);
+    system.resume(nodes);
+  }
+
+  private void lookForEscape(List<NodeId> nodes) {
+    escape =
+        escape.or(
+            () ->
+                nodes.stream()
+                    .filter(system::hasEscaped)
+                    .findFirst()
+                    .map(
+                        node ->
+                            "the server of %s kept running, because it has detached from its command; run it in the foreground"
+                                .formatted(node)));
+  }
+
+  /** Returns why a node that was stopped or paused since the last call kept serving, if one did. */
+  Optional<String> takeEscape() {
+    Optional<String> found = escape;
+    escape = Optional.empty();
+    return found;
   }
 
   /** Starts nodes without waiting for them: {@link Recovery} reports those that stay down. */

@@ -5,20 +5,17 @@ import io.mq.ctl.chaos.nemesis.DiskFaults;
 import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.ctl.chaos.nemesis.SystemUnderTest;
 import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.power.DiskRecord;
 import io.mq.ctl.power.PowerLoss;
 import io.mq.ctl.support.ClusterException;
-import io.mq.shared.check.Violation;
-import io.mq.shared.history.Operation;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -41,38 +38,10 @@ public record DiskFindings(
 
   static final DiskFindings NONE = new DiskFindings(0, Map.of(), Map.of(), "");
 
-  /** The losses of one fault. */
-  record Blame(Map<NodeId, PowerLoss> losses) {
+  private static final List<String> POWER_LOSSES = List.of("power-loss", "torn-tail");
 
-    /** Returns a text such as {@code After the power loss of n1 n2}. */
-    String cause() {
-      return "After the "
-          + losses.values().iterator().next().cause()
-          + " of "
-          + Nemesis.names(List.copyOf(losses.keySet()));
-    }
-
-    /** Returns what the first node that lost something had not synced. */
-    String explanation() {
-      return losses.entrySet().stream()
-          .filter(each -> !each.getValue().droppedNothing())
-          .map(each -> each.getValue().describe(each.getKey().toString()))
-          .findFirst()
-          .orElse("It dropped nothing: all that had been written to files was synced.");
-    }
-
-    /** Returns a line for each node, and one for each of the other files that it lost bytes of. */
-    List<String> details() {
-      List<String> lines = new ArrayList<>();
-      losses.forEach(
-          (node, loss) -> {
-            // Hints have no full stop; the report adds one.
-            lines.add(loss.describe(node.toString()).replaceFirst("\\.$", ""));
-            loss.listed().stream().skip(1).forEach(file -> lines.add("  " + file.describe()));
-          });
-      return lines;
-    }
-  }
+  /** Losses are timed in whole milliseconds of the wall clock, operations by another clock. */
+  private static final long ROUNDING_MILLIS = 2;
 
   /** Asks the system, after it has had its time to recover. */
   public static DiskFindings collect(
@@ -115,51 +84,149 @@ public record DiskFindings(
   }
 
   /**
-   * Returns the fault that best explains a violation: one between its operations that dropped
-   * something which was unsynced when the first of them was acknowledged, on most nodes, earliest.
+   * Returns the cause of a violation if that is a fault which dropped data: the only suspect, or
+   * else the first that dropped, on a majority, data that was unsynced when the evidence began.
    */
-  Optional<Blame> blame(Violation violation, List<Nemesis.Result> faults) {
-    LongSummaryStatistics answers =
-        violation.operations().stream()
-            .mapToLong(Operation::returnNanos)
-            .filter(nanos -> nanos != Operation.NEVER)
-            .summaryStatistics();
-    long from = answers.getMin();
-    long to = violation.kind() == Violation.Kind.LOST ? Long.MAX_VALUE : answers.getMax();
-    List<Blame> suspects = new ArrayList<>();
-    for (Nemesis.Result fault :
-        faults.stream().sorted(Comparator.comparingLong(Nemesis.Result::nanos)).toList()) {
+  Optional<Cause> blame(Scene scene, List<FaultSpan> suspects, int nodes) {
+    for (FaultSpan fault : suspects) {
       Map<NodeId, PowerLoss> losses = losses(fault);
-      if (losses.values().stream().anyMatch(loss -> nanos(loss) >= from && nanos(loss) <= to)) {
-        suspects.add(new Blame(losses));
+      losses.values().removeIf(loss -> nanos(loss) < scene.fromNanos());
+      long reached = losses.values().stream().filter(loss -> reaches(loss, scene)).count();
+      if (!losses.isEmpty() && (suspects.size() == 1 || 2 * reached > nodes)) {
+        String phrase =
+            "After the %s of %s"
+                .formatted(
+                    losses.values().iterator().next().cause(),
+                    Nemesis.names(List.copyOf(losses.keySet())));
+        return Optional.of(new Cause(phrase, explain(losses, scene), details(losses)));
       }
     }
-    Comparator<Blame> byNodes =
-        Comparator.comparingLong(
-            blame -> blame.losses().values().stream().filter(loss -> reaches(loss, from)).count());
-    return suspects.stream().reduce((one, later) -> byNodes.compare(later, one) > 0 ? later : one);
+    return Optional.empty();
   }
 
-  /** Returns true if a loss includes a file that had not been synced since before a moment. */
-  private boolean reaches(PowerLoss loss, long nanos) {
-    long millis = TimeUnit.NANOSECONDS.toMillis(nanos(loss) - nanos);
+  /** Names a file only if it is the one that can have held what was acknowledged. */
+  private String explain(Map<NodeId, PowerLoss> losses, Scene scene) {
+    if (!scene.isLoss() || scene.first().f().endsWith("read")) {
+      return ""; // Only an acknowledgement promises that something was written.
+    }
+    if (losses.values().stream().allMatch(PowerLoss::droppedNothing)) {
+      return "mqctl found no unsynced data to drop.";
+    }
+    return losses.entrySet().stream()
+        .filter(each -> hasOneCandidate(each.getKey(), each.getValue(), scene))
+        .map(each -> each.getValue().describe(each.getKey().toString()))
+        .findFirst()
+        .orElse("It dropped unsynced data: " + PowerLoss.total(losses.values()) + ".");
+  }
+
+  /**
+   * A file that is never synced, while its node syncs others, is as likely to be a pid file or a
+   * text log as to hold data.
+   */
+  private boolean hasOneCandidate(NodeId node, PowerLoss loss, Scene scene) {
+    if (loss.files() == 0) {
+      return loss.names() > 0;
+    }
+    long fromMillis = startMillis + TimeUnit.NANOSECONDS.toMillis(scene.fromNanos());
+    boolean hasSyncedSince =
+        records.get(node).syncs().stream()
+            .anyMatch(
+                syncs ->
+                    syncs.atMillis() + DiskRecord.PERIOD_MILLIS > fromMillis
+                        && syncs.atMillis() < loss.atMillis());
+    List<PowerLoss.File> candidates =
+        loss.listed().stream().filter(file -> isUnsynced(file, loss, scene)).toList();
+    return loss.files() == loss.listed().size()
+        && candidates.equals(List.of(loss.listed().getFirst()))
+        && !(hasSyncedSince && candidates.getFirst().unsyncedMillis() < 0);
+  }
+
+  /** Returns a line for each node, and one for each of the other files that it lost bytes of. */
+  private static List<String> details(Map<NodeId, PowerLoss> losses) {
+    List<String> lines = new ArrayList<>();
+    losses.forEach(
+        (node, loss) -> {
+          // Hints have no full stop; the report adds one.
+          lines.add(loss.describe(node.toString()).replaceFirst("\\.$", ""));
+          loss.listed().stream().skip(1).forEach(file -> lines.add("  " + file.describe()));
+        });
+    return lines;
+  }
+
+  private boolean reaches(PowerLoss loss, Scene scene) {
     return loss.names() > 0
-        || loss.listed().stream()
-            .anyMatch(file -> file.unsyncedMillis() < 0 || file.unsyncedMillis() >= millis);
+        || loss.listed().stream().anyMatch(file -> isUnsynced(file, loss, scene));
   }
 
-  private Map<NodeId, PowerLoss> losses(Nemesis.Result fault) {
+  /** Returns true if a file had not been synced since the first operation of the evidence ended. */
+  private boolean isUnsynced(PowerLoss.File file, PowerLoss loss, Scene scene) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(nanos(loss) - Scene.endNanos(scene.first()));
+    // A truncation endangers even what was synced before it.
+    return file.wasTruncated()
+        || file.unsyncedMillis() < 0
+        || file.unsyncedMillis() + ROUNDING_MILLIS >= millis;
+  }
+
+  private Map<NodeId, PowerLoss> losses(FaultSpan fault) {
     Map<NodeId, PowerLoss> losses = new TreeMap<>();
-    if (DiskFaults.dropsData(fault.plan().kind())) {
-      for (NodeId node : fault.victims()) {
-        Optional.ofNullable(records.get(node)).stream()
-            .flatMap(record -> record.losses().stream())
-            .filter(loss -> nanos(loss) >= fault.nanos())
-            .findFirst()
-            .ifPresent(loss -> losses.put(node, loss));
-      }
-    }
+    records.forEach(
+        (node, record) ->
+            record.losses().stream()
+                .filter(_ -> DiskFaults.dropsData(fault.kind()))
+                .filter(_ -> fault.victims().contains(node.toString()))
+                .filter(
+                    loss ->
+                        fault.overlaps(
+                            nanos(loss) - TimeUnit.MILLISECONDS.toNanos(ROUNDING_MILLIS),
+                            nanos(loss)))
+                .findFirst()
+                .ifPresent(loss -> losses.put(node, loss)));
     return losses;
+  }
+
+  /**
+   * Returns true if all nodes refuse to start, although their files suffered nothing worse than
+   * power losses that were simulated completely.
+   */
+  public boolean isUnrecoverable(int nodes, List<Nemesis.Result> faults) {
+    return refusing.size() == nodes
+        && problem.isEmpty()
+        && records.values().stream().allMatch(record -> record.unmodelled().isEmpty())
+        && faults.stream()
+            .filter(Nemesis.Result::hasActed)
+            .map(fault -> fault.plan().kind())
+            .allMatch(kind -> !DiskFaults.changesFiles(kind) || POWER_LOSSES.contains(kind));
+  }
+
+  /** Returns the finding that no node starts, if {@link #isUnrecoverable}. */
+  public Breach unrecoverable() {
+    long nanos =
+        records.values().stream()
+            .flatMap(record -> record.losses().stream())
+            .mapToLong(this::nanos)
+            .max()
+            .orElse(0);
+    return new Breach(
+        InvariantChecker.Kind.UNRECOVERABLE,
+        "no node starts again after a power loss, so acknowledged data can no longer be read"
+            + lastWords(),
+        nanos);
+  }
+
+  /** Returns what each node that refuses to start lost last. */
+  List<String> lastLosses() {
+    Map<NodeId, PowerLoss> last = new TreeMap<>();
+    records.forEach((node, record) -> record.losses().forEach(loss -> last.put(node, loss)));
+    last.keySet().retainAll(refusing.keySet());
+    return details(last);
+  }
+
+  private String lastWords() {
+    return refusing.entrySet().stream()
+        .filter(each -> !each.getValue().isEmpty())
+        .map(each -> "; the last log line of " + each.getKey() + ": " + each.getValue())
+        .findFirst()
+        .orElse("");
   }
 
   /**
@@ -168,24 +235,19 @@ public record DiskFindings(
    * @param isDataWhole whether all that was acknowledged was found on the other nodes
    */
   Optional<String> refusal(boolean isDataWhole) {
-    return refusing.entrySet().stream()
-        .findFirst()
-        .map(
-            first ->
-                "%s %s to start on what the faults left of %s files: %s%s"
-                    .formatted(
-                        Nemesis.names(List.copyOf(refusing.keySet())),
-                        refusing.size() == 1 ? "refuses" : "refuse",
-                        refusing.size() == 1 ? "its" : "their",
-                        isDataWhole
-                            ? "availability is lost, not data"
-                            : "availability is lost, and whether data is too cannot be told",
-                        first.getValue().isEmpty()
-                            ? ""
-                            : "; the last log line of "
-                                + first.getKey()
-                                + ": "
-                                + first.getValue()));
+    if (refusing.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "%s %s to start on what the faults left of %s files: %s%s"
+            .formatted(
+                Nemesis.names(List.copyOf(refusing.keySet())),
+                refusing.size() == 1 ? "refuses" : "refuse",
+                refusing.size() == 1 ? "its" : "their",
+                isDataWhole
+                    ? "availability is lost, not data"
+                    : "availability is lost, and data may be lost too",
+                lastWords()));
   }
 
   /** Returns why the faults of the disks prove less than they should, if so. */
@@ -222,12 +284,13 @@ public record DiskFindings(
     records.forEach(
         (node, record) ->
             lines.add(
-                "%s synced %d times, and lost %s in %d faults"
+                "%s synced %d times, and lost %s in %d %s"
                     .formatted(
                         node,
                         record.syncs().stream().mapToLong(DiskRecord.Syncs::count).sum(),
                         PowerLoss.total(record.losses()),
-                        record.losses().size())));
+                        record.losses().size(),
+                        record.losses().size() == 1 ? "fault" : "faults")));
     return lines;
   }
 

@@ -1,32 +1,20 @@
 package io.mq.ctl.chaos.verdict;
 
-import io.mq.ctl.chaos.nemesis.FaultKinds;
-import io.mq.ctl.chaos.verdict.Timeline.Leader;
 import io.mq.shared.check.Accounting;
 import io.mq.shared.check.Violation;
-import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * The first sentence of a verdict: what it took, what happened, and how often. For example, {@code
  * No fault needed: two overlapping gets took the same message (523 doubled, 477 lost).}
  *
- * @param knownCause what it took, if that is known from more than the history
+ * @param cause what it took; empty if the evidence does not tell
  */
-record Headline(
-    HistoryVerdict history, Timeline timeline, Violation worst, Optional<String> knownCause) {
-
-  Headline(HistoryVerdict history, Timeline timeline, Violation worst) {
-    this(history, timeline, worst, Optional.empty());
-  }
+record Headline(HistoryVerdict history, Violation worst, String cause) {
 
   String sentence() {
     return title() + (counts().isEmpty() ? "" : " (" + counts() + ")") + ".";
@@ -34,55 +22,11 @@ record Headline(
 
   /** Returns the sentence without its counts and its full stop. */
   String title() {
-    return knownCause.orElseGet(this::cause) + ": " + pattern();
-  }
-
-  private String cause() {
-    List<Leader> rivals = timeline.rivals();
-    if (!rivals.isEmpty()) {
-      return String.join(" and ", rivals.stream().map(Leader::node).distinct().toList())
-          + " both led term "
-          + rivals.getFirst().term();
+    String pattern = pattern();
+    if (!cause.isEmpty()) {
+      return cause + ": " + pattern;
     }
-    long end = worst.operations().getLast().returnIndex();
-    List<FaultEvent> faults = beginnings().stream().filter(fault -> fault.index() < end).toList();
-    if (faults.isEmpty()) {
-      return "No fault needed";
-    }
-    Optional<Leader> stale = timeline.staleLeader();
-    if (stale.isPresent()) {
-      return "The old leader " + stale.get().node() + " never stepped down";
-    }
-    boolean isLoss = worst.kind() == Violation.Kind.LOST;
-    long acknowledged = worst.operations().getFirst().returnIndex();
-    List<FaultEvent> suspects =
-        faults.stream().filter(fault -> !isLoss || fault.index() > acknowledged).toList();
-    Set<String> restarted = new TreeSet<>();
-    suspects.stream()
-        .filter(fault -> FaultKinds.restarts(fault.action()))
-        .forEach(fault -> restarted.addAll(List.of(fault.node().split(" "))));
-    if (isLoss && restarted.containsAll(timeline.nodes())) {
-      return "All nodes had been restarted in between";
-    }
-    Optional<FaultEvent> network =
-        Stream.concat(
-                history.history().faultsDuring(worst.operations().getFirst()).stream(),
-                suspects.stream())
-            .filter(fault -> isLoss && restarted.isEmpty())
-            .filter(fault -> FaultKinds.isNetwork(fault.action()))
-            .findFirst();
-    if (network.isPresent()) {
-      return "During " + network.get().action() + " of " + network.get().node();
-    }
-    FaultEvent suspect = suspects.isEmpty() ? faults.getLast() : suspects.getLast();
-    String what = "After " + suspect.action();
-    return FaultKinds.isOfClients(suspect.action()) ? what : what + " of " + suspect.node();
-  }
-
-  private List<FaultEvent> beginnings() {
-    Map<Long, FaultEvent> first = new LinkedHashMap<>();
-    history.history().faults().forEach(event -> first.putIfAbsent(event.op(), event));
-    return List.copyOf(first.values());
+    return Character.toUpperCase(pattern.charAt(0)) + pattern.substring(1);
   }
 
   private String pattern() {
@@ -90,14 +34,22 @@ record Headline(
     if (worst.kind() == Violation.Kind.LOST) {
       return "acknowledged " + things + " are gone";
     }
+    String lacking = worst.operations().getLast().node();
+    if (worst.kind().name().equals("MISSING") && lacking != null) {
+      return "values that other nodes have are missing on " + lacking;
+    }
     if (worst.kind() == Violation.Kind.DUPLICATE) {
       return haveOverlappingGets()
           ? "two overlapping gets took the same message"
           : things + " came out twice";
     }
     if (worst.kind() == Violation.Kind.PHANTOM) {
-      if (worst.operations().getFirst().outcome() == Operation.Outcome.FAIL) {
+      if (worst.operations().stream().anyMatch(each -> each.outcome() == Operation.Outcome.FAIL)) {
         return things + " came out that had been refused";
+      }
+      if (List.of("add", "enqueue", "write").contains(worst.operations().getLast().f())
+          && worst.operations().getLast().topic().equals(worst.topic())) {
+        return things + " came out before they were put";
       }
       return otherTopic()
           .map(topic -> "a message put to " + topic + " came out of " + worst.topic())
@@ -115,7 +67,7 @@ record Headline(
   private Optional<String> otherTopic() {
     Object value = worst.operations().getLast().value();
     return history.history().operations().stream()
-        .filter(o -> o.kind() == Operation.Kind.ENQUEUE && o.value().equals(value))
+        .filter(o -> o.kind() == Operation.Kind.ENQUEUE && Objects.equals(o.value(), value))
         .map(Operation::topic)
         .filter(topic -> !topic.equals(worst.topic()))
         .findFirst();

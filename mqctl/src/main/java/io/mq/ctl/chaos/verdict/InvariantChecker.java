@@ -30,7 +30,9 @@ public final class InvariantChecker {
     /** A node ended by itself, or broke the protocol. */
     PROGRAM_FAILED,
     /** Nothing was acknowledged any more, although no fault was active. */
-    STALLED
+    STALLED,
+    /** No node starts again after a power loss. */
+    UNRECOVERABLE
   }
 
   /** Reports about older entries are forgotten. */

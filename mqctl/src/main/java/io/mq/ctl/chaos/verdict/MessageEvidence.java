@@ -40,7 +40,7 @@ record MessageEvidence(SentMessages messages, Timeline timeline) {
 
   /** Returns which messages with a missing element a fault has dropped. */
   private List<String> lostCopies(Violation violation) {
-    if (violation.kind() != Violation.Kind.LOST) {
+    if (!Scene.isLoss(violation)) {
       return List.of();
     }
     Pattern element =
@@ -89,6 +89,12 @@ record MessageEvidence(SentMessages messages, Timeline timeline) {
 
   /** Returns which reads a node answered although it could not know the latest value. */
   private List<String> localReads(Violation violation) {
+    boolean isAboutLatest =
+        violation.kind() == Violation.Kind.STALE_READ
+            || violation.kind() == Violation.Kind.NOT_LINEARIZABLE;
+    if (!isAboutLatest || timeline.nodes().size() == 1) {
+      return List.of();
+    }
     return violation.operations().stream()
         .filter(o -> o.kind() == Operation.Kind.READ && o.outcome() == Outcome.OK)
         .flatMap(read -> localRead(read).stream())

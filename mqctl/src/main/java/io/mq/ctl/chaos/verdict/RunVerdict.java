@@ -6,7 +6,6 @@ import io.mq.ctl.chaos.nemesis.FaultKinds;
 import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.schedule.Schedule;
-import io.mq.ctl.chaos.verdict.DiskFindings.Blame;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Kind;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
@@ -14,7 +13,7 @@ import io.mq.ctl.chaos.workload.Generator.Drained;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.check.Violation;
-import io.mq.shared.history.Operation;
+import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -56,6 +55,11 @@ public record RunVerdict(
   public record Summary(String title, String detail) {
 
     private static Summary of(Breach breach) {
+      if (breach.kind() == Kind.UNRECOVERABLE) {
+        return new Summary(
+            "No node starts again after a power loss.",
+            "What was acknowledged can no longer be read.");
+      }
       String words = breach.kind().name().replace('_', ' ');
       return new Summary(words.charAt(0) + words.substring(1).toLowerCase(Locale.ROOT) + ".", "");
     }
@@ -138,16 +142,22 @@ public record RunVerdict(
     }
 
     /** Returns a sentence if the run may have been unfair to the system before a violation. */
-    private Optional<String> slowCatchUp(Violation violation) {
-      long endNanos =
-          violation.operations().stream().mapToLong(Operation::returnNanos).max().orElse(0);
+    private Optional<String> slowCatchUp(Scene scene) {
       return faults.stream()
-          .filter(fault -> !fault.behind().isEmpty() && fault.nanos() < endNanos)
-          .findFirst()
-          .map(
-              fault ->
-                  "This may be due to slow catching up: %s was stopped when %s had not shown that it had its data back."
-                      .formatted(Nemesis.names(fault.victims()), Nemesis.names(fault.behind())));
+          .filter(fault -> fault.nanos() <= scene.toNanos())
+          .filter(fault -> fault.nanos() >= scene.fromNanos() - Cause.AFTERMATH_NANOS)
+          .flatMap(
+              fault -> {
+                // Stopping the node that is behind takes no further copy of the data away.
+                List<NodeId> others = new ArrayList<>(fault.behind());
+                others.removeAll(fault.victims());
+                return others.isEmpty() || !fault.hasActed()
+                    ? Stream.empty()
+                    : Stream.of(
+                        "The test may have been too fast: it stopped %s while %s may still have been catching up after a restart."
+                            .formatted(Nemesis.names(fault.victims()), Nemesis.names(others)));
+              })
+          .findFirst();
     }
 
     private Optional<String> ineffectiveFaults() {
@@ -197,28 +207,37 @@ public record RunVerdict(
           .ifPresent(worst -> evidence.add("also " + new Verdict.Violated(worst).reason()));
     } else if (history.worst().isPresent()) {
       Violation worst = history.worst().get();
-      Optional<Blame> blame = facts.disks().blame(worst, facts.faults());
-      Headline headline = new Headline(history, timeline, worst, blame.map(Blame::cause));
-      Optional<String> caveat = blame.map(Blame::explanation).or(() -> facts.slowCatchUp(worst));
-      blame.map(Blame::details).ifPresent(hints::addAll);
-      reason = headline.sentence() + caveat.map(text -> " " + text).orElse("");
+      Scene scene = Scene.of(worst, history.history());
+      List<FaultSpan> faults = FaultSpan.of(history.history().faults(), facts.faults());
+      Cause cause = Cause.find(scene, timeline, faults, facts.disks());
+      Headline headline = new Headline(history, worst, cause.phrase());
+      String caveat =
+          (cause.explanation() + facts.slowCatchUp(scene).map(text -> " " + text).orElse(""))
+              .strip();
+      hints.addAll(cause.details());
+      reason = (headline.sentence() + " " + caveat).strip();
       summary =
           new Summary(
               headline.title() + ".",
-              Stream.concat(Stream.of(headline.counts()), caveat.stream())
+              Stream.of(headline.counts(), caveat)
                   .filter(part -> !part.isEmpty())
                   .collect(Collectors.joining(". ")));
       evidence.add(new Verdict.Violated(worst).reason());
       evidence.addAll(history.evidence());
-      evidence.addAll(leaders(timeline, worst));
+      evidence.addAll(
+          leaders(
+              timeline,
+              scene.fromNanos(),
+              worst.operations().stream().mapToLong(Scene::endNanos).max().orElseThrow()));
       hints.addAll(MessageEvidence.read(folder, events, timeline, worst).explain(worst));
     } else if (!breaches.isEmpty()) {
       Breach first = breaches.removeFirst();
       reason = first.describe();
       summary = Summary.of(first);
-      timeline.leadersDuring(first.nanos(), first.nanos()).stream()
-          .map(Leader::describe)
-          .forEach(evidence::add);
+      if (first.kind() == Kind.UNRECOVERABLE) {
+        hints.addAll(facts.disks().lastLosses());
+      }
+      evidence.addAll(leaders(timeline, first.nanos(), first.nanos()));
     } else {
       int nodes = timeline.nodes().size();
       boolean needsNoNetwork = needsNoNetwork(folder, events, facts, timeline);
@@ -242,15 +261,9 @@ public record RunVerdict(
     return new RunVerdict(Status.OK, reason, summary, List.of(), List.of(), history, facts);
   }
 
-  /** Returns who led while the operations of the violation were running. */
-  private static List<String> leaders(Timeline timeline, Violation violation) {
-    long from = violation.operations().stream().mapToLong(Operation::callNanos).min().orElse(0);
-    long to =
-        violation.operations().stream()
-            .mapToLong(o -> o.returnNanos() == Operation.NEVER ? o.callNanos() : o.returnNanos())
-            .max()
-            .orElse(from);
-    List<Leader> all = timeline.leadersDuring(from, to);
+  /** Returns who led in a period. A single node leads nothing. */
+  private static List<String> leaders(Timeline timeline, long from, long to) {
+    List<Leader> all = timeline.nodes().size() == 1 ? List.of() : timeline.leadersDuring(from, to);
     List<String> lines = new ArrayList<>();
     all.stream().limit(MAX_LEADERS).map(Leader::describe).forEach(lines::add);
     if (all.size() > MAX_LEADERS) {
@@ -286,6 +299,9 @@ public record RunVerdict(
       HistoryVerdict history, Facts facts, int nodes, boolean needsNoNetwork) {
     if (facts.interrupted().isPresent()) {
       return facts.interrupted();
+    }
+    if (facts.faults().stream().anyMatch(fault -> !fault.escape().isEmpty())) {
+      return facts.unprovenFault(); // A node that cannot be restarted only follows from that.
     }
     boolean isDataWhole =
         facts.drained().filter(each -> each.problem().isEmpty()).isPresent()

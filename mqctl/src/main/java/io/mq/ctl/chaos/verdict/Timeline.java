@@ -72,11 +72,15 @@ record Timeline(List<String> nodes, List<Leader> leaders, Optional<Leader> stale
     boolean hasFollowers =
         reports.stream()
             .anyMatch(report -> !report.role().isEmpty() && !report.role().equals("leader"));
+    // In one with shards, several nodes lead from the start, and none succeeds another.
+    boolean hasShards =
+        leaders.stream().filter(each -> each.fromNanos() <= 0).map(Leader::node).distinct().count()
+            > 1;
     return new Timeline(
         List.copyOf(nodes),
         leaders,
         leaders.stream()
-            .filter(old -> hasFollowers && isStale(old, leaders, reports, faults))
+            .filter(old -> hasFollowers && !hasShards && isStale(old, leaders, reports, faults))
             .findFirst());
   }
 
@@ -133,6 +137,16 @@ record Timeline(List<String> nodes, List<Leader> leaders, Optional<Leader> stale
         .filter(all -> all.stream().map(Leader::node).distinct().count() > 1)
         .findFirst()
         .orElse(List.of());
+  }
+
+  /** Returns the nodes that led just before a moment, unless all nodes are equal. */
+  List<String> leadingBefore(long nanos) {
+    List<String> leading =
+        leaders.stream()
+            .filter(each -> each.fromNanos() < nanos && each.toNanos() >= nanos)
+            .map(Leader::node)
+            .toList();
+    return leading.containsAll(nodes) ? List.of() : leading;
   }
 
   /** Returns the leaders in a period. */

@@ -21,6 +21,7 @@ import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.ClusterFileReader;
 import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.systems.Systems;
 import io.mq.shared.config.ConfigException;
@@ -162,6 +163,14 @@ final class ChaosRunCommand extends BaseCommand {
       description = "Requests that must succeed: total, or a number from 0 to 1")
   String availability;
 
+  @Option(
+      names = "--converge",
+      paramLabel = "TIME",
+      description =
+          "Time for the nodes to converge before the final reads (default: that of the cluster"
+              + " file, else 10s)")
+  String converge;
+
   @Mixin WorkloadOptions workloadOptions;
 
   @Option(
@@ -205,6 +214,13 @@ final class ChaosRunCommand extends BaseCommand {
     }
     if (!isGiven("--topics")) {
       topics = Workloads.named(workload).defaultKeys();
+    }
+    if (converge == null && maelstrom == null) {
+      converge =
+          program().flatMap(OtherProgram::system).flatMap(OtherSystem::converge).orElse(null);
+    }
+    if (converge != null) {
+      options.add(new WorkloadPlan.Option(ChaosRun.CONVERGE, converge));
     }
     if (!isGiven("--clients")) {
       clients = Math.max(clients, size()); // Each client stays with one node.
@@ -281,6 +297,10 @@ final class ChaosRunCommand extends BaseCommand {
     if (availability != null && Availability.parse(availability).isEmpty()) {
       throw ClusterException.usage(
           "--availability must be total or a number from 0 to 1; got \"" + availability + "\".");
+    }
+    if (converge != null && !OtherSystem.isTimeToConverge(converge)) {
+      throw ClusterException.usage(
+          "--converge must be %s; got \"%s\".".formatted(OtherSystem.TIMES_TO_CONVERGE, converge));
     }
     if (interval.millis() < MIN_INTERVAL_MILLIS) {
       throw ClusterException.usage("--interval must be 100ms or more; got " + interval + ".");

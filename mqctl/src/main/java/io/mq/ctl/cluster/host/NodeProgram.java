@@ -54,6 +54,9 @@ public interface NodeProgram {
     command.addAll(command(folder, state, node));
     Map<String, String> variables = new LinkedHashMap<>(secrets(state));
     variables.putAll(environment(state, node));
+    if (!node.servesAdminApi()) {
+      variables.put(DetachedServer.MARK, DetachedServer.mark(folder, node));
+    }
     if (state.disks().isSupervised()) {
       return SupervisorClient.start(folder, state, node, command, variables);
     }

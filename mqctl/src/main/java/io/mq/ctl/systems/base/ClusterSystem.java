@@ -4,9 +4,11 @@ import io.mq.ctl.chaos.nemesis.Disks;
 import io.mq.ctl.chaos.nemesis.SystemUnderTest;
 import io.mq.ctl.chaos.nemesis.SystemUnderTest.Injection;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.FileCommands;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.host.DetachedServer;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.PauseGuard;
 import io.mq.ctl.cluster.state.NodeKind;
@@ -110,6 +112,16 @@ public abstract class ClusterSystem implements SystemUnderTest {
   public final List<NodeId> pause(List<NodeId> nodes) {
     nodes.forEach(node -> cluster.host().guardPause(pauseGuard, cluster.state().node(node)));
     return cluster.pause(nodes);
+  }
+
+  @Override
+  public final boolean hasEscaped(NodeId node) {
+    return nodes().contains(node) && DetachedServer.serves(cluster.state().node(node));
+  }
+
+  @Override
+  public final Optional<String> version() {
+    return FileCommands.version(cluster);
   }
 
   @Override

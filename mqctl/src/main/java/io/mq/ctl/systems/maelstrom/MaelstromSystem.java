@@ -67,6 +67,9 @@ public final class MaelstromSystem implements SystemUnderTest {
   /** A message that has had no newline for this long will get none. */
   private static final long NEWLINE_MILLIS = 3_000;
 
+  /** A signal takes a moment to stop all threads of a process, so one answer proves nothing. */
+  private static final int MAX_ANSWERS_WHILE_PAUSED = 2;
+
   private static final int MAX_QUOTED_CHARS = 200;
 
   /** Who sends the first messages, as in Maelstrom. */
@@ -88,6 +91,10 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   private final Set<NodeId> everStarted = new TreeSet<>();
   private final Set<NodeId> restarting = ConcurrentHashMap.newKeySet();
+
+  /** For each paused node, how many requests it has received and answered since its pause. */
+  private final Map<NodeId, AtomicInteger> answersWhilePaused = new ConcurrentHashMap<>();
+
   private volatile Consumer<NodeEvent> events = _ -> {};
 
   private MaelstromSystem(
@@ -387,8 +394,13 @@ public final class MaelstromSystem implements SystemUnderTest {
       @Override
       public Reply invoke(Request request, int timeoutMillis) {
         try {
+          AtomicInteger ofPause = answersWhilePaused.get(node);
+          boolean wasPaused = ofPause != null && status(node).condition() == Condition.PAUSED;
           JsonObject answer =
               await(network.request(id, node, Messages.toNode(request)), timeoutMillis);
+          if (wasPaused) {
+            ofPause.incrementAndGet();
+          }
           Optional<String> problem = Messages.malformed(request.call(), answer);
           if (problem.isPresent()) {
             reject(node, request.call(), answer, problem.get());
@@ -408,6 +420,7 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   @Override
   public List<NodeId> stop(List<NodeId> stopped, boolean gracefully) {
+    stopped.forEach(answersWhilePaused::remove);
     return stopped.stream().filter(id -> nodes.get(id).stop(gracefully)).toList();
   }
 
@@ -415,11 +428,21 @@ public final class MaelstromSystem implements SystemUnderTest {
   public List<NodeId> pause(List<NodeId> paused) {
     paused.forEach(
         id -> nodes.get(id).process().ifPresent(process -> process.guardPause(pauseGuard, id)));
-    return paused.stream().filter(id -> nodes.get(id).signal(Signal.STOP)).toList();
+    List<NodeId> reached = paused.stream().filter(id -> nodes.get(id).signal(Signal.STOP)).toList();
+    reached.forEach(id -> answersWhilePaused.putIfAbsent(id, new AtomicInteger()));
+    return reached;
+  }
+
+  /** A stopped node has lost its pipes, so only a pause can be escaped. */
+  @Override
+  public boolean hasEscaped(NodeId node) {
+    AtomicInteger answers = answersWhilePaused.get(node);
+    return answers != null && answers.get() > MAX_ANSWERS_WHILE_PAUSED;
   }
 
   @Override
   public void resume(List<NodeId> resumed) {
+    resumed.forEach(answersWhilePaused::remove);
     resumed.forEach(id -> nodes.get(id).signal(Signal.CONT));
   }
 

@@ -3,16 +3,23 @@ package io.mq.ctl.chaos.verdict;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
+import io.mq.ctl.power.DiskRecord;
+import io.mq.ctl.power.PowerLoss;
 import io.mq.shared.check.CheckSettings;
+import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.HistoryWriter;
 import io.mq.shared.history.Operation.Kind;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +27,8 @@ class HeadlineTest {
 
   private static final long SECOND = 1_000_000_000;
   private static final Timeline TWO_NODES = new Timeline(List.of("n1", "n2"), List.of());
+  private static final Timeline ONE_NODE = new Timeline(List.of("n1"), List.of());
+  private static final String UNCLEAR = " The evidence does not single out a fault.";
 
   /** What a test records. */
   private interface Story {
@@ -27,6 +36,7 @@ class HeadlineTest {
   }
 
   @TempDir Path folder;
+  private DiskFindings disks = DiskFindings.NONE;
 
   private String headline(Timeline timeline, Story story) throws IOException {
     return headline("queue", timeline, story);
@@ -39,7 +49,168 @@ class HeadlineTest {
       story.record(new HistoryRecorder(writer));
     }
     HistoryVerdict verdict = HistoryVerdict.check(file, CheckSettings.DEFAULT);
-    return new Headline(verdict, timeline, verdict.worst().orElseThrow()).sentence();
+    Violation worst = verdict.worst().orElseThrow();
+    List<FaultSpan> faults = FaultSpan.of(verdict.history().faults(), List.of());
+    Cause cause = Cause.find(Scene.of(worst, verdict.history()), timeline, faults, disks);
+    return (new Headline(verdict, worst, cause.phrase()).sentence() + " " + cause.explanation())
+        .strip();
+  }
+
+  private static void add(HistoryRecorder recorder, int second, long element) {
+    long at = second * SECOND;
+    recorder.ok(at + 1, recorder.invoke(at, "c1", "add", "s", element), null, "n1", 0);
+  }
+
+  private static void read(
+      HistoryRecorder recorder, int second, String f, String node, Long... found) {
+    long at = second * SECOND;
+    recorder.ok(at + 1, recorder.invoke(at, "c2", f, "s", null), List.of(found), node, 0);
+  }
+
+  /** Records a fault that lasts half a second. */
+  private static void fault(HistoryRecorder recorder, int second, String action, String nodes) {
+    long op = recorder.beginFault(second * SECOND, action, "", nodes);
+    recorder.endFault(second * SECOND + SECOND / 2, op, action, "ended", nodes);
+  }
+
+  private static PowerLoss loss(int second, PowerLoss.File... files) {
+    long bytes = Stream.of(files).mapToLong(PowerLoss.File::bytes).sum();
+    return new PowerLoss(second * 1_000L, "power loss", bytes, files.length, List.of(files), 0, "");
+  }
+
+  private void n1HasLost(List<DiskRecord.Syncs> syncs, PowerLoss... losses) throws IOException {
+    Map<String, Object> record =
+        Json.object(
+            "losses", Stream.of(losses).map(Json::fields).toList(),
+            "syncs", syncs.stream().map(Json::fields).toList(),
+            "unmodelled", List.of(),
+            "hits", List.of());
+    disks =
+        new DiskFindings(
+            0,
+            Map.of(new NodeId(1), Json.parse(Json.write(record)).as(DiskRecord.class)),
+            Map.of(),
+            "");
+  }
+
+  @Test
+  void a_value_that_was_only_read_blames_neither_a_later_power_loss_nor_a_file()
+      throws IOException {
+    n1HasLost(List.of(), loss(3), loss(6, new PowerLoss.File("pid", 5, -1, true, false)));
+
+    String headline =
+        headline(
+            "g-set",
+            ONE_NODE,
+            recorder -> {
+              recorder.invoke(SECOND, "c1", "add", "s", 7L);
+              read(recorder, 2, "read", "n1", 7L);
+              fault(recorder, 3, "power-loss", "n1");
+              read(recorder, 4, "read", "n1");
+              fault(recorder, 6, "power-loss", "n1");
+              read(recorder, 9, "final-read", "n1");
+            });
+
+    assertEquals(
+        "After the power loss of n1: values that were read but not acknowledged have vanished.",
+        headline);
+  }
+
+  @Test
+  void a_file_is_named_only_if_no_other_can_have_held_the_value() throws IOException {
+    Story story =
+        recorder -> {
+          add(recorder, 2, 7);
+          fault(recorder, 3, "power-loss", "n1");
+          read(recorder, 9, "final-read", "n1");
+        };
+    String loss = "After the power loss of n1: acknowledged values are gone (1 lost). ";
+    PowerLoss.File log = new PowerLoss.File("log", 8, 2_000, true, false);
+    PowerLoss.File pid = new PowerLoss.File("pid", 5, -1, true, false);
+
+    n1HasLost(List.of(), loss(3, log));
+    assertEquals(loss + loss(3, log).describe("n1"), headline("g-set", ONE_NODE, story));
+
+    n1HasLost(List.of(), loss(3, log, pid));
+    assertEquals(loss + "It dropped unsynced data: 13 bytes.", headline("g-set", ONE_NODE, story));
+
+    n1HasLost(List.of(new DiskRecord.Syncs(2_500, 1)), loss(3, pid));
+    assertEquals(loss + "It dropped unsynced data: 5 bytes.", headline("g-set", ONE_NODE, story));
+  }
+
+  @Test
+  void reads_show_which_of_three_kills_has_lost_a_value() throws IOException {
+    String headline =
+        headline(
+            "g-set",
+            ONE_NODE,
+            recorder -> {
+              add(recorder, 1, 7);
+              fault(recorder, 2, "terminate", "n1");
+              read(recorder, 3, "read", "n1", 7L);
+              fault(recorder, 4, "kill", "n1");
+              read(recorder, 5, "read", "n1");
+              fault(recorder, 6, "restart", "n1");
+              read(recorder, 9, "final-read", "n1");
+            });
+
+    assertEquals("After kill of n1: acknowledged values are gone (1 lost).", headline);
+  }
+
+  @Test
+  void a_fault_of_another_node_or_from_long_before_is_not_blamed() throws IOException {
+    String headline =
+        headline(
+            "g-set",
+            TWO_NODES,
+            recorder -> {
+              fault(recorder, 1, "pause", "n1");
+              add(recorder, 10, 7);
+              fault(recorder, 11, "kill", "n2");
+              read(recorder, 19, "final-read", "n1");
+            });
+
+    assertEquals("Acknowledged values are gone (1 lost)." + UNCLEAR, headline);
+  }
+
+  @Test
+  void a_value_that_one_node_lacks_is_not_gone() throws IOException {
+    String headline =
+        headline(
+            "g-set",
+            TWO_NODES,
+            recorder -> {
+              long partition = recorder.beginFault(0, "partition", "", "n1");
+              add(recorder, 1, 7);
+              recorder.endFault(2 * SECOND, partition, "partition", "ended", "n1");
+              fault(recorder, 3, "partition", "n2");
+              read(recorder, 8, "final-read", "n1", 7L);
+              read(recorder, 9, "final-read", "n2");
+            });
+
+    assertEquals(
+        "During partition of n1: values that other nodes have are missing on n2.", headline);
+  }
+
+  @Test
+  void leaders_of_one_term_are_not_blamed_for_what_happened_before_them() throws IOException {
+    Timeline timeline =
+        new Timeline(
+            List.of("n1", "n2"),
+            List.of(
+                new Leader("n1", 1, 0, 20 * SECOND),
+                new Leader("n2", 1, 15 * SECOND, 20 * SECOND)));
+
+    String headline =
+        headline(
+            "g-set",
+            timeline,
+            recorder -> {
+              read(recorder, 1, "read", "n1", 7L);
+              add(recorder, 2, 7);
+            });
+
+    assertEquals("No fault needed: values came out before they were put.", headline);
   }
 
   private static void put(HistoryRecorder recorder, String topic, String message) {
@@ -99,7 +270,7 @@ class HeadlineTest {
   }
 
   @Test
-  void loss_is_explained_by_restarts_of_all_nodes_or_by_the_last_fault() throws IOException {
+  void loss_is_explained_by_restarts_of_all_nodes_but_not_by_one_of_several() throws IOException {
     for (String lastVictim : List.of("n1", "n2")) {
       String headline =
           headline(
@@ -112,17 +283,16 @@ class HeadlineTest {
                 get(recorder, "q1", "m2");
               });
 
-      String cause =
+      assertEquals(
           lastVictim.equals("n1")
-              ? "After restart of n1"
-              : "All nodes had been restarted in between";
-      assertEquals(cause + ": acknowledged messages are gone (1 lost).", headline);
+              ? "Acknowledged messages are gone (1 lost)." + UNCLEAR
+              : "All nodes had been restarted in between: acknowledged messages are gone (1 lost).",
+          headline);
     }
   }
 
   @Test
-  void loss_without_restarts_is_explained_by_the_first_partition_after_the_put()
-      throws IOException {
+  void none_of_two_partitions_after_the_put_is_blamed() throws IOException {
     String headline =
         headline(
             TWO_NODES,
@@ -134,7 +304,7 @@ class HeadlineTest {
               get(recorder, "q1", "m2");
             });
 
-    assertEquals("During partition of n1: acknowledged messages are gone (1 lost).", headline);
+    assertEquals("Acknowledged messages are gone (1 lost)." + UNCLEAR, headline);
   }
 
   @Test
@@ -183,7 +353,7 @@ class HeadlineTest {
             recorder -> {
               put(recorder, "q1", "m1");
               fault(recorder, "partition", "n1");
-              get(recorder, "q1", "m1");
+              recorder.ok(4, recorder.invoke(3, "c1", Kind.DEQUEUE, "q1", null), "m1", "n1", 200);
               get(recorder, "q1", "m1");
             });
 

@@ -218,15 +218,18 @@ class RunVerdictTest {
     RunVerdict verdict = judge("kill", Optional.empty(), List.of(new NodeId(2)));
 
     assertTrue(
-        verdict.reason().contains("may be due to slow catching up: n1 was stopped when n2 had not"),
+        verdict.reason().contains("it stopped n1 while n2 may still have been catching up"),
         verdict.reason());
+    assertEquals(
+        "After kill of n1: messages came out that were never put (1 invented).",
+        judge("kill", Optional.empty(), KILLED.victims()).reason());
   }
 
   private RunVerdict judge(String kind, Optional<FaultEvidence> evidence, List<NodeId> behind)
       throws IOException {
     Nemesis.Result fault =
         new Nemesis.Result(
-            PlannedFault.at(0, kind, "n1", 500), KILLED.victims(), "", 40, evidence, behind);
+            PlannedFault.at(0, kind, "n1", 500), KILLED.victims(), "", 40, evidence, behind, 1, "");
     return RunVerdict.judge(folder, facts(fault, List.of(), new Recovery(1, true, "")), 1);
   }
 

@@ -57,6 +57,19 @@ class TimelineTest {
   }
 
   @Test
+  void the_primary_of_another_shard_is_not_stale() throws IOException {
+    List<JsonObject> events =
+        new ArrayList<>(List.of(Json.parse("{\"nodes\":[\"n1\",\"n2\",\"n3\"]}")));
+    for (int second = 0; second < 20; second++) {
+      events.add(poll(second, "n1", "leader"));
+      events.add(poll(second, "n2", second < 7 ? "leader" : "follower"));
+      events.add(poll(second, "n3", second < 5 ? "follower" : "leader"));
+    }
+
+    assertEquals(Optional.empty(), Timeline.of(events, List.of()).staleLeader());
+  }
+
+  @Test
   void equal_nodes_are_not_stale() throws IOException {
     assertEquals(Optional.empty(), timeline(_ -> "leader", "leader", List.of()).staleLeader());
   }

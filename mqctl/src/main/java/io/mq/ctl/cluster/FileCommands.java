@@ -15,28 +15,36 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The {@code setup} command of a cluster file, which turns started nodes into a cluster. */
-final class SetupStep {
+/**
+ * The commands of a cluster file that run once: {@code setup}, which turns started nodes into a
+ * cluster, and {@code version}.
+ */
+public final class FileCommands {
 
   private static final long POLL_MILLIS = 25;
   private static final int LOG_LINES = 8;
+  private static final long VERSION_MILLIS = 20_000;
+  private static final int MAX_VERSION_CHARS = 200;
 
-  private SetupStep() {}
+  private FileCommands() {}
 
   /**
-   * Runs the command as soon as all nodes listen, unless it has succeeded before. Does nothing if a
-   * node has exited, which the caller reports with the node's output.
+   * Runs {@code setup} as soon as all nodes listen, unless it has succeeded before. Does nothing if
+   * a node has exited, which the caller reports with the node's output.
    *
    * @throws ClusterException if the command fails or times out
    */
-  static void run(Cluster cluster, Progress progress, long timeoutMillis) {
+  static void setUp(Cluster cluster, Progress progress, long timeoutMillis) {
     ClusterState state = cluster.state();
     List<String> words =
         state.kind() instanceof NodeKind.WithClient other ? other.system().setup() : List.of();
@@ -58,18 +66,40 @@ final class SetupStep {
       }
     }
     progress.note("Running the setup command.");
-    Map<String, String> values =
-        new NodeProgram.Other(state.program().orElseThrow().program())
-            .values(cluster.folder(), state, state.nodes().getFirst());
-    execute(
-        words.stream().map(word -> OtherProgram.fill(word, values)).toList(),
-        cluster.folder().path(),
-        timeoutMillis);
+    execute("setup", words, cluster, timeoutMillis);
     ClusterFolder.writePrivately(done, "");
   }
 
-  private static void execute(List<String> command, Path folder, long timeoutMillis) {
-    Path log = folder.resolve("setup.log");
+  /** Returns the first line that the {@code version} command prints, or why that is unknown. */
+  public static Optional<String> version(Cluster cluster) {
+    if (!(cluster.state().kind() instanceof NodeKind.WithClient other)
+        || other.system().version().isEmpty()) {
+      return Optional.empty();
+    }
+    String text;
+    try (InputStream in =
+        Files.newInputStream(
+            execute("version", other.system().version(), cluster, VERSION_MILLIS))) {
+      text = new String(in.readNBytes(8_192), StandardCharsets.UTF_8);
+    } catch (ClusterException | IOException e) {
+      text = "unknown: " + e.getMessage().replaceAll("\\s+", " ");
+    }
+    String line = text.strip().lines().findFirst().orElse("unknown: the command printed nothing");
+    return Optional.of(
+        line.substring(0, Math.min(line.length(), MAX_VERSION_CHARS))
+            .replaceAll("\\p{Cntrl}", " "));
+  }
+
+  /** Runs a command with the placeholders of n1, and returns the file with its output. */
+  private static Path execute(
+      String name, List<String> words, Cluster cluster, long timeoutMillis) {
+    ClusterState state = cluster.state();
+    Map<String, String> values =
+        new NodeProgram.Other(state.program().orElseThrow().program())
+            .values(cluster.folder(), state, state.nodes().getFirst());
+    List<String> command = words.stream().map(word -> OtherProgram.fill(word, values)).toList();
+    Path folder = cluster.folder().path();
+    Path log = folder.resolve(name + ".log");
     ClusterFolder.writePrivately(log, "");
     ProcessBuilder builder =
         new ProcessBuilder(command)
@@ -77,31 +107,37 @@ final class SetupStep {
             .redirectInput(Path.of("/dev/null").toFile())
             .redirectErrorStream(true)
             .redirectOutput(Redirect.appendTo(log.toFile()));
-    builder.environment().put(ProxyConfig.CLIENT_VARIABLE, "setup");
+    builder.environment().put(ProxyConfig.CLIENT_VARIABLE, name);
     Process process;
     try {
       process = builder.start();
     } catch (IOException e) {
-      throw ClusterException.failed("cannot start the setup command: " + e.getMessage() + ".");
+      throw ClusterException.failed(
+          "cannot start the " + name + " command: " + e.getMessage() + ".");
     }
     try {
       if (!process.waitFor(timeoutMillis, TimeUnit.MILLISECONDS)) {
         throw ClusterException.unreachable(
-            "the setup command did not end within "
+            "the "
+                + name
+                + " command did not end within "
                 + timeoutMillis
                 + " ms."
                 + tail(new NodeLog(log)));
       }
       if (process.exitValue() != 0) {
         throw ClusterException.failed(
-            "the setup command failed with exit code "
+            "the "
+                + name
+                + " command failed with exit code "
                 + process.exitValue()
                 + "."
                 + tail(new NodeLog(log)));
       }
+      return log;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw ClusterException.failed("interrupted while the setup command ran.");
+      throw ClusterException.failed("interrupted while the " + name + " command ran.");
     } finally {
       ChildProcess.of(process).ifPresent(running -> running.signal(Signal.KILL));
     }

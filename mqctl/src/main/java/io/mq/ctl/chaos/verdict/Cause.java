@@ -1,0 +1,148 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.ctl.chaos.nemesis.FaultKinds;
+import io.mq.ctl.chaos.verdict.Timeline.Leader;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * What the evidence links to a violation. A fault is a suspect only if it fits the {@link Scene} in
+ * time and in place, and it is named only if it is the one suspect, or if more evidence singles it
+ * out. Otherwise the verdict names no cause.
+ *
+ * @param phrase the beginning of the headline, such as {@code After kill of n1}; may be empty
+ * @param explanation sentences that follow the headline; may be empty
+ * @param details lines for below the evidence
+ */
+record Cause(String phrase, String explanation, List<String> details) {
+
+  /** The victim of a fault may act on what it knew before for so long after the fault has ended. */
+  static final long AFTERMATH_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private static final int MAX_LISTED = 5;
+
+  /** These faults cut links between all nodes, whichever nodes they are named after. */
+  private static final Set<String> OF_ALL_LINKS = Set.of("partition", "bridge");
+
+  private static Cause of(String phrase) {
+    return new Cause(phrase, "", List.of());
+  }
+
+  /** Finds the cause of a violation among the faults that have acted. */
+  static Cause find(Scene scene, Timeline timeline, List<FaultSpan> faults, DiskFindings disks) {
+    List<Leader> rivals = timeline.rivals();
+    if (!rivals.isEmpty()
+        && timeline.leadersDuring(scene.fromNanos(), scene.toNanos()).containsAll(rivals)) {
+      return of(
+          String.join(" and ", rivals.stream().map(Leader::node).distinct().toList())
+              + " both led term "
+              + rivals.getFirst().term());
+    }
+    List<FaultSpan> earlier =
+        faults.stream().filter(fault -> fault.fromNanos() <= scene.toNanos()).toList();
+    if (earlier.isEmpty()) {
+      // A value that is late on some node is lost only if it never arrives, which a later fault
+      // may have prevented.
+      return of(faults.isEmpty() || !scene.isLoss() ? "No fault needed" : "");
+    }
+    Optional<Leader> stale =
+        timeline.staleLeader().filter(old -> hasAnsweredStale(old, scene, timeline, earlier));
+    if (stale.isPresent()) {
+      return of("The old leader " + stale.get().node() + " never stepped down");
+    }
+    List<FaultSpan> suspects = suspects(scene, timeline, earlier);
+    return disks
+        .blame(scene, suspects, timeline.nodes().size())
+        .orElseGet(() -> among(suspects, scene, timeline, earlier));
+  }
+
+  /** Returns true if an old leader answered part of the evidence after the fault that ousted it. */
+  private static boolean hasAnsweredStale(
+      Leader old, Scene scene, Timeline timeline, List<FaultSpan> faults) {
+    long replaced =
+        timeline.leaders().stream()
+            .filter(next -> !next.node().equals(old.node()) && next.fromNanos() > old.fromNanos())
+            .mapToLong(Leader::fromNanos)
+            .min()
+            .orElse(Long.MAX_VALUE);
+    long ousted =
+        faults.stream()
+            .mapToLong(FaultSpan::fromNanos)
+            .filter(nanos -> nanos <= replaced)
+            .max()
+            .orElse(replaced);
+    return scene.nodes().contains(old.node())
+        && scene.toNanos() >= ousted
+        && scene.fromNanos() <= old.toNanos();
+  }
+
+  private static List<FaultSpan> suspects(Scene scene, Timeline timeline, List<FaultSpan> earlier) {
+    List<FaultSpan> near =
+        earlier.stream()
+            .filter(fault -> concerns(fault, scene, timeline))
+            .filter(fault -> !scene.isLoss() || !hasSurvived(fault, scene))
+            .toList();
+    List<FaultSpan> active =
+        near.stream().filter(fault -> fault.toNanos() >= scene.fromNanos()).toList();
+    return active.isEmpty()
+        ? near.stream()
+            .filter(fault -> fault.toNanos() >= scene.fromNanos() - AFTERMATH_NANOS)
+            .toList()
+        : active;
+  }
+
+  /** A fault concerns the nodes that answered, and a leader, which answers through the others. */
+  private static boolean concerns(FaultSpan fault, Scene scene, Timeline timeline) {
+    return OF_ALL_LINKS.contains(fault.kind())
+        || fault.victims().containsAll(timeline.nodes())
+        || !Collections.disjoint(fault.victims(), scene.nodes())
+        || !Collections.disjoint(fault.victims(), timeline.leadingBefore(fault.fromNanos()));
+  }
+
+  /** A restart has not destroyed a value that was still there after it. */
+  private static boolean hasSurvived(FaultSpan fault, Scene scene) {
+    return FaultKinds.restarts(fault.kind()) && fault.toNanos() < scene.lastSeen().callNanos();
+  }
+
+  private static Cause among(
+      List<FaultSpan> suspects, Scene scene, Timeline timeline, List<FaultSpan> earlier) {
+    if (scene.isLoss()) {
+      Set<String> restarted =
+          earlier.stream()
+              .filter(fault -> FaultKinds.restarts(fault.kind()))
+              .filter(fault -> fault.fromNanos() >= scene.fromNanos())
+              .flatMap(fault -> fault.victims().stream())
+              .collect(Collectors.toSet());
+      if (restarted.size() > 1 && restarted.containsAll(timeline.nodes())) {
+        return of("All nodes had been restarted in between");
+      }
+      List<FaultSpan> cuts =
+          suspects.stream()
+              .filter(fault -> FaultKinds.isNetwork(fault.kind()))
+              .filter(fault -> fault.overlaps(scene.fromNanos(), Scene.endNanos(scene.first())))
+              .toList();
+      if (cuts.size() == 1 && restarted.isEmpty()) {
+        return of("During " + cuts.getFirst().name());
+      }
+    }
+    if (suspects.size() == 1) {
+      return of("After " + suspects.getFirst().name());
+    }
+    return new Cause(
+        "",
+        "The evidence does not single out a fault.",
+        suspects.isEmpty() ? List.of() : List.of("possible causes: " + list(suspects)));
+  }
+
+  private static String list(List<FaultSpan> faults) {
+    return faults.stream()
+            .limit(MAX_LISTED)
+            .map(FaultSpan::describe)
+            .collect(Collectors.joining(", "))
+        + (faults.size() > MAX_LISTED ? " and " + (faults.size() - MAX_LISTED) + " more" : "");
+  }
+}

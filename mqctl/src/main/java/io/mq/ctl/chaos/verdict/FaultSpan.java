@@ -1,0 +1,48 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.ctl.chaos.nemesis.FaultKinds;
+import io.mq.ctl.chaos.nemesis.Nemesis;
+import io.mq.shared.history.HistoryEvent.FaultEvent;
+import io.mq.shared.history.Operation;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A fault from its beginning to its end.
+ *
+ * @param toNanos {@link Long#MAX_VALUE} if it never ended
+ */
+record FaultSpan(String kind, List<String> victims, long fromNanos, long toNanos) {
+
+  /** Returns the faults of a history by their beginnings, except those that touched nothing. */
+  static List<FaultSpan> of(List<FaultEvent> events, List<Nemesis.Result> results) {
+    Map<Long, FaultSpan> spans = new LinkedHashMap<>();
+    for (FaultEvent event : events) {
+      List<String> victims = event.node() == null ? List.of() : List.of(event.node().split(" "));
+      spans.merge(
+          event.op(),
+          new FaultSpan(event.action(), victims, event.timeNanos(), Long.MAX_VALUE),
+          (begun, end) ->
+              new FaultSpan(begun.kind(), begun.victims(), begun.fromNanos(), end.fromNanos()));
+    }
+    results.stream().filter(result -> !result.hasActed()).forEach(idle -> spans.remove(idle.op()));
+    return List.copyOf(spans.values());
+  }
+
+  boolean overlaps(long from, long to) {
+    return fromNanos <= to && toNanos >= from;
+  }
+
+  /** Returns a text such as {@code kill of n1 n2}. */
+  String name() {
+    return FaultKinds.isOfClients(kind) || victims.isEmpty()
+        ? kind
+        : kind + " of " + String.join(" ", victims);
+  }
+
+  /** Returns a text such as {@code kill of n1 n2 at 7012.00 ms}. */
+  String describe() {
+    return name() + " at " + Operation.millis(fromNanos);
+  }
+}
