@@ -31,7 +31,6 @@
     <awaitility.version>4.4.0</awaitility.version>
     <awssdk.version>2.59.7</awssdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <edn.version>0.7.1</edn.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
     <javalin.version>7.2.3</javalin.version>
@@ -154,11 +153,6 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>${prometheus.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>us.bpsm</groupId>
-        <artifactId>edn-java</artifactId>
-        <version>${edn.version}</version>
       </dependency>
       <dependency>
         <groupId>org.eclipse.jetty</groupId>

@@ -37,11 +37,6 @@
       <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
-      <!-- Reads the histories of Jepsen. -->
-      <groupId>us.bpsm</groupId>
-      <artifactId>edn-java</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-reader</artifactId>
     </dependency>

@@ -4,22 +4,25 @@ import io.mq.shared.history.Entries;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
-import us.bpsm.edn.parser.Parseable;
+import java.util.regex.Pattern;
 
 /** Reads EDN maps one by one, also if one vector or list contains them all. */
 final class EdnEntries implements Entries {
+
+  private static final Pattern TYPE = Pattern.compile(":type[\\s,]+:(invoke|ok|fail|info)\\b");
 
   private final Text text;
   private final EdnParser parser = new EdnParser();
 
   /** What ends the vector or list around the entries, or the end of the input. */
-  private int end = Parseable.END_OF_INPUT;
+  private int end = Text.END;
 
+  private long line = 1;
   private boolean truncated;
 
   EdnEntries(Text text) throws IOException {
     this.text = text;
-    int first = text.skipBlanks();
+    int first = EdnParser.skipBlanks(text);
     if (first == '[' || first == '(') {
       end = text.read() == '[' ? ']' : ')';
     }
@@ -27,31 +30,51 @@ final class EdnEntries implements Entries {
 
   @Override
   public Optional<Map<?, ?>> next() throws IOException {
-    text.beginEntry();
-    if (text.skipBlanks() == end) {
-      text.read();
-      end = Parseable.END_OF_INPUT;
-      if (text.skipBlanks() != end) {
-        throw new IllegalArgumentException("the history has ended, but the file has more text");
+    Object entry = EdnParser.Nothing.DISCARDED;
+    while (entry == EdnParser.Nothing.DISCARDED) {
+      text.beginEntry();
+      if (EdnParser.skipBlanks(text) == end) {
+        return finish();
       }
-      return Optional.empty();
-    }
-    Object entry;
-    try {
-      entry = parser.parse(text);
-    } catch (IllegalArgumentException e) {
-      if (!text.hasEnded()) {
-        throw e;
+      int from = text.position();
+      line = text.nextLine();
+      try {
+        entry = parser.parseForm(text);
+      } catch (IllegalArgumentException e) {
+        if (!text.hasEnded()) {
+          throw e;
+        }
+        if (hasMoreEntries(text.since(from))) {
+          throw new IllegalArgumentException(
+              "not EDN: a quote or bracket of this entry is not closed before the next entry", e);
+        }
+        truncated = true;
+        return Optional.empty();
       }
-      truncated = true;
-      return Optional.empty();
     }
     return Optional.of(Entries.asMap(entry));
   }
 
+  private Optional<Map<?, ?>> finish() throws IOException {
+    text.read();
+    end = Text.END;
+    if (EdnParser.skipBlanks(text) != end) {
+      line = text.nextLine();
+      throw new IllegalArgumentException("the history has ended, but the file has more text");
+    }
+    return Optional.empty();
+  }
+
+  /** Tells an entry that has swallowed the rest of the file from a last one that was cut off. */
+  private static boolean hasMoreEntries(String unfinished) {
+    return TYPE.matcher(unfinished).results().limit(2).count() == 2
+        || EdnParser.OPERATION_LINE.matcher(unfinished).find();
+  }
+
+  /** Returns the line on which the last entry began. */
   @Override
   public long line() {
-    return text.line();
+    return line;
   }
 
   @Override

@@ -5,7 +5,7 @@ import io.mq.shared.history.Values;
 import java.util.List;
 import java.util.Map;
 
-/** An entry of a Jepsen history, with the line on which it ends. */
+/** An entry of a Jepsen history, with the line on which it is. */
 record Entry(Map<?, ?> fields, long line) {
 
   /** Returns a field as text, or null. */
@@ -48,6 +48,10 @@ record Entry(Map<?, ?> fields, long line) {
     return fields.get("value");
   }
 
+  boolean isRead() {
+    return f().equals("read") || f().equals("final-read");
+  }
+
   /** Returns true if {@code chaos export} wrote it. */
   boolean isOurs() {
     return fields.get("topic") instanceof String;
@@ -56,7 +60,7 @@ record Entry(Map<?, ?> fields, long line) {
   /** Returns true if the value is a list of steps of which one has this name. */
   boolean hasStep(String name) {
     for (Object step : Values.elements(value())) {
-      if (step instanceof List<?> parts && parts.size() == 3 && name.equals(parts.getFirst())) {
+      if (step instanceof List<?> parts && parts.size() >= 2 && name.equals(parts.getFirst())) {
         return true;
       }
     }

@@ -12,7 +12,6 @@ import io.mq.shared.history.Operation;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +28,6 @@ import java.util.regex.Pattern;
 public final class HistoryFile {
 
   private static final int HEAD_BYTES = 64 << 10;
-  private static final int BUFFER_CHARS = 64 << 10;
   private static final String BYTE_ORDER_MARK = "\uFEFF";
 
   /** An array of objects, or a line with a type but without the fields of our own format. */
@@ -74,12 +72,15 @@ public final class HistoryFile {
       head = head.substring(1);
       skipped = BYTE_ORDER_MARK.getBytes(StandardCharsets.UTF_8).length;
     }
+    if (head.isBlank() && bytes.length < HEAD_BYTES) {
+      throw new HistoryFormatException(file + ": the file is empty");
+    }
     InputStream in =
         new SequenceInputStream(new ByteArrayInputStream(bytes, skipped, bytes.length), rest);
     if (JSON.matcher(head).lookingAt()) {
       return translate(new JsonEntries(in));
     }
-    Text text = new Text(new InputStreamReader(in, StandardCharsets.UTF_8), BUFFER_CHARS);
+    Text text = new Text(in);
     if (EDN.matcher(head).lookingAt()) {
       return translate(new EdnEntries(text));
     }
@@ -147,7 +148,7 @@ public final class HistoryFile {
   private boolean isStreamed(Survey survey) {
     return workload
         .map(name -> name.startsWith("txn-") && !survey.isEmpty())
-        .orElseGet(survey::hasTransactions);
+        .orElseGet(() -> survey.transactions().isPresent());
   }
 
   private static Optional<Entry> next(Entries entries) throws IOException {
@@ -163,12 +164,19 @@ public final class HistoryFile {
     try {
       name =
           workload.orElseGet(
-              () -> first.get("workload") instanceof String own ? own : survey.workload());
+              () ->
+                  first.get("workload") instanceof String own ? own : Recognition.workload(survey));
     } catch (IllegalArgumentException e) {
       throw new HistoryFormatException(file + ": " + e.getMessage(), e);
     }
     if (!first.containsKey("workload")) {
       all.putAll(Workloads.named(name).impliedOptions());
+      if (!survey.isOurs()) {
+        all.put(Options.JEPSEN, "true");
+      }
+    }
+    if (name.endsWith("-counter") && all.containsKey(Options.JEPSEN) && survey.marksFinalReads()) {
+      all.putIfAbsent(Options.LINEARIZABLE, "false"); // As in Maelstrom, only they must be current.
     }
     if (name.startsWith("txn-") && survey.beginsWithCompletion()) {
       all.put(Options.COMPLETIONS_ONLY, "true");

@@ -2,7 +2,6 @@ package io.mq.ctl.jepsen;
 
 import io.mq.shared.history.Entries;
 import java.io.IOException;
-import java.io.StringReader;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -21,10 +20,9 @@ final class LogEntries implements Entries {
               + " +)?)?:?(\\d+|nemesis)\\s+:(invoke|ok|fail|info)\\s+:?(\\S+)\\s*",
           Pattern.MULTILINE);
 
-  private static final int BUFFER_CHARS = 64;
-
   private final Text text;
   private final EdnParser parser = new EdnParser();
+  private long lineNumber;
   private boolean truncated;
 
   LogEntries(Text text) {
@@ -33,7 +31,7 @@ final class LogEntries implements Entries {
 
   @Override
   public Optional<Map<?, ?>> next() throws IOException {
-    for (Optional<String> line = text.readLine(); line.isPresent(); line = text.readLine()) {
+    for (Optional<String> line = readLine(); line.isPresent(); line = readLine()) {
       Matcher parts = OPERATION.matcher(line.get());
       if (parts.lookingAt()) {
         try {
@@ -49,6 +47,11 @@ final class LogEntries implements Entries {
     return Optional.empty();
   }
 
+  private Optional<String> readLine() throws IOException {
+    lineNumber = text.nextLine();
+    return text.readLine();
+  }
+
   private Map<?, ?> entry(Matcher parts, String rest) throws IOException {
     Map<String, Object> entry = new HashMap<>();
     entry.put("process", parts.group(1));
@@ -57,14 +60,14 @@ final class LogEntries implements Entries {
     if (parts.group(1).equals("nemesis")) {
       entry.put("value", rest);
     } else if (parts.group(2).equals("invoke") || parts.group(2).equals("ok")) {
-      entry.put("value", parser.parse(new Text(new StringReader(rest), BUFFER_CHARS)));
+      entry.put("value", parser.parse(new Text(rest)));
     }
     return entry;
   }
 
   @Override
   public long line() {
-    return text.line();
+    return lineNumber;
   }
 
   @Override

@@ -1,110 +1,141 @@
 package io.mq.ctl.jepsen;
 
+import static io.mq.shared.history.HistoryEvent.Type.INFO;
 import static io.mq.shared.history.HistoryEvent.Type.INVOKE;
 import static io.mq.shared.history.HistoryEvent.Type.OK;
 
+import io.mq.shared.history.HistoryEvent;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What only several entries of a Jepsen history tell: its workload, its keys, its final reads. */
+/** What only several entries of a Jepsen history tell: its operations, keys and final reads. */
 final class Survey {
 
-  private static final int MAX_NAMES = 8;
+  /** An invocation with its completion. */
+  static final class Exchange {
 
-  private final List<Entry> entries = new ArrayList<>();
+    private final Entry invoke;
+    private Entry end;
+    private boolean isUndisturbed;
+
+    private Exchange(Entry invoke) {
+      this.invoke = invoke;
+    }
+
+    String f() {
+      return invoke.f();
+    }
+
+    Entry invoke() {
+      return invoke;
+    }
+
+    /** Returns the completion, or null if the history ends before it. */
+    Entry end() {
+      return end;
+    }
+
+    HistoryEvent.Type outcome() {
+      return end == null ? INFO : end.type();
+    }
+
+    boolean isOk() {
+      return outcome() == OK;
+    }
+
+    /** Returns true if no other operation overlaps this one, nor may still take effect. */
+    boolean isUndisturbed() {
+      return isUndisturbed;
+    }
+  }
+
+  private final List<Exchange> operations = new ArrayList<>();
+  private final IdentityHashMap<Entry, Exchange> byInvocation = new IdentityHashMap<>();
+  private final Map<Object, Exchange> running = new HashMap<>();
   private final Set<String> names = new TreeSet<>();
+  private Optional<Entry> first = Optional.empty();
   private Optional<String> transactions = Optional.empty();
+  private Exchange alone;
+  private boolean hasUnknownOutcome;
+  private boolean hasOnlyTuples = true;
+  private boolean hasTellingTuple;
 
   /** Adds an entry of a client. */
   void add(Entry entry) {
-    entries.add(entry);
-    names.add(entry.f());
+    first = first.or(() -> Optional.of(entry));
     if (entry.hasStep("append")) {
       transactions = Optional.of("txn-list-append");
     } else if (entry.hasStep("w")) {
       transactions = Optional.of("txn-rw-register");
     }
+    if (entry.type() == INVOKE) {
+      begin(entry);
+      return;
+    }
+    Exchange operation = running.remove(entry.process());
+    if (operation != null) {
+      operation.end = entry;
+      operation.isUndisturbed = operation == alone;
+      hasUnknownOutcome |= entry.type() == INFO;
+    } else if (entry.type() != INFO) {
+      names.add(entry.f());
+    }
+  }
+
+  private void begin(Entry invoke) {
+    Exchange operation = new Exchange(invoke);
+    alone = running.isEmpty() && !hasUnknownOutcome ? operation : null;
+    operations.add(operation);
+    byInvocation.put(invoke, operation);
+    hasUnknownOutcome |= running.put(invoke.process(), operation) != null;
+    names.add(invoke.f());
+    boolean isCas = invoke.f().equals("cas");
+    if (invoke.value() instanceof List<?> pair
+        && pair.size() == 2
+        && (!isCas || Entry.isPair(pair.getLast()))) {
+      hasTellingTuple |= pair.getLast() == null || isCas;
+    } else {
+      hasOnlyTuples = false;
+    }
   }
 
   boolean isEmpty() {
-    return entries.isEmpty();
+    return first.isEmpty();
   }
 
-  /** Returns true if the entries are transactions, for which no more need to be surveyed. */
-  boolean hasTransactions() {
-    return transactions.isPresent();
+  /** Returns true if {@code chaos export} wrote the entries. */
+  boolean isOurs() {
+    return first.filter(Entry::isOurs).isPresent();
+  }
+
+  /** Returns the workload if the entries are transactions, for which no more need a survey. */
+  Optional<String> transactions() {
+    return transactions;
   }
 
   boolean beginsWithCompletion() {
-    return !entries.isEmpty() && entries.getFirst().type() != INVOKE;
+    return first.filter(entry -> entry.type() != INVOKE).isPresent();
   }
 
-  /**
-   * Returns the workload.
-   *
-   * @throws IllegalArgumentException if the operations do not tell
-   */
-  String workload() {
-    if (transactions.isPresent()) {
-      return transactions.get();
-    } else if (Set.of("read", "write", "cas").containsAll(names) && has("write", "cas")) {
-      return "lin-kv";
-    } else if (has("broadcast")) {
-      return "broadcast";
-    } else if (has("add")) {
-      return setOrCounter();
-    } else if (has("acquire")) {
-      return "lock";
-    } else if (has("generate")) {
-      return "unique-ids";
-    } else if (has("echo")) {
-      return "echo";
-    } else if (has("send", "poll")) {
-      return "kafka";
-    } else if (has("enqueue", "dequeue", "create-topic")) {
-      if (entries.getFirst().isOurs()) {
-        return "queue"; // The export names every other workload.
-      }
-      throw undecidable("queue or at-least-once-queue");
-    }
-    throw undecidable("one of the workloads of chaos run");
+  /** Returns the operations in the order of their invocations. */
+  List<Exchange> operations() {
+    return operations;
   }
 
-  private boolean has(String... any) {
-    return List.of(any).stream().anyMatch(names::contains);
+  Exchange exchange(Entry invoke) {
+    return byInvocation.get(invoke);
   }
 
-  private String setOrCounter() {
-    boolean hasKeys = hasKeys();
-    for (Entry entry : entries) {
-      if (entry.type() == OK && entry.f().equals("read")) {
-        Object value =
-            hasKeys && entry.value() instanceof List<?> pair && pair.size() == 2
-                ? pair.getLast()
-                : entry.value();
-        if (value != null) {
-          return value instanceof List ? "g-set" : "pn-counter";
-        }
-      }
-    }
-    throw undecidable("g-set or pn-counter");
-  }
-
-  private IllegalArgumentException undecidable(String choices) {
-    return new IllegalArgumentException(
-        "cannot tell the workload from %s; give --workload with %s"
-            .formatted(
-                names.isEmpty()
-                    ? "a history without operations"
-                    : "the operations "
-                        + String.join(", ", names.stream().limit(MAX_NAMES).toList()),
-                choices));
+  /** Returns the names of the operations, sorted. */
+  Set<String> names() {
+    return names;
   }
 
   /**
@@ -112,43 +143,49 @@ final class Survey {
    * alone may look so by chance, so a read or a nested pair must confirm it.
    */
   boolean hasKeys() {
-    boolean isConfirmed = false;
-    for (Entry entry : entries) {
-      if (entry.type() == INVOKE) {
-        if (!(entry.value() instanceof List<?> pair && pair.size() == 2)
-            || (entry.f().equals("cas") && !Entry.isPair(pair.getLast()))) {
-          return false;
-        }
-        isConfirmed |= pair.getLast() == null || entry.f().equals("cas");
-      }
-    }
-    return isConfirmed;
+    return hasOnlyTuples && hasTellingTuple;
+  }
+
+  /** Returns the value of the invocation, without its key. */
+  Object argument(Exchange operation) {
+    return withoutKey(operation.invoke.value());
+  }
+
+  /** Returns the value of the completion without its key, or null unless it succeeded. */
+  Object result(Exchange operation) {
+    return operation.isOk() ? withoutKey(operation.end.value()) : null;
+  }
+
+  private Object withoutKey(Object value) {
+    return hasKeys() && Entry.isPair(value) ? ((List<?>) value).getLast() : value;
+  }
+
+  /** Returns true if the test has said which reads are final. */
+  boolean marksFinalReads() {
+    return operations.stream().anyMatch(Survey::isMarkedFinal);
+  }
+
+  private static boolean isMarkedFinal(Exchange read) {
+    return read.f().equals("final-read") || (read.invoke.isRead() && read.invoke.isTrue("final?"));
   }
 
   /**
-   * Returns the places, among the entries of clients, of the invocations of final reads. Maelstrom
-   * marks them. Without marks, it is the last read of each key that succeeded, as in Jepsen.
+   * Returns the invocations of the final reads. Without marks, it is the last read of each key that
+   * succeeded, as in Jepsen.
    */
-  Set<Long> finalReads() {
-    boolean hasKeys = hasKeys();
-    Set<Long> marked = new HashSet<>();
-    Map<Object, Integer> running = new HashMap<>();
-    Map<Object, Long> last = new HashMap<>();
-    for (int i = 0; i < entries.size(); i++) {
-      Entry entry = entries.get(i);
-      if (entry.type() == INVOKE) {
-        running.put(entry.process(), i);
-        if (entry.isTrue("final?")) {
-          marked.add((long) i);
-        }
-      } else if (entry.type() == OK && entry.f().equals("read") && !entry.isOurs()) {
-        Integer call = running.get(entry.process());
-        if (call != null) {
-          Object key = hasKeys ? ((List<?>) entries.get(call).value()).getFirst() : "";
-          last.merge(key, (long) call, Math::max);
-        }
+  Set<Entry> finalReads() {
+    Set<Entry> reads = Collections.newSetFromMap(new IdentityHashMap<>());
+    Map<Object, Entry> last = new HashMap<>();
+    for (Exchange read : operations) {
+      if (isMarkedFinal(read)) {
+        reads.add(read.invoke);
+      } else if (read.invoke.isRead() && read.isOk() && !isOurs()) {
+        last.put(hasKeys() ? ((List<?>) read.invoke.value()).getFirst() : "", read.invoke);
       }
     }
-    return marked.isEmpty() && !has("final-read") ? new HashSet<>(last.values()) : marked;
+    if (reads.isEmpty()) {
+      reads.addAll(last.values());
+    }
+    return reads;
   }
 }

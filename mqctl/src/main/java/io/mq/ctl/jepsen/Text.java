@@ -1,141 +1,123 @@
 package io.mq.ctl.jepsen;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
-import java.io.Reader;
+import java.io.InputStream;
+import java.util.Arrays;
 import java.util.Optional;
-import us.bpsm.edn.parser.Parseable;
 
 /**
- * The characters of a file, with the number of the line and a limit for each entry.
- *
- * <p>Jepsen writes with Clojure's printer, which goes beyond EDN in error messages: {@code
- * #object[Socket 0x3f "..."]} has a hexadecimal number, and infinity is {@code ##Inf}. The parser
- * gets both as keywords.
+ * The bytes of a file, with the number of the line. The current entry stays in the buffer, and its
+ * positions are valid until the next one begins. For one thread.
  */
-final class Text implements Parseable {
+final class Text {
 
-  private static final int MAX_ENTRY_CHARS = 20_000_000;
-  private static final int NOTHING = -2;
+  static final int END = -1;
 
-  private enum Place {
-    CODE,
-    CHARACTER,
-    STRING,
-    ESCAPE,
-    COMMENT
-  }
+  private static final int BUFFER_BYTES = 128 << 10;
+  private static final int MAX_ENTRY_BYTES = 20_000_000;
 
-  private final Reader in;
-  private final char[] buffer;
+  private final InputStream in;
+  private byte[] buffer;
+  private int start;
   private int position;
   private int limit;
-  private int unread = NOTHING;
-  private int previous;
-  private Place place = Place.CODE;
-  private long line = 1;
-  private int entryChars;
+  private long newlines;
   private boolean hasEnded;
 
-  Text(Reader in, int bufferChars) {
+  Text(InputStream in) {
     this.in = in;
-    this.buffer = new char[bufferChars];
+    this.buffer = new byte[BUFFER_BYTES];
   }
 
+  Text(String text) {
+    this.in = InputStream.nullInputStream();
+    this.buffer = text.getBytes(UTF_8);
+    this.limit = buffer.length;
+  }
+
+  /** Forgets what has been read. */
   void beginEntry() {
-    entryChars = 0;
+    if (position > buffer.length / 2) {
+      System.arraycopy(buffer, position, buffer, 0, limit - position);
+      limit -= position;
+      position = 0;
+    }
+    start = position;
   }
 
-  long line() {
-    return line;
+  /** Returns the number of the line of the next byte. */
+  long nextLine() {
+    return newlines + 1;
   }
 
-  /** Returns true if the end of the file has been read. */
+  /** Returns true if the end of the file has been seen. */
   boolean hasEnded() {
     return hasEnded;
   }
 
-  private int peek() throws IOException {
-    if (position == limit) {
-      position = 0;
-      limit = Math.max(0, in.read(buffer));
-    }
-    return limit == 0 ? END_OF_INPUT : buffer[position];
+  int position() {
+    return position;
   }
 
-  private int take() throws IOException {
+  /** Returns the next byte or {@link #END}, and leaves it unread. */
+  int peek() throws IOException {
+    return position < limit || fill() ? buffer[position] & 0xff : END;
+  }
+
+  /** Returns the next byte or {@link #END}. */
+  int read() throws IOException {
     int c = peek();
-    if (c == END_OF_INPUT) {
-      hasEnded = true;
-      return c;
+    if (c != END) {
+      position++;
+      newlines += c == '\n' ? 1 : 0;
     }
-    if (++entryChars > MAX_ENTRY_CHARS) {
+    return c;
+  }
+
+  /** Reads up to the first byte that is marked in a table, which must mark the newline. */
+  void skipTo(boolean[] stops) throws IOException {
+    do {
+      int at = position;
+      while (at < limit && !stops[buffer[at] & 0xff]) {
+        at++;
+      }
+      position = at;
+    } while (position == limit && fill());
+  }
+
+  private boolean fill() throws IOException {
+    if (position - start > MAX_ENTRY_BYTES) {
       throw new IllegalArgumentException(
-          "too large: an entry may have " + MAX_ENTRY_CHARS + " characters");
+          "too large: an entry may have " + MAX_ENTRY_BYTES + " bytes");
     }
-    position++;
-    line += previous == '\n' ? 1 : 0;
-    previous = c;
-    return c;
+    if (limit == buffer.length) {
+      buffer = Arrays.copyOf(buffer, 2 * limit + 1);
+    }
+    int count = in.read(buffer, limit, Math.min(buffer.length - limit, BUFFER_BYTES));
+    hasEnded = count < 0;
+    limit += Math.max(0, count);
+    return !hasEnded;
   }
 
-  @Override
-  public int read() throws IOException {
-    int c = unread;
-    if (c != NOTHING) {
-      unread = NOTHING;
-      return c;
-    }
-    int before = previous;
-    c = take();
-    if (place == Place.CODE && c == '0' && before == ' ' && peek() == 'x') {
-      return ':';
-    }
-    if (place == Place.CODE && c == '#' && peek() == '#') {
-      take();
-      return ':';
-    }
-    place =
-        switch (place) {
-          case CODE ->
-              c == '"'
-                  ? Place.STRING
-                  : c == ';' ? Place.COMMENT : c == '\\' ? Place.CHARACTER : place;
-          case CHARACTER -> Place.CODE;
-          case STRING -> c == '"' ? Place.CODE : c == '\\' ? Place.ESCAPE : place;
-          case ESCAPE -> Place.STRING;
-          case COMMENT -> c == '\n' ? Place.CODE : place;
-        };
-    return c;
+  /** Returns a byte of the current entry. */
+  int at(int index) {
+    return buffer[index] & 0xff;
   }
 
-  @Override
-  public void unread(int c) {
-    unread = c;
+  /** Returns what has been read since a position of the current entry. */
+  String since(int from) {
+    return new String(buffer, from, position - from, UTF_8);
   }
 
-  /** Returns the next character that is no space, comma or comment, and leaves it unread. */
-  int skipBlanks() throws IOException {
-    int c = read();
-    while (c != END_OF_INPUT && (place == Place.COMMENT || c == ',' || Character.isWhitespace(c))) {
-      beginEntry();
-      c = read();
-    }
-    unread(c);
-    return c;
-  }
-
-  /** Returns the next line as it is. */
+  /** Returns the next line without its end. */
   Optional<String> readLine() throws IOException {
     beginEntry();
-    StringBuilder text = new StringBuilder();
-    for (int c = take(); c != '\n' && c != END_OF_INPUT; c = take()) {
-      text.append((char) c);
+    while (peek() != '\n' && peek() != END) {
+      position++;
     }
-    return hasEnded && text.isEmpty() ? Optional.empty() : Optional.of(text.toString());
-  }
-
-  @Override
-  public void close() throws IOException {
-    in.close();
+    String line = since(start);
+    return read() == END && line.isEmpty() ? Optional.empty() : Optional.of(line);
   }
 }

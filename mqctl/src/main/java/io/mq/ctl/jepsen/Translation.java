@@ -10,9 +10,13 @@ import io.mq.shared.history.HistoryEvent;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.HistoryEvent.OperationEvent;
 import io.mq.shared.history.Values;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -31,28 +35,46 @@ final class Translation {
   private static final Set<String> WITH_FINAL_READS =
       Set.of("g-set", "broadcast", "g-counter", "pn-counter");
 
+  /** An operation that has been invoked, and the steps into which it was split, if any. */
+  private record Running(List<OperationEvent> invocations, List<Step> steps) {}
+
   private final String workload;
   private final Consumer<HistoryEvent> events;
+  private final Survey survey;
   private final boolean isOfTransactions;
   private final boolean hasOnlyCompletions;
   private final boolean hasKeys;
-  private final Set<Long> finalReads;
-  private final KafkaSteps kafka = new KafkaSteps();
+  private final Set<Entry> finalReads;
+  private final Optional<Step.Splitter> splitter;
 
   /** By process. A process that invokes again leaves its last operation without an end. */
-  private final Map<Object, OperationEvent> running = new HashMap<>();
+  private final Map<Object, Running> running = new HashMap<>();
 
   private long index;
   private long number = -1;
-  private long clientEntries = -1;
+
+  /** Steps after the first of an operation get numbers that no entry has. */
+  private long spareNumber = Integer.MAX_VALUE;
 
   Translation(History.Header header, Survey survey, Consumer<HistoryEvent> events) {
     this.workload = header.workload();
     this.events = events;
+    this.survey = survey;
     this.isOfTransactions = workload.startsWith("txn-");
     this.hasOnlyCompletions = header.options().containsKey(Options.COMPLETIONS_ONLY);
     this.hasKeys = !isOfTransactions && !workload.equals("kafka") && survey.hasKeys();
-    this.finalReads = WITH_FINAL_READS.contains(workload) ? survey.finalReads() : Set.of();
+    this.finalReads =
+        WITH_FINAL_READS.contains(workload) || survey.isOurs() ? survey.finalReads() : Set.of();
+    this.splitter = survey.isOurs() ? Optional.empty() : splitter();
+  }
+
+  private Optional<Step.Splitter> splitter() {
+    return switch (workload) {
+      case "kafka" -> Optional.of(new KafkaSteps(survey));
+      case "queue" -> Optional.of(new DrainSteps(survey, true));
+      case "at-least-once-queue" -> Optional.of(new DrainSteps(survey, false));
+      default -> Optional.empty();
+    };
   }
 
   /**
@@ -68,8 +90,7 @@ final class Translation {
           new FaultEvent(index++, time, -1, entry.f(), entry.text("value"), entry.text("node")));
       return;
     }
-    clientEntries++;
-    if (isOfKafka(entry) && kafka.absorbs(entry)) {
+    if (splitter.isPresent() && splitter.get().absorbs(entry)) {
       return;
     }
     HistoryEvent.Type type = entry.type();
@@ -81,44 +102,69 @@ final class Translation {
       throw new IllegalArgumentException("an entry needs a process if operations overlap");
     }
     if (type == INVOKE || hasOnlyCompletions) {
-      OperationEvent invoke = invocation(entry, time);
-      running.put(entry.process(), invoke);
-      events.accept(invoke);
+      running.put(entry.process(), invoke(entry, time));
     }
     if (type != INVOKE) {
       complete(entry, type, time);
     }
   }
 
-  private boolean isOfKafka(Entry entry) {
-    return workload.equals("kafka") && !entry.isOurs();
+  private Running invoke(Entry entry, long time) {
+    Optional<List<Step>> split = splitter.flatMap(each -> each.split(survey.exchange(entry)));
+    if (split.isEmpty()) {
+      Object argument = isOfTransactions ? withPlacesForReads(entry.value()) : value(entry);
+      return new Running(List.of(begin(entry, time, number, name(entry), argument)), List.of());
+    }
+    Running open = new Running(new ArrayList<>(), new ArrayList<>());
+    long op = number;
+    for (Step step : split.get()) {
+      OperationEvent invocation = begin(entry, time, op, step.f(), step.argument());
+      op = ++spareNumber;
+      if (step.endsBeforeNext()) {
+        end(invocation, OK, time, step.result(), entry);
+      } else {
+        open.invocations().add(invocation);
+        open.steps().add(step);
+      }
+    }
+    return open;
   }
 
-  private OperationEvent invocation(Entry entry, long time) {
-    String process = entry.text("client");
-    if (process == null) {
-      String own = "" + entry.process();
-      process = own.chars().allMatch(Character::isDigit) ? "p" + own : own;
+  private OperationEvent begin(Entry entry, long time, long op, String f, Object argument) {
+    OperationEvent invocation =
+        new OperationEvent(
+            index++,
+            time,
+            client(entry),
+            op,
+            INVOKE,
+            f,
+            topic(entry),
+            argument,
+            entry.text("node"),
+            0,
+            null);
+    events.accept(invocation);
+    return invocation;
+  }
+
+  private static String client(Entry entry) {
+    if (entry.text("client") != null) {
+      return entry.text("client");
     }
-    String topic = workload.equals("lin-kv") ? "the register" : workload;
+    return entry.process() instanceof String name && !name.chars().allMatch(Character::isDigit)
+        ? name
+        : "p" + entry.process();
+  }
+
+  private String topic(Entry entry) {
     if (entry.isOurs()) {
-      topic = entry.text("topic");
-    } else if (hasKeys) {
-      topic = "key " + Values.json(((List<?>) entry.value()).getFirst());
+      return entry.text("topic");
     }
-    Object argument = isOfKafka(entry) ? kafka.argument(entry) : value(entry);
-    return new OperationEvent(
-        index++,
-        time,
-        process,
-        number,
-        INVOKE,
-        name(entry),
-        topic,
-        argument,
-        entry.text("node"),
-        0,
-        null);
+    if (hasKeys) {
+      return "key " + Values.json(((List<?>) entry.value()).getFirst());
+    }
+    return workload.equals("lin-kv") ? "the register" : workload;
   }
 
   private String name(Entry invoke) {
@@ -128,34 +174,63 @@ final class Translation {
           ? "txn"
           : invoke.f();
     }
+    if (invoke.isRead() && !workload.endsWith("queue")) {
+      return finalReads.contains(invoke) ? "final-read" : "read";
+    }
     return switch (invoke.f()) {
-      case "read" -> finalReads.contains(clientEntries) ? "final-read" : "read";
       case "drain" -> "final-read";
       case "broadcast" -> "add";
       default -> invoke.f();
     };
   }
 
-  private Object value(Entry entry) {
-    if (!hasKeys) {
-      return entry.value();
+  /** Turns each {@code [:r k]} of a transaction into {@code [:r k nil]}, as Elle reads it. */
+  private static Object withPlacesForReads(Object value) {
+    if (value instanceof List<?> steps) {
+      for (Object step : steps) {
+        if (isShortRead(step)) {
+          return steps.stream()
+              .map(s -> isShortRead(s) ? Arrays.asList("r", ((List<?>) s).getLast(), null) : s)
+              .toList();
+        }
+      }
     }
-    if (!Entry.isPair(entry.value())) {
+    return value;
+  }
+
+  private static boolean isShortRead(Object step) {
+    return step instanceof List<?> parts && parts.size() == 2 && "r".equals(parts.getFirst());
+  }
+
+  private Object value(Entry entry) {
+    if (hasKeys && !Entry.isPair(entry.value())) {
       throw new IllegalArgumentException(
           "the value must be [key value], like the others; got " + Values.show(entry.value()));
     }
-    return ((List<?>) entry.value()).getLast();
+    return hasKeys ? ((List<?>) entry.value()).getLast() : entry.value();
   }
 
   private void complete(Entry entry, HistoryEvent.Type type, long time) {
-    OperationEvent invoke = running.remove(entry.process());
-    if (invoke == null) {
+    Running open = running.remove(entry.process());
+    if (open == null) {
       if (type == INFO) {
         return; // A remark, which Jepsen allows.
       }
       throw new IllegalArgumentException(
           "process %s ends an operation that it has not invoked".formatted(entry.process()));
     }
+    for (int i = 0; i < open.invocations().size(); i++) {
+      Object result = null;
+      if (type == OK) {
+        result = open.steps().isEmpty() ? result(entry) : open.steps().get(i).result();
+      }
+      end(open.invocations().get(i), type, time, result, entry);
+    }
+  }
+
+  private void end(
+      OperationEvent invoke, HistoryEvent.Type type, long time, Object result, Entry entry) {
+    String error = entry.text("error");
     events.accept(
         new OperationEvent(
             index++,
@@ -165,23 +240,31 @@ final class Translation {
             type,
             invoke.f(),
             invoke.topic(),
-            type == OK ? result(entry) : null,
+            result,
             entry.text("node"),
             0,
-            entry.fields().get("error") == null ? null : shorten(entry.text("error"))));
-  }
-
-  private static String shorten(String error) {
-    return error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
+            error == null ? null : error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS))));
   }
 
   private Object result(Entry ok) {
-    if (isOfKafka(ok)) {
-      return kafka.result(ok);
+    if (isOfTransactions) {
+      return withPlacesForReads(ok.value());
     }
-    // Maelstrom records the whole answer to an echo.
-    return workload.equals("echo") && !ok.isOurs() && ok.value() instanceof Map<?, ?> answer
-        ? answer.get("echo")
-        : value(ok);
+    Object value = value(ok);
+    if (ok.isOurs()) {
+      return value;
+    }
+    return switch (workload) {
+      // Maelstrom records the whole answer to an echo.
+      case "echo" -> value instanceof Map<?, ?> answer ? answer.get("echo") : value;
+      // Jepsen turns each read into a set, so it may list an element twice.
+      case "g-set", "broadcast" -> distinct(value);
+      case "at-least-once-queue" -> ok.f().equals("dequeue") ? value : distinct(value);
+      default -> value;
+    };
+  }
+
+  private static Object distinct(Object value) {
+    return value instanceof List<?> all ? new ArrayList<>(new LinkedHashSet<>(all)) : value;
   }
 }

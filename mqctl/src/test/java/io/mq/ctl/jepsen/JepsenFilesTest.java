@@ -126,7 +126,7 @@ class JepsenFilesTest {
   }
 
   @Test
-  void a_queue_needs_the_name_of_its_workload_and_an_unknown_get_may_have_taken_a_message()
+  void a_drained_queue_must_be_complete_unless_an_unknown_get_may_have_taken_a_message()
       throws IOException {
     String queue =
         """
@@ -139,16 +139,15 @@ class JepsenFilesTest {
         """;
 
     assertRefused(
-        ": cannot tell the workload from the operations dequeue, drain, enqueue; give --workload"
+        ": cannot tell the workload from the operations dequeue, enqueue; give --workload"
             + " with queue or at-least-once-queue",
-        queue.formatted("fail"));
-    assertTrue(
-        line(read(queue.formatted("fail"), "at-least-once-queue")).startsWith("VIOLATION LOST"));
-    assertTrue(line(read(queue.formatted("info"), "at-least-once-queue")).startsWith("OK"));
+        queue.formatted("fail").replaceAll(".*:drain.*", ""));
+    assertTrue(verdict(queue.formatted("fail")).startsWith("VIOLATION LOST"));
+    assertTrue(verdict(queue.formatted("info")).startsWith("UNDECIDED 3 was acknowledged"));
   }
 
   @Test
-  void a_poll_continues_the_last_one_unless_an_assign_came_between() throws IOException {
+  void a_poll_continues_the_last_one_unless_its_log_was_taken_away() throws IOException {
     String polls =
         """
         {:process 0, :type :invoke, :f :send, :value [[:send "a" 5]]}
@@ -162,7 +161,7 @@ class JepsenFilesTest {
 
     assertTrue(verdict(polls.formatted("")).startsWith("VIOLATION POLL_BACKWARD"));
     assertTrue(
-        verdict(polls.formatted("{:process 1, :type :ok, :f :assign, :value [\"a\"]}"))
+        verdict(polls.formatted("{:process 1, :type :ok, :f :assign, :value [\"b\"]}"))
             .startsWith("OK"));
   }
 
@@ -179,6 +178,25 @@ class JepsenFilesTest {
         STALE + "{:process 5 :type :ok :f :read}\n" + STALE);
     assertRefused(":1: not EDN: the key f has no value", "{:process 0 :f}\n{}");
     assertRefused(":1: too large: values may nest 200 levels deep", "{:value " + "[".repeat(9_000));
+  }
+
+  @Test
+  void an_entry_that_is_not_closed_does_not_hide_the_rest() {
+    String swallows =
+        ":1: not EDN: a quote or bracket of this entry is not closed before the next entry";
+    String fault = "{:process :nemesis, :type :info, :f :start, :value %s}\n";
+    String rest = STALE.replace("\"", "");
+
+    assertRefused(swallows, fault.formatted("\"x") + rest);
+    assertRefused(swallows, "{:process 0, :value [\n" + rest);
+    assertRefused(swallows, (fault.formatted("\"x") + rest).replaceAll(";.*|\n", " "));
+    assertRefused(
+        ":1: not EDN: a string is not closed before the next entry",
+        fault.formatted("\"x") + rest + fault.formatted("x\""));
+    assertRefused(":1: not EDN: the key process occurs twice", rest.replaceFirst("}\n\\{", " "));
+    assertRefused(
+        ":3: cannot read the JSON: the entry on line 1 is not closed",
+        "[{\"type\":\"info\",\"value\":[\n{\"type\":\"invoke\"},\n{\"type\":\"ok\"}]");
   }
 
   @Test

@@ -20,6 +20,12 @@ public final class JsonEntries implements Entries {
   private boolean hasBegun;
   private boolean truncated;
 
+  /** Of the entry that is being read. */
+  private long firstLine = Long.MAX_VALUE;
+
+  /** Whether an entry had several lines. */
+  private boolean hasLongEntries;
+
   /** Reads from a stream, which the caller closes. */
   public JsonEntries(InputStream in) throws IOException {
     this.parser = HistoryReader.FACTORY.createParser(in);
@@ -36,8 +42,21 @@ public final class JsonEntries implements Entries {
       }
       hasBegun = true;
       values.release();
-      return token == null ? Optional.empty() : Optional.of(Entries.asMap(values.parse()));
+      if (token == null) {
+        return Optional.empty();
+      }
+      firstLine = line();
+      Map<?, ?> entry = Entries.asMap(values.parse());
+      hasLongEntries |= line() > firstLine;
+      firstLine = Long.MAX_VALUE;
+      return Optional.of(entry);
     } catch (JsonEOFException e) {
+      // A file that was cut off loses one entry. An open bracket would swallow all that follow.
+      if (!hasLongEntries
+          && line() - (parser.currentLocation().getColumnNr() == 1 ? 1 : 0) > firstLine) {
+        throw new IllegalArgumentException(
+            "cannot read the JSON: the entry on line " + firstLine + " is not closed", e);
+      }
       truncated = true;
       return Optional.empty();
     } catch (JsonProcessingException e) {

@@ -154,6 +154,25 @@ public record Operation(
     return Values.elements(value());
   }
 
+  /** Returns a copy with another name and other values. */
+  public Operation with(String otherF, Object otherArgument, Object otherResult) {
+    return new Operation(
+        op,
+        process,
+        otherF,
+        topic,
+        otherArgument,
+        otherResult,
+        outcome,
+        callIndex,
+        callNanos,
+        returnIndex,
+        returnNanos,
+        node,
+        status,
+        error);
+  }
+
   /** Returns a copy as if the response had been lost. */
   public Operation withoutResponse() {
     return new Operation(

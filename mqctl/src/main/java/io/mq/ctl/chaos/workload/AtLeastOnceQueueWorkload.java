@@ -2,6 +2,8 @@ package io.mq.ctl.chaos.workload;
 
 import io.mq.shared.check.Findings;
 import io.mq.shared.history.History;
+import io.mq.shared.history.Operation;
+import io.mq.shared.history.Values;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +63,30 @@ final class AtLeastOnceQueueWorkload implements Workload {
               if (!operations.stream().allMatch(QueueWorkload.CREATE_TOPIC::is)) {
                 ElementChecker.checkQueue(key, operations, getsAcknowledge, findings);
               }
+              if (history.header().options().containsKey(Options.JEPSEN)) {
+                requireDeliveries(operations, findings);
+              }
             });
+  }
+
+  /** Jepsen calls every undelivered message lost, even if a get may have taken it unnoticed. */
+  private static void requireDeliveries(List<Operation> operations, Findings findings) {
+    Set<Object> delivered = new HashSet<>();
+    for (Operation get : operations) {
+      delivered.add(get.result());
+      if (FINAL_READ.is(get)) {
+        delivered.addAll(Values.elements(get.result()));
+      }
+    }
+    operations.stream()
+        .filter(put -> QueueWorkload.ENQUEUE.succeeded(put) && !delivered.contains(put.argument()))
+        .findFirst()
+        .ifPresent(
+            put ->
+                findings.undecided(
+                    Values.show(put.argument())
+                        + " was acknowledged and never delivered, but it may still be in the queue,"
+                        + " or a get of unknown outcome may have taken it"));
   }
 
   private static final class Clients implements Generator {

@@ -6,10 +6,13 @@ import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -60,7 +63,9 @@ public final class Availability {
       if (demanded == null) {
         requireHealthyNodes(history, workload, findings);
       }
-      requireEachOperation(history, findings);
+      requireEachOperation(history, 1, findings);
+    } else if (history.header().options().containsKey(Options.JEPSEN)) {
+      requireEachOperation(history, MIN_FAILURES, findings);
     }
   }
 
@@ -119,12 +124,21 @@ public final class Availability {
     };
   }
 
-  /** Withholds OK if an operation never succeeded, as Maelstrom does. */
-  private static void requireEachOperation(History history, Findings findings) {
-    group(history.operations(), Operation::f)
+  /** Withholds OK if an operation never succeeded, as Jepsen's checker stats does. */
+  private static void requireEachOperation(History history, int minAttempts, Findings findings) {
+    Set<String> successes = new HashSet<>();
+    List<Operation> failures = new ArrayList<>();
+    for (Operation operation : history.operations()) {
+      if (operation.outcome() == Outcome.OK) {
+        successes.add(operation.f());
+      } else if (!successes.contains(operation.f())) {
+        failures.add(operation);
+      }
+    }
+    group(failures, Operation::f)
         .forEach(
             (f, all) -> {
-              if (all.stream().noneMatch(operation -> operation.outcome() == Outcome.OK)) {
+              if (!successes.contains(f) && all.size() >= minAttempts) {
                 findings.undecided(
                     "no %s succeeded, of %d%s".formatted(f, all.size(), firstError(all)));
               }

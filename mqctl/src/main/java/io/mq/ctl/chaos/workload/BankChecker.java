@@ -142,7 +142,7 @@ final class BankChecker {
   }
 
   private void checkTotals(List<Operation> checked) {
-    String given = options.get("total");
+    String given = options.get(Options.TOTAL);
     if (given != null && amount(given).isEmpty()) {
       findings.undecided("total is a whole number; got \"" + given + '"');
       return;
@@ -184,7 +184,8 @@ final class BankChecker {
   }
 
   private void checkSigns(List<Operation> checked) {
-    String rule = options.getOrDefault("negative-balances", open.isEmpty() ? "" : "forbidden");
+    String rule =
+        options.getOrDefault(Options.NEGATIVE_BALANCES, open.isEmpty() ? "" : "forbidden");
     if (rule.equals("allowed")) {
       return;
     }

@@ -51,6 +51,13 @@ final class EchoWorkload implements Workload {
         .filter(echo -> ECHO.succeeded(echo) && !Objects.equals(echo.argument(), echo.result()))
         .findFirst()
         .ifPresent(echo -> findings.violation(wrong(echo)));
+    if (history.header().options().containsKey(Options.JEPSEN)) {
+      // Maelstrom demands an answer to every echo.
+      history.operations().stream()
+          .filter(echo -> !ECHO.succeeded(echo))
+          .findFirst()
+          .ifPresent(echo -> findings.undecided("an echo did not come back: " + describe(echo)));
+    }
     // Histories of format 1 keep the verdicts that they had.
     if (history.header().version() > 1
         && !history.header().options().containsKey(Availability.OPTION)) {

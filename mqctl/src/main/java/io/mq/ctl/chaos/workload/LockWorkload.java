@@ -25,10 +25,10 @@ final class LockWorkload implements Workload {
 
   private static final int MAX_HOLD_MILLIS = 20;
 
-  private static final Call ACQUIRE = keyed("acquire");
+  static final Call ACQUIRE = keyed("acquire");
   private static final Call RELEASE = keyed("release");
 
-  private static final Kind HELD_TWICE = new Kind("HELD_TWICE", "two clients held the same lock");
+  static final Kind HELD_TWICE = new Kind("HELD_TWICE", "two clients held the same lock");
 
   private static Call keyed(String f) {
     return Call.named(f).with(Trait.KEYED, Trait.MAY_BE_REFUSED).saying(o -> f + " " + o.topic());
@@ -87,7 +87,11 @@ final class LockWorkload implements Workload {
 
   @Override
   public void check(History history, Findings findings) {
-    Workload.byKey(history).forEach((key, operations) -> check(key, operations, findings));
+    if (history.header().options().containsKey(Options.JEPSEN)) {
+      Workload.byKey(history).forEach((key, all) -> MutexChecker.check(key, all, findings));
+    } else {
+      Workload.byKey(history).forEach((key, all) -> check(key, all, findings));
+    }
   }
 
   /**

@@ -68,8 +68,14 @@ final class LogChecker {
     }
   }
 
-  /** The part of a poll that concerns this log. Jepsen's histories do not always tell its start. */
-  private record Poll(Operation operation, Optional<Long> from, List<Entry> entries) {}
+  /**
+   * The part of a poll that concerns this log. Jepsen's histories do not always tell its start.
+   *
+   * @param presumed where it began unless a failed poll has moved the consumer; in the argument,
+   *     this is an offset in a list
+   */
+  private record Poll(
+      Operation operation, Optional<Long> from, Optional<Long> presumed, List<Entry> entries) {}
 
   /** An offset that was committed, or listed as committed; -1 for none. */
   private record Mark(Operation operation, long offset) {}
@@ -144,8 +150,14 @@ final class LogChecker {
                 .map(LogChecker::pair)
                 .map(pair -> new Entry(offset(pair.getFirst()), pair.getLast(), operation))
                 .toList();
-        Optional<Long> from = Optional.ofNullable(offsets.get(log)).map(LogChecker::offset);
-        logs.get(log).polls.add(new Poll(operation, from, entries));
+        Optional<Long> from =
+            Values.elements(offsets.get(log)).stream().map(LogChecker::offset).findFirst();
+        logs.get(log)
+            .polls
+            .add(
+                offsets.get(log) instanceof List
+                    ? new Poll(operation, Optional.empty(), from, entries)
+                    : new Poll(operation, from, Optional.empty(), entries));
       }
     }
   }
@@ -175,6 +187,7 @@ final class LogChecker {
     checkEntries();
     polls.forEach(this::checkOrder);
     checkLosses(findings);
+    polls.forEach(poll -> checkPresumedStart(poll, findings));
     checkSendOrder();
     checkCommitsAhead();
     checkLostCommits();
@@ -208,6 +221,26 @@ final class LogChecker {
       report(Kind.PHANTOM, () -> entry + ", although it was refused", send, entry.witness());
     } else if (send.callIndex() > entry.witness().returnIndex()) {
       report(Kind.PHANTOM, () -> entry + ", before it was sent", send, entry.witness());
+    } else if (isSameTransaction(send, entry.witness())) {
+      report(Kind.PHANTOM, () -> entry + ", before it had committed it", send, entry.witness());
+    }
+  }
+
+  /** The operations of a client overlap only if they are the steps of one transaction. */
+  private static boolean isSameTransaction(Operation send, Operation poll) {
+    return send.outcome() == Outcome.OK
+        && send.process().equals(poll.process())
+        && poll.callIndex() < send.returnIndex();
+  }
+
+  private void checkPresumedStart(Poll poll, Findings findings) {
+    if (poll.presumed().isPresent() && !poll.entries().isEmpty()) {
+      Entry first = poll.entries().getFirst();
+      if (!Objects.equals(byOffset.ceilingKey(poll.presumed().get()), first.offset())) {
+        findings.undecided(
+            "%s in %s instead of continuing at offset %d, but a failed poll may have moved it"
+                .formatted(first, name, poll.presumed().get()));
+      }
     }
   }
 

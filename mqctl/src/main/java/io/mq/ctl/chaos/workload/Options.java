@@ -1,5 +1,7 @@
 package io.mq.ctl.chaos.workload;
 
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonException;
 import java.util.Map;
 
 /** The names of the options of workloads, in {@code chaos run} and in the header of a history. */
@@ -32,6 +34,16 @@ public final class Options {
   public static final String GETS_ACKNOWLEDGE = "gets-acknowledge";
 
   private Options() {}
+
+  /** Returns the value of {@link #INITIAL}, or null. What is not JSON is taken for a string. */
+  static Object initial(Map<String, String> options) {
+    String text = options.getOrDefault(INITIAL, "null");
+    try {
+      return Json.parseAny(text);
+    } catch (JsonException e) {
+      return text;
+    }
+  }
 
   /** Returns a number that the command line has validated. */
   static int number(Map<String, String> options, String name, int otherwise) {

@@ -42,10 +42,12 @@ public final class RegisterChecker {
       List.of(Operation.Kind.READ, Operation.Kind.WRITE, Operation.Kind.CAS);
 
   private final CheckSettings settings;
+  private final Register start;
 
-  /** Creates a checker with these limits. */
-  public RegisterChecker(CheckSettings settings) {
+  /** Creates a checker with these limits, for registers that begin with a value or with null. */
+  public RegisterChecker(CheckSettings settings, Object initial) {
     this.settings = settings;
+    this.start = new Register(true, initial);
   }
 
   /** Checks the operations on one key, which must be in the order of their calls. */
@@ -63,7 +65,7 @@ public final class RegisterChecker {
       findings.violation(phantom.get());
       return;
     }
-    switch (search(effective, Register.EMPTY)) {
+    switch (search(effective, start)) {
       case Result.Linearizable _ -> {}
       case Result.Impossible found -> findings.violation(explain(key, effective, found));
       case Result.GaveUp _ ->
@@ -79,9 +81,10 @@ public final class RegisterChecker {
   }
 
   /** Finds a value that was seen before anything could write it. */
-  private static Optional<Violation> phantom(
+  private Optional<Violation> phantom(
       String key, List<Operation> operations, List<Operation> effective) {
     Map<Object, Long> firstCalls = new HashMap<>();
+    firstCalls.put(start.value(), -1L);
     effective.forEach(o -> firstCalls.putIfAbsent(newValue(o), o.callIndex()));
     return effective.stream()
         .filter(o -> o.outcome() == Outcome.OK && seenValue(o) != null)
@@ -155,7 +158,7 @@ public final class RegisterChecker {
   private Kind kindOfImpossibleUpdate(List<Operation> operations) {
     List<Operation> updates =
         operations.stream().filter(operation -> operation.kind() != Operation.Kind.READ).toList();
-    return search(updates, Register.EMPTY) instanceof Result.Impossible
+    return search(updates, start) instanceof Result.Impossible
         ? Kind.LOST_UPDATE
         : Kind.NOT_LINEARIZABLE;
   }

@@ -40,8 +40,7 @@ final class RegisterWorkload implements Workload {
 
   @Override
   public void check(History history, Findings findings) {
-    RegisterChecker checker = new RegisterChecker(findings.settings());
-    Workload.byKey(history).forEach((key, operations) -> checker.check(key, operations, findings));
+    RegisterStart.check(history, findings);
   }
 
   @Override

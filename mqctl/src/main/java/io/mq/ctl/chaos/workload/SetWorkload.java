@@ -121,7 +121,7 @@ final class SetWorkload implements Workload {
               }
             });
     if (isFull) {
-      timelines.report(Boolean.parseBoolean(options.get("linearizable")), findings);
+      timelines.report(Boolean.parseBoolean(options.get(Options.LINEARIZABLE)), findings);
     }
   }
 

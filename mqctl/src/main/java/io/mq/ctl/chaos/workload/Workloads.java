@@ -83,6 +83,23 @@ public final class Workloads {
 
   /** Checks a history. The verdict is undecided if its workload is unknown. */
   public static CheckReport check(History history, CheckSettings settings) {
+    CheckReport report = checkStrictly(history, settings);
+    if (report.violations().isEmpty()) {
+      return report;
+    }
+    return SecondOpinion.of(history)
+        .filter(other -> checkStrictly(other.history(), settings).violations().isEmpty())
+        .map(
+            other -> {
+              Findings findings = new Findings(settings);
+              findings.undecided(
+                  report.violations().getFirst().explanation() + " " + other.excuse());
+              return findings.report(history.operations(), "");
+            })
+        .orElse(report);
+  }
+
+  private static CheckReport checkStrictly(History history, CheckSettings settings) {
     Findings findings = new Findings(settings);
     Optional<Workload> workload = of(history);
     Optional<String> problem =
@@ -93,7 +110,8 @@ public final class Workloads {
       findings.undecided(problem.get());
       return findings.report(history.operations(), "");
     }
-    workload.get().check(history, findings);
+    TransactionStart.apply(history, findings)
+        .ifPresent(started -> workload.get().check(started, findings));
     Availability.check(history, workload.get(), findings);
     return findings.report(history.operations(), workload.get().promise());
   }

@@ -63,12 +63,18 @@ public final class ErrorHandler implements IExecutionExceptionHandler, IParamete
       return ExitCode.INTERRUPTED.status(); // The shell reports that the command was cancelled.
     }
     PrintWriter err = command.getErr();
-    err.println("mqctl: " + Style.escaped(message(thrown)));
+    print(thrown, err);
     if (command.getCommand() instanceof BaseCommand failed && failed.isVerbose()) {
       thrown.printStackTrace(err);
     }
     err.flush();
     return exitCode(thrown).status();
+  }
+
+  /** Reports an exception in one line. */
+  public static void print(Exception thrown, PrintWriter err) {
+    err.println("mqctl: " + Style.escaped(message(thrown)));
+    err.flush();
   }
 
   private static String message(Exception thrown) {

@@ -4,14 +4,20 @@ import io.mq.ctl.chaos.verdict.HistoryVerdict;
 import io.mq.ctl.chaos.workload.Options;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.jepsen.EdnParser;
 import io.mq.ctl.jepsen.HistoryFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.History;
+import io.mq.shared.history.Values;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +33,8 @@ import picocli.CommandLine.Parameters;
       "invented. Histories of transactions, logs, registers, sets, counters, ids and",
       "locks are checked too, also those that Jepsen wrote; see docs/faults.md. Prints",
       "one line per file, and the fewest operations that prove a violation. Needs no",
-      "cluster. Exit code 4 if any file has a violation, else 5 if any is undecided."
+      "cluster. Exit code 4 if any file has a violation, else 2 if any is refused, else",
+      "5 if any is undecided."
     },
     footer = {
       "  mqctl chaos check runs/latest/history.jsonl",
@@ -58,6 +65,29 @@ final class ChaosCheckCommand extends BaseCommand {
   String consistency;
 
   @Option(
+      names = "--initial",
+      paramLabel = "VALUE",
+      description = "What each register contains at first, such as 0, or nil for nothing")
+  String initial;
+
+  @Option(
+      names = "--total",
+      paramLabel = "N",
+      description = "Sum of the balances in a bank (default: all reads must agree)")
+  Long total;
+
+  @Option(
+      names = "--negative-balances",
+      paramLabel = "RULE",
+      description = "Overdrafts in a bank: ${COMPLETION-CANDIDATES}")
+  WorkloadOptions.Overdrafts negativeBalances;
+
+  @Option(
+      names = "--linearizable",
+      description = "Forbid stale reads of a counter or in set-full; =false allows them")
+  Boolean linearizable;
+
+  @Option(
       names = "--minimum",
       paramLabel = "N",
       description = "Acknowledged operations required for the verdict OK (default: 1)")
@@ -65,28 +95,89 @@ final class ChaosCheckCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() throws Exception {
-    CheckSettings settings = CheckSettings.DEFAULT.withMinimum(minimum);
     Optional<String> name =
         Optional.ofNullable(workload).map(each -> Workloads.named(each).nameInHistory());
-    Map<String, String> options =
-        consistency == null
-            ? Map.of()
-            : Map.of(
-                Options.CONSISTENCY,
-                WorkloadOptions.level("--consistency", consistency).toString());
+    Map<String, String> options = options();
     ExitCode worst = ExitCode.OK;
+    Optional<ExitCode> refusal = Optional.empty();
     for (Path file : files) {
-      History history = HistoryFile.read(requireFile(file), name, options);
-      if (consistency != null && !WorkloadOptions.isOfTransactions(history.header().workload())) {
-        throw ClusterException.usage(
-            "--consistency needs a history of transactions, but %s has the workload %s."
-                .formatted(file, history.header().workload()));
+      try {
+        worst = ChaosCommand.worse(worst, check(file, name, options));
+      } catch (IOException | ClusterException e) {
+        if (files.size() == 1 || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        ErrorHandler.print(e, err());
+        refusal = Optional.of(ErrorHandler.exitCode(e));
       }
-      HistoryVerdict verdict = HistoryVerdict.check(file, history, settings);
-      print(verdict);
-      worst = ChaosCommand.worse(worst, ExitCode.valueOf(verdict.report().verdict().name()));
     }
-    return worst;
+    return worst == ExitCode.VIOLATION ? worst : refusal.orElse(worst);
+  }
+
+  private Map<String, String> options() {
+    Map<String, Object> given = new LinkedHashMap<>();
+    if (consistency != null) {
+      given.put(Options.CONSISTENCY, WorkloadOptions.level("--consistency", consistency));
+    }
+    if (initial != null) {
+      given.put(Options.INITIAL, initialAsJson());
+    }
+    given.put(Options.TOTAL, total);
+    given.put(Options.NEGATIVE_BALANCES, negativeBalances);
+    given.put(Options.LINEARIZABLE, linearizable);
+    Map<String, String> options = new LinkedHashMap<>();
+    given.values().removeIf(Objects::isNull);
+    given.forEach((option, value) -> options.put(option, value.toString()));
+    return options;
+  }
+
+  private String initialAsJson() {
+    try {
+      return initial.equals("null") ? initial : Values.json(EdnParser.parseOne(initial));
+    } catch (IllegalArgumentException e) {
+      throw ClusterException.usage(
+          "--initial must be one EDN value, such as 0 or nil; got \"%s\".".formatted(initial));
+    }
+  }
+
+  private ExitCode check(Path file, Optional<String> name, Map<String, String> options)
+      throws IOException {
+    History history = HistoryFile.read(requireFile(file), name, options);
+    options.keySet().forEach(option -> requireFit(option, file, history.header().workload()));
+    HistoryVerdict verdict =
+        HistoryVerdict.check(file, history, CheckSettings.DEFAULT.withMinimum(minimum));
+    print(verdict);
+    ExitCode result = ExitCode.valueOf(verdict.report().verdict().name());
+    if (result == ExitCode.VIOLATION
+        && WorkloadOptions.isOfTransactions(history.header().workload())
+        && history.header().options().containsKey(Options.JEPSEN)
+        && consistency == null) {
+      note(
+          file
+              + " does not say which isolation the system promises, so the strictest was checked;"
+              + " choose another with --consistency.");
+    }
+    return result;
+  }
+
+  private static void requireFit(String option, Path file, String workload) {
+    String needs =
+        switch (option) {
+          case Options.CONSISTENCY ->
+              WorkloadOptions.isOfTransactions(workload) ? "" : "transactions";
+          case Options.INITIAL ->
+              workload.equals("lin-kv") || workload.equals("txn-rw-register") ? "" : "registers";
+          case Options.LINEARIZABLE ->
+              workload.equals("set-full") || workload.endsWith("-counter")
+                  ? ""
+                  : "set-full or a counter";
+          default -> workload.equals("bank") ? "" : "a bank";
+        };
+    if (!needs.isEmpty()) {
+      throw ClusterException.usage(
+          "--%s needs a history of %s, but %s has the workload %s."
+              .formatted(option, needs, file, workload));
+    }
   }
 
   private void print(HistoryVerdict verdict) {

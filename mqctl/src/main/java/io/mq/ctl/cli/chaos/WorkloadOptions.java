@@ -10,6 +10,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.systems.maelstrom.Latency;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine.Option;
 
 /** The options of {@code chaos run} that only some workloads or systems have. */
@@ -38,6 +39,15 @@ final class WorkloadOptions {
   Integer maxWritesPerKey;
 
   @Option(
+      names = "--negative-balances",
+      paramLabel = "RULE",
+      description = "Overdrafts in a bank: ${COMPLETION-CANDIDATES} (default: forbidden)")
+  Overdrafts negativeBalances;
+
+  @Option(names = "--linearizable", description = "Forbid stale reads in set-full")
+  Boolean linearizable;
+
+  @Option(
       names = "--topology",
       paramLabel = "NAME",
       description = "Neighbors in a broadcast: ${COMPLETION-CANDIDATES} (default: grid)")
@@ -54,6 +64,17 @@ final class WorkloadOptions {
       paramLabel = "NAME",
       description = "Distribution of the delay: ${COMPLETION-CANDIDATES} (default: constant)")
   Latency.Distribution distribution;
+
+  /** The values of --negative-balances. */
+  enum Overdrafts {
+    ALLOWED,
+    FORBIDDEN;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
 
   /** The values of --consistency, for help and completion. */
   static final class Levels extends ArrayList<String> {
@@ -100,6 +121,18 @@ final class WorkloadOptions {
         maxWritesPerKey,
         isTxn || workload.equals("kafka"),
         txn + ", or kafka");
+    add(
+        given,
+        Options.NEGATIVE_BALANCES,
+        negativeBalances,
+        workload.equals("bank"),
+        "the workload bank");
+    add(
+        given,
+        Options.LINEARIZABLE,
+        linearizable,
+        workload.equals("set-full"),
+        "the workload set-full");
     add(
         given,
         Options.TOPOLOGY,

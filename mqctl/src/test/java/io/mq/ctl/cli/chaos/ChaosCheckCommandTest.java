@@ -105,6 +105,42 @@ class ChaosCheckCommandTest {
   }
 
   @Test
+  void a_bad_file_among_several_is_reported_and_the_others_are_checked() throws IOException {
+    String empty = Files.writeString(folder.resolve("empty.edn"), "").toString();
+    String missing = folder.resolve("missing.edn").toString();
+    String right = HistoryFiles.correct(folder).toString();
+    String lost = HistoryFiles.lost(folder).toString();
+
+    assertEquals(ExitCode.USAGE, mqctl("-q", "chaos", "check", empty, missing, right));
+    assertEquals(right + ": OK 3 operations, all linearizable\n", out.toString());
+    assertEquals(
+        "mqctl: %s: the file is empty.\nmqctl: %s does not exist.\n".formatted(empty, missing),
+        err.toString());
+    assertEquals(ExitCode.VIOLATION, mqctl("chaos", "check", folder.toString(), lost, empty));
+  }
+
+  @Test
+  void the_start_value_of_registers_is_an_option() throws IOException {
+    String zero =
+        Files.writeString(
+                folder.resolve("zero.edn"),
+                """
+                {:process 0, :type :invoke, :f :cas, :value [0 1]}
+                {:process 0, :type :ok, :f :cas, :value [0 1]}
+                """)
+            .toString();
+    String queue = HistoryFiles.correct(folder).toString();
+
+    assertEquals(ExitCode.UNDECIDED, mqctl("chaos", "check", zero));
+    assertEquals(ExitCode.OK, mqctl("chaos", "check", "--initial", "0", zero));
+    assertEquals(ExitCode.VIOLATION, mqctl("chaos", "check", "--initial", "nil", zero));
+    assertEquals(ExitCode.USAGE, mqctl("chaos", "check", "--initial", "[0", zero));
+    assertEquals(ExitCode.USAGE, mqctl("chaos", "check", "--initial", "0", queue));
+    assertEquals(ExitCode.USAGE, mqctl("chaos", "check", "--linearizable=false", zero));
+    assertTrue(err.toString().contains("--linearizable needs a history of"), err.toString());
+  }
+
+  @Test
   void fewer_operations_than_the_minimum_are_undecided() throws IOException {
     String right = HistoryFiles.correct(folder).toString();
 
