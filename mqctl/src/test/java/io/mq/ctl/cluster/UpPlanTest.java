@@ -120,6 +120,8 @@ class UpPlanTest {
             UpPlan.SECRET,
             "MQ_ADMIN_TOKEN",
             UpPlan.SECRET,
+            "MQ_BOOTSTRAP",
+            "new",
             "MQ_HEAP",
             "64m",
             "MQ_JAVA_OPTS",

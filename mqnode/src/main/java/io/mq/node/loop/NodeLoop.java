@@ -11,6 +11,7 @@ import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
+import io.mq.node.raft.Input;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
@@ -285,6 +286,11 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
       return;
     }
     post(() -> replica.received(from, message));
+  }
+
+  /** Reports the greeting of a peer. Waits for room, because the core must not miss it. */
+  public void met(Input.Met met) {
+    postSurely(() -> replica.met(met));
   }
 
   @Override

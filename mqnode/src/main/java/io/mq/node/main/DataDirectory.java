@@ -1,12 +1,14 @@
 package io.mq.node.main;
 
 import io.mq.node.raft.Configuration;
+import io.mq.node.raft.Credentials;
 import io.mq.node.snapshot.DiskRecovery;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.LogRefusedException;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.Origin;
+import io.mq.node.storage.Refusal;
 import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.FileDisk;
@@ -24,14 +26,14 @@ import java.util.stream.Stream;
 /**
  * The node's data directory, open and locked.
  *
- * @param isNew whether it was just created
+ * @param credentials the identity of the directory, with this start
  * @param peers the data directories of the peers this node has seen
  * @param opened the recovered data; the node's loop closes the log
  */
 record DataDirectory(
     FileDisk directory,
     Disk disk,
-    boolean isNew,
+    Credentials credentials,
     Origin origin,
     KnownPeers peers,
     DiskRecovery.Opened opened)
@@ -44,6 +46,7 @@ record DataDirectory(
    * @param initial the members in the configuration file, used only for a new directory
    * @param mustExist do not create it: a node that lost its data has forgotten its votes and must
    *     not return under its old name (lesson 26)
+   * @param bootstrap how a new directory comes to count
    * @param wrapper wraps the disk, for example to inject faults
    * @param log receives the findings of the recovery
    * @throws StartFailedException if the directory does not belong to this node; it is unchanged
@@ -54,6 +57,7 @@ record DataDirectory(
       LogSettings settings,
       Configuration initial,
       boolean mustExist,
+      Bootstrap bootstrap,
       UnaryOperator<Disk> wrapper,
       Consumer<String> log)
       throws StartFailedException {
@@ -62,10 +66,13 @@ record DataDirectory(
       checkPath(path, identity.nodeId(), mustExist);
       directory = FileDisk.open(path);
       Disk disk = wrapper.apply(directory);
-      boolean isNew = !SegmentedLog.isCreated(disk);
-
-      if (isNew) {
-        create(disk, identity, initial);
+      Optional<String> refusal = Refusal.read(disk);
+      if (refusal.isPresent()) {
+        throw new StartFailedException(
+            refusal.get() + " (recorded in " + path.resolve(Refusal.FILE) + ")");
+      }
+      if (!SegmentedLog.isCreated(disk)) {
+        create(disk, identity, initial, bootstrap);
         log.accept("storage created in " + path);
       }
       Origin origin = Origin.read(disk).orElseThrow(() -> originLost(identity.nodeId()));
@@ -74,6 +81,8 @@ record DataDirectory(
       DiskRecovery.Opened opened =
           new DiskRecovery(disk, identity, settings, origin.initial(), storage)
               .open(new SecureRandom().nextLong());
+      Credentials credentials =
+          peers.start(origin, new SecureRandom().nextLong(), bootstrap == Bootstrap.ALL);
       opened.snapshots().scrubber().watch(origin.on(disk));
       opened.snapshots().scrubber().watch(peers);
       opened
@@ -87,7 +96,7 @@ record DataDirectory(
                           + " with "
                           + opened.queues().messageCount()
                           + " messages"));
-      return new DataDirectory(directory, disk, isNew, origin, peers, opened);
+      return new DataDirectory(directory, disk, credentials, origin, peers, opened);
     } catch (LogRefusedException e) {
       String advice =
           e.reason() == LogRefusedException.Reason.OTHER_CLUSTER
@@ -105,10 +114,19 @@ record DataDirectory(
     }
   }
 
-  /** Creates the files of a new node. */
+  /** Creates the files of a node that is known never to have run. */
   static void create(Disk disk, Identity identity, Configuration initial) throws IOException {
+    create(disk, identity, initial, Bootstrap.NEW);
+  }
+
+  /** Creates the files of a node without data. */
+  static void create(Disk disk, Identity identity, Configuration initial, Bootstrap bootstrap)
+      throws IOException {
     SecureRandom random = new SecureRandom();
     new Origin(random.nextLong(), initial).create(disk);
+    if (bootstrap != Bootstrap.NEW) {
+      KnownPeers.createUnjoined(disk);
+    }
     SegmentedLog.create(disk, identity, LogSettings.DEFAULT, random.nextLong());
   }
 

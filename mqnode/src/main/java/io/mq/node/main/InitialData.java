@@ -115,6 +115,18 @@ final class InitialData {
   static Optional<BackupSummary> restore(
       Path directory, Identity identity, Configuration members, Path file, long maxQueueBytes)
       throws StartFailedException {
+    return restore(directory, identity, members, file, maxQueueBytes, Bootstrap.NEW);
+  }
+
+  /** Restores a backup into a directory that may replace a lost one. */
+  static Optional<BackupSummary> restore(
+      Path directory,
+      Identity identity,
+      Configuration members,
+      Path file,
+      long maxQueueBytes,
+      Bootstrap bootstrap)
+      throws StartFailedException {
     try (FileDisk disk = FileDisk.open(directory)) {
       if (SegmentedLog.isCreated(disk)) {
         return Optional.empty();
@@ -139,7 +151,7 @@ final class InitialData {
         SnapshotFiles.save(snapshots, point, state.freeze(), kept.finish(), kept);
       }
       // Last, because it marks the directory as complete.
-      DataDirectory.create(disk, identity, members);
+      DataDirectory.create(disk, identity, members, bootstrap);
       return Optional.of(summary);
     } catch (IOException e) {
       throw new StartFailedException("data directory " + directory + ": " + e.getMessage(), e);

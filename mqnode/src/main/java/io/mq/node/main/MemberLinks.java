@@ -11,11 +11,9 @@ import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.ReplicaEvent.MembersChanged;
-import io.mq.node.storage.KnownPeers;
 import io.mq.shared.config.NodeConfig;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,10 +26,10 @@ import java.util.function.Consumer;
 final class MemberLinks implements PeerEndpoint.Authorizer {
 
   private final NodeId self;
-  private final KnownPeers known;
+  private final Introductions introductions;
   private final PeerLinks links;
   private final AddressBook book;
-  private final Consumer<IOException> onDiskFailure;
+
   private final MemberAddresses addresses;
   private volatile Configuration configuration;
   private volatile Optional<MemberAddress> movedTo;
@@ -40,18 +38,17 @@ final class MemberLinks implements PeerEndpoint.Authorizer {
   MemberLinks(
       NodeConfig config,
       Configuration initial,
-      KnownPeers known,
+      Introductions introductions,
       PeerLinks links,
-      AddressBook book,
-      Consumer<IOException> onDiskFailure) {
+      AddressBook book) {
     this.self = config.self();
     this.addresses = new MemberAddresses(self, Node.members(config, false).addresses(), initial);
     this.movedTo = addresses.own();
     this.configuration = initial;
-    this.known = known;
+    this.introductions = introductions;
     this.links = links;
     this.book = book;
-    this.onDiskFailure = onDiskFailure;
+    links.setGreeter(introductions);
     book.replace(addresses.current());
     TreeMap<NodeId, String> fromFile = new TreeMap<>();
     config.addresses().forEach(address -> fromFile.put(address.node(), address.peerUrl()));
@@ -127,28 +124,18 @@ final class MemberLinks implements PeerEndpoint.Authorizer {
   }
 
   @Override
-  public void authorize(NodeId peer, String incarnation) throws ApiException {
+  public void authorize(NodeId peer, String incarnation, Optional<String> greeting)
+      throws ApiException {
     if (!isAuthorized(peer)) {
       throw new ApiException(
           ErrorCode.NODE_REMOVED, peer + " was removed from the cluster and can be stopped");
     }
-    if (!isSame(peer, incarnation)) {
-      throw new ApiException(
-          ErrorCode.DATA_LOST,
-          peer
-              + " has a different data directory than before and may have lost votes and entries;"
-              + " let it rejoin under a new name with mqctl node rejoin "
-              + peer);
-    }
+    introductions.dialedBy(peer, incarnation, greeting);
   }
 
-  private boolean isSame(NodeId peer, String incarnation) throws ApiException {
-    try {
-      return known.isSame(peer, incarnation);
-    } catch (IOException e) {
-      onDiskFailure.accept(e);
-      throw new ApiException(ErrorCode.STOPPING, "the disk of this node has failed");
-    }
+  @Override
+  public Optional<String> greet(NodeId peer) {
+    return introductions.greet(peer);
   }
 
   @Override

@@ -158,6 +158,7 @@ public final class MqNode implements Callable<Integer> {
     boolean existing = given.hasMatchedOption(NodeUsage.EXISTING);
     boolean joins = given.hasMatchedOption(NodeUsage.JOIN);
     Optional<TlsSettings> tls = NodeUsage.tls(given);
+    Bootstrap bootstrap = Bootstrap.of(NodeSecrets.value(environment, Bootstrap.VARIABLE));
     NodeConfig config;
     try {
       config =
@@ -173,7 +174,7 @@ public final class MqNode implements Callable<Integer> {
       writeInitialLog(config, directory, joins, initial, log);
     }
     if (backup != null && !existing) {
-      restore(config, directory, joins, backup, log);
+      restore(config, directory, joins, backup, bootstrap, log);
     }
     Node.Options options =
         new Node.Options(
@@ -186,7 +187,8 @@ public final class MqNode implements Callable<Integer> {
             sqsCredentials(),
             tls,
             NodeUsage.monitor(given),
-            Optional.ofNullable(given.matchedOptionValue(NodeUsage.USERS, null)));
+            Optional.ofNullable(given.matchedOptionValue(NodeUsage.USERS, null)),
+            bootstrap);
     Node node = Node.start(options, log, parts);
     String serves = "serves " + address.clientUrl() + ", peers at " + address.peerUrl();
     log.accept(tls.isPresent() ? serves.replace("http:", "https:") : serves);
@@ -215,7 +217,12 @@ public final class MqNode implements Callable<Integer> {
   }
 
   private static void restore(
-      NodeConfig config, Path directory, boolean joins, Path backup, Consumer<String> log)
+      NodeConfig config,
+      Path directory,
+      boolean joins,
+      Path backup,
+      Bootstrap bootstrap,
+      Consumer<String> log)
       throws StartFailedException {
     if (joins) {
       throw new StartFailedException(
@@ -228,7 +235,8 @@ public final class MqNode implements Callable<Integer> {
             identity,
             Node.members(config, joins),
             backup,
-            memory.queueBytes() + memory.uncommittedBytes())
+            memory.queueBytes() + memory.uncommittedBytes(),
+            bootstrap)
         .ifPresent(
             restored ->
                 log.accept(

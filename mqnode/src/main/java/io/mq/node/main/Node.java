@@ -57,6 +57,7 @@ final class Node {
    *
    * @param mustExist reject a missing data directory
    * @param joins if the node has no data, join an existing cluster
+   * @param bootstrap how the node comes to count if it has no data
    * @param allowFaults allow fault injection through the admin API
    * @param sqsCredentials see {@link SqsApi}
    * @param users the file of users; without one, clients need no credentials
@@ -71,7 +72,34 @@ final class Node {
       Optional<String> sqsCredentials,
       Optional<TlsSettings> tls,
       MonitorOptions monitor,
-      Optional<Path> users) {
+      Optional<Path> users,
+      Bootstrap bootstrap) {
+
+    /** Creates the options of a node whose starter knows whether it has run before. */
+    Options(
+        NodeConfig config,
+        Path data,
+        boolean mustExist,
+        boolean joins,
+        boolean allowFaults,
+        NodeSecrets secrets,
+        Optional<String> sqsCredentials,
+        Optional<TlsSettings> tls,
+        MonitorOptions monitor,
+        Optional<Path> users) {
+      this(
+          config,
+          data,
+          mustExist,
+          joins,
+          allowFaults,
+          secrets,
+          sqsCredentials,
+          tls,
+          monitor,
+          users,
+          Bootstrap.NEW);
+    }
 
     /** Omits the secrets. */
     @Override
@@ -94,6 +122,7 @@ final class Node {
   private final EventLog events;
   private final NodeFaults faults;
   private final DataDirectory data;
+  private final Introductions introductions;
   private final MemberLinks memberLinks;
   private final PeerConnections connections;
   private final NodeLoop loop;
@@ -133,9 +162,8 @@ final class Node {
     this.tls = ports.tls();
     monitor.watch(loop, tls);
     PeerLinks links = new PeerLinks(tls);
-    this.memberLinks =
-        new MemberLinks(
-            config, data.origin().initial(), data.peers(), links, book, this::onDiskFailure);
+    this.introductions = new Introductions(data, loop, this::onDiskFailure);
+    this.memberLinks = new MemberLinks(config, data.origin().initial(), introductions, links, book);
     this.connections =
         new PeerConnections(identity(options), memberLinks, links, tls, faults, loop, log);
     loop.onThreadDeath(this::onThreadDeath);
@@ -232,7 +260,7 @@ final class Node {
     return new NodeLoop(
         config.self(),
         settings,
-        data.opened().restored(),
+        data.opened().restored().with(data.credentials()),
         data.opened().queues(),
         parts.log(new StorageLog(data.opened().log(), monitor::forced)),
         data.opened().snapshots(),
@@ -342,6 +370,7 @@ final class Node {
         LogSettings.DEFAULT.withFormatsUpTo(parts.build().newestFormat()),
         members(config, options.joins()),
         options.mustExist(),
+        options.bootstrap(),
         faults::disk,
         log);
   }
@@ -416,6 +445,10 @@ final class Node {
     }
     events.replica(event);
     monitor.observe(event);
+    introductions.record(event);
+    if (event instanceof ReplicaEvent.Refused(String reason)) {
+      failure.complete(reason);
+    }
     if (event instanceof ReplicaEvent.RoleChanged changed) {
       sqs.onLeaderChange(changed.role() == RoleName.LEADER);
     }
@@ -438,9 +471,6 @@ final class Node {
   private void onLinkRefused(NodeId by, ErrorCode code, String reason) {
     if (code == ErrorCode.NODE_REMOVED) {
       removed(by + " rejected this node: " + reason);
-    } else if (data.isNew()) {
-      // It has not voted under this name yet, and must not start to.
-      failure.complete(by + " rejected this node: " + reason);
     }
   }
 

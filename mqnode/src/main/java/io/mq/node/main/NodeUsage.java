@@ -58,6 +58,7 @@ final class NodeUsage {
             "  MQ_NEXT_CLUSTER_SECRET, MQ_NEXT_ADMIN_TOKEN are also valid, for a rotation",
             "  MQ_SESSION_KEY     keys the numbers of sessions (default: MQ_CLUSTER_SECRET)",
             "  MQ_SQS_CREDENTIALS ACCESS_KEY:SECRET_KEY of SQS clients; optional on loopback",
+            "  MQ_BOOTSTRAP       who founds a cluster: a majority (default) or all of its nodes",
             "",
             "Exit codes: 0 stopped by a signal, 1 failed, 2 usage error.",
             "",

@@ -106,7 +106,8 @@ public final class Probes {
       objections.add("NOT_VOTER: the membership of this node is " + raft.membership());
     }
     if (raft.repairing()) {
-      objections.add("REPAIRING: this node has lost data, and needs a leader to restore it");
+      objections.add(
+          "REPAIRING: this node is new or has lost data, and needs the log from a leader");
     }
     LogIndex reached = LogIndex.min(status.appliedIndex(), raft.durableIndex());
     if (!status.catchUp().hasLeader()) {

@@ -155,7 +155,9 @@ public final class CombinedLog {
     SnapshotPoint end = end();
     for (StoppedNode node : nodes) {
       // A log is of no use if it continues from a snapshot that is lost.
-      if (node.hasWholeLog() && !node.logStart().isAfter(end.index())) {
+      if (node.hasWholeLog()
+          && nodes.stream().noneMatch(node::isStrangerTo)
+          && !node.logStart().isAfter(end.index())) {
         whole.add(node.id().orElseThrow());
       }
     }

@@ -2,10 +2,13 @@ package io.mq.node.offline;
 
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.raft.Storage;
 import io.mq.node.storage.Damage;
 import io.mq.node.storage.Identity;
+import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.LogRefusedException;
 import io.mq.node.storage.Origin;
+import io.mq.node.storage.Refusal;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.inspect.LogInspector;
 import io.mq.node.storage.inspect.Remains;
@@ -24,6 +27,8 @@ import java.util.Optional;
  * @param damages what is damaged or missing, one sentence each
  * @param hasWholeLog whether its log still has every entry that the node acknowledged
  * @param logStart the index of the snapshot that its log continues from
+ * @param storage its identity; empty if that is lost
+ * @param peers what it knows of the other directories
  */
 public record StoppedNode(
     Path path,
@@ -31,7 +36,9 @@ public record StoppedNode(
     Optional<Configuration> initial,
     List<String> damages,
     boolean hasWholeLog,
-    LogIndex logStart) {
+    LogIndex logStart,
+    Optional<Storage> storage,
+    KnownPeers peers) {
 
   /**
    * Inspects a directory.
@@ -47,29 +54,45 @@ public record StoppedNode(
   }
 
   private static StoppedNode inspect(Path path, Disk disk, Remains remains) throws IOException {
-    Optional<Configuration> initial = Origin.read(disk).map(Origin::initial);
+    Optional<Origin> origin = Origin.read(disk);
+    Optional<Configuration> initial = origin.map(Origin::initial);
+    KnownPeers peers = KnownPeers.open(disk);
+    Optional<Storage> storage = origin.map(peers::storage);
     LogInspector.Report report;
     try {
       report = LogInspector.report(disk);
     } catch (LogRefusedException e) {
       // The rest of its message is advice for a node that wants to start.
       List<String> damages = List.of(e.getMessage().split(";", 2)[0]);
-      return new StoppedNode(path, remains, initial, damages, false, LogIndex.ZERO);
+      return new StoppedNode(path, remains, initial, damages, false, LogIndex.ZERO, storage, peers);
     }
     List<String> damages = new ArrayList<>();
     report.damages().forEach(damage -> damages.add(damage.describe()));
     report.underRepair().ifPresent(lost -> damages.add("its repair is unfinished: " + lost));
+    boolean counts = peers.hasJoined() && Refusal.read(disk).isEmpty();
+    if (!counts) {
+      damages.add(
+          "it has not joined its cluster, or was refused, and may replace a lost directory");
+    }
     boolean hasWholeLog =
-        report.underRepair().isEmpty()
+        counts
+            && report.underRepair().isEmpty()
             && remains.identity().isPresent()
             && report.damages().stream().allMatch(StoppedNode::isOutsideOfLog);
     LogIndex start = report.mark().map(SnapshotPoint::index).orElse(LogIndex.ZERO);
-    return new StoppedNode(path, remains, initial, damages, hasWholeLog, start);
+    return new StoppedNode(path, remains, initial, damages, hasWholeLog, start, storage, peers);
   }
 
   /** What is lost with these files shows when it is needed. */
   private static boolean isOutsideOfLog(Damage damage) {
     return damage.file().matches("(snapshot|kept)-.*|identity|log-end|(origin|peers)(-copy)?");
+  }
+
+  /** Returns true if another directory shows that this one is a replacement or an old copy. */
+  boolean isStrangerTo(StoppedNode other) {
+    return id().isPresent()
+        && storage.isPresent()
+        && other.peers.isStranger(id().get(), storage.get());
   }
 
   /** Returns the node that wrote the directory; empty if no file says so. */

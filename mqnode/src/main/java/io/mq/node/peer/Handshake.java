@@ -37,6 +37,9 @@ import javax.crypto.spec.SecretKeySpec;
  * one more header. The server picks a secret that both have, and the dialer sees from the answer
  * which one that is.
  *
+ * <p>Each side also sends the greeting of its data directory, the server even with a refusal. For
+ * the same reason it has HMACs of its own, one for each secret of its sender.
+ *
  * <p>Without TLS, an attacker who can modify the traffic between two nodes can take over an
  * established link. Thread-safe.
  */
@@ -54,6 +57,7 @@ final class Handshake {
   static final String OTHER_PROOFS = "Mq-Other-Proofs";
   static final String CHALLENGE = "Mq-Challenge";
   static final String MOVED = "Mq-Moved";
+  static final String STORAGE = "Mq-Storage";
 
   private static final int NONCE_BYTES = 16;
   private static final String NO_SECRET = "none";
@@ -188,6 +192,30 @@ final class Handshake {
     return parts.length == 2 && hello.proves(serverProof("moved", hello, parts[1]), parts[0])
         ? MemberAddress.parse(parts[1])
         : Optional.empty();
+  }
+
+  /** Signs a greeting for the connection that {@code hello} opens. */
+  String signGreeting(Hello hello, boolean ofDialer, String greeting) {
+    return String.join(",", greetingProofs(hello, ofDialer, greeting)) + " " + greeting;
+  }
+
+  /** Returns the greeting in a header; empty if that is null or not authentic. */
+  Optional<String> greeting(Hello hello, boolean ofDialer, String header) {
+    String[] parts = header == null ? new String[0] : header.split(" ", 2);
+    if (parts.length < 2) {
+      return Optional.empty();
+    }
+    boolean isAuthentic =
+        self.secrets().isEmpty()
+            || greetingProofs(hello, ofDialer, parts[1]).stream()
+                .anyMatch(
+                    own -> Stream.of(parts[0].split(",")).anyMatch(given -> isSame(own, given)));
+    return isAuthentic ? Optional.of(parts[1]) : Optional.empty();
+  }
+
+  private List<String> greetingProofs(Hello hello, boolean ofDialer, String greeting) {
+    String side = ofDialer ? "greet" : "greet back";
+    return secrets.stream().map(secret -> proof(secret, side, hello, greeting)).toList();
   }
 
   /** Returns a fresh random nonce. */

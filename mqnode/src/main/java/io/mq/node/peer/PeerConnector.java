@@ -1,5 +1,6 @@
 package io.mq.node.peer;
 
+import io.mq.node.link.Greeter;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.tls.TlsErrors;
 import io.mq.shared.wire.ErrorCode;
@@ -50,6 +51,7 @@ final class PeerConnector {
 
   private final NodeId peer;
   private final Handshake handshake;
+  private final Greeter greeter;
   private final OkHttpClient client;
   private final Consumer<String> log;
   private String lastRefusal = "";
@@ -61,12 +63,14 @@ final class PeerConnector {
       NodeId peer,
       List<String> urls,
       Handshake handshake,
+      Greeter greeter,
       OkHttpClient client,
       Consumer<String> log) {
     this.peer = peer;
     this.urls = urls;
     this.url = urls.getFirst();
     this.handshake = handshake;
+    this.greeter = greeter;
     this.client = client;
     this.log = log;
   }
@@ -120,6 +124,10 @@ final class PeerConnector {
       request.header(Handshake.OTHER_PROOFS, hello.otherProofs());
     }
     handshake.announce(hello).ifPresent(address -> request.header(Handshake.MOVED, address));
+    greeter
+        .greet(peer)
+        .ifPresent(
+            text -> request.header(Handshake.STORAGE, handshake.signGreeting(hello, true, text)));
     return client.newWebSocket(request.build(), new Listener(hello, channel, events));
   }
 
@@ -165,6 +173,12 @@ final class PeerConnector {
 
     @Override
     public void onOpen(WebSocket socket, Response response) {
+      Optional<String> objection = greeting(response).flatMap(text -> greeter.answered(peer, text));
+      if (objection.isPresent()) {
+        reportOnce(channel, objection.get());
+        socket.cancel();
+        return;
+      }
       String challenge = response.header(Handshake.CHALLENGE);
       Optional<String> confirmation =
           handshake.confirm(hello, challenge, response.header(Handshake.PROOF));
@@ -178,6 +192,10 @@ final class PeerConnector {
         reportOnce(channel, "the node there does not know the cluster secret");
         socket.cancel();
       }
+    }
+
+    private Optional<String> greeting(Response response) {
+      return handshake.greeting(hello, false, response.header(Handshake.STORAGE));
     }
 
     @Override
@@ -194,6 +212,10 @@ final class PeerConnector {
     @Override
     public void onFailure(WebSocket socket, Throwable failure, Response response) {
       Optional<Refused> refused = refusal(response);
+      if (refused.flatMap(Refused::permanent).equals(Optional.of(ErrorCode.DATA_LOST))) {
+        greeting(response)
+            .ifPresentOrElse(text -> greeter.answered(peer, text), () -> greeter.denied(peer));
+      }
       Optional<String> reason = refused.map(Refused::reason).or(() -> TlsErrors.explain(failure));
       reason.ifPresent(text -> reportOnce(channel, text));
       if (!wasUp && channel == Channel.LINK && refused.flatMap(Refused::permanent).isEmpty()) {

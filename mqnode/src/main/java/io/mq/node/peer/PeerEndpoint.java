@@ -9,6 +9,7 @@ import io.mq.node.http.ErrorResponses;
 import io.mq.node.http.HttpRequest;
 import io.mq.node.http.HttpResponse;
 import io.mq.node.http.Route;
+import io.mq.node.link.Greeter;
 import io.mq.node.link.LinkEvents;
 import io.mq.node.link.MemberAddress;
 import io.mq.node.link.Receiver;
@@ -49,9 +50,15 @@ public final class PeerEndpoint {
      * Checks a peer that wants to connect.
      *
      * @param incarnation of the peer's data directory, in hexadecimal
+     * @param greeting see {@link Greeter}; a peer of an earlier release sends none
      * @throws ApiException if it may not connect
      */
-    void authorize(NodeId peer, String incarnation) throws ApiException;
+    void authorize(NodeId peer, String incarnation, Optional<String> greeting) throws ApiException;
+
+    /** Returns the greeting for a peer that has been checked, whether it may connect or not. */
+    default Optional<String> greet(NodeId peer) {
+      return Optional.empty();
+    }
 
     /** Returns true if a connected peer may stay connected under the current configuration. */
     boolean isAuthorized(NodeId peer);
@@ -244,10 +251,20 @@ public final class PeerEndpoint {
             peer,
             moved.map(MemberAddress::peerUrl).or(() -> authorizer.url(peer)).orElse(hello.url()));
       }
-      authorizer.authorize(peer, hello.incarnation());
+      authorizer.authorize(
+          peer,
+          hello.incarnation(),
+          handshake.greeting(hello, true, request.header(Handshake.STORAGE)));
     } catch (ApiException no) {
       request.setResponseHeader(Headers.REASON, no.getMessage());
       throw no;
+    } finally {
+      authorizer
+          .greet(peer)
+          .ifPresent(
+              text ->
+                  request.setResponseHeader(
+                      Handshake.STORAGE, handshake.signGreeting(hello, false, text)));
     }
     if (request.header("Sec-WebSocket-Version") == null) {
       throw ApiException.badRequest(PATH + " accepts WebSocket connections only");

@@ -1,5 +1,6 @@
 package io.mq.node.peer;
 
+import io.mq.node.link.Greeter;
 import io.mq.node.link.LinkEvents;
 import io.mq.node.link.Links;
 import io.mq.node.link.Receiver;
@@ -101,6 +102,7 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
   private final SortedMap<NodeId, String> connected = new TreeMap<>();
 
   private BiFunction<NodeId, List<String>, Peer> opener;
+  private Greeter greeter = Greeter.SILENT;
 
   /** Creates links that drop every message until {@link #start} is called. */
   public PeerLinks(Optional<NodeTls> tls) {
@@ -204,7 +206,7 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
     Handshake handshake = new Handshake(self);
     opener =
         (peer, urls) -> {
-          PeerConnector connector = new PeerConnector(peer, urls, handshake, client, log);
+          PeerConnector connector = new PeerConnector(peer, urls, handshake, greeter, client, log);
           return new Peer(
               connector,
               new OutboundLink(connector, timer, events, refusals, log),
@@ -222,6 +224,11 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
     members = new TreeMap<>(peerUrls);
     reconcile();
     later(this::closeUnused);
+  }
+
+  /** Sets who greets the peers that this node dials. Call it before {@link #start}. */
+  public synchronized void setGreeter(Greeter greeter) {
+    this.greeter = greeter;
   }
 
   /** Sets a second URL for members, which is tried while the first does not lead to them. */

@@ -104,11 +104,7 @@ final class Election {
   private boolean mayCampaign() {
     return state.configurations.mayCampaign(state.self, state.log.commitIndex())
         && !state.diskIsStalled()
-        && mayVote();
-  }
-
-  private boolean mayVote() {
-    return state.rules.mayVote(state.repair.isUnderWay());
+        && state.standing.mayVote(state.log.lastTerm());
   }
 
   private void campaign(boolean transfer) {
@@ -161,7 +157,7 @@ final class Election {
   void receive(NodeId from, Message.PreVoteRequest request) {
     boolean granted =
         request.term().isAfter(state.term())
-            && mayVote()
+            && state.standing.mayVote(request.lastTerm())
             && !state.rules.refusesForLiveLeader(hearsLeader(), false)
             && state.rules.isUpToDateForPreVote(
                 request.lastTerm(),
@@ -206,7 +202,7 @@ final class Election {
         enterTerm(request.term(), Optional.empty());
       }
       granted =
-          mayVote()
+          state.standing.mayVote(request.lastTerm())
               && state.rules.mayVoteFor(state.vote(), from)
               && state.rules.isUpToDate(
                   request.lastTerm(),

@@ -6,6 +6,7 @@ import io.mq.shared.id.Term;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -54,6 +55,15 @@ public sealed interface Input {
    * @param sequence from {@link Output.Write#sequence()}
    */
   record Persisted(long sequence) implements Input {}
+
+  /**
+   * A connection to {@code peer} opens. Comes before any message on it.
+   *
+   * @param isStranger the peer does not have the storage with which this node has met it before
+   * @param testimony what the peer knows of this node
+   */
+  record Met(NodeId peer, boolean isStranger, Optional<Greeting.Testimony> testimony)
+      implements Input {}
 
   /** The connection to {@code peer} is up. */
   record LinkUp(NodeId peer) implements Input {}

@@ -49,6 +49,7 @@ public final class RaftCore {
     switch (input) {
       case Input.Tick _ -> tick();
       case Input.Receive(NodeId from, Message message) -> receive(from, message);
+      case Input.Met met -> state.standing.met(met);
       case Input.Persisted persisted -> persisted(persisted);
       case Input.StartElection _ -> election.start();
       case Input.Compact(LogIndex upTo) -> state.compact(upTo);
@@ -86,7 +87,7 @@ public final class RaftCore {
    * the term, and vote requests only if this node does not hear from a leader.
    */
   private void receive(NodeId from, Message message) {
-    if (from.equals(state.self)) {
+    if (from.equals(state.self) || !state.standing.hears(from)) {
       return;
     }
     switch (message) {
@@ -104,6 +105,7 @@ public final class RaftCore {
       case Message.Repaired repaired -> {
         enterLaterTerm(message, Optional.empty());
         if (state.repair.end(repaired)) {
+          state.standing.join();
           state.out.repaired();
         }
       }
@@ -176,6 +178,9 @@ public final class RaftCore {
 
   /** Ignores snapshots of earlier terms, like any other message. */
   private void install(Input.InstallSnapshot install) {
+    if (!state.standing.hears(install.from())) {
+      return;
+    }
     if (install.term().isAfter(state.term())) {
       election.enterTerm(install.term(), Optional.of(install.from()));
     }
@@ -201,7 +206,7 @@ public final class RaftCore {
   public int quietTicks() {
     if (state.durability.pendingTicks(state.nowTick + 1) > 0
         || state.log.appliedIndex().isBefore(state.log.commitIndex())
-        || isRepairing()) {
+        || state.repair.isUnderWay()) {
       return 0;
     }
     long due =
@@ -271,7 +276,22 @@ public final class RaftCore {
 
   /** Returns true if this node repairs a damaged disk and does not count towards a quorum. */
   public boolean isRepairing() {
-    return state.repair.isUnderWay();
+    return state.repair.isUnderWay() && !state.standing.isBlank();
+  }
+
+  /** Returns false while this node's storage is new and does not count. */
+  public boolean hasJoined() {
+    return state.standing.hasJoined();
+  }
+
+  /** Returns the voters that must connect before this node takes part in a first election. */
+  public List<NodeId> awaitedFounders() {
+    return state.standing.isBlank() ? state.standing.awaited() : List.of();
+  }
+
+  /** Returns why this node must never count again, if a peer has shown that. */
+  public Optional<String> refusal() {
+    return state.standing.refusal();
   }
 
   /** Returns the vote of this node in the current term. */
@@ -359,7 +379,7 @@ public final class RaftCore {
         state.configuration(),
         isConfigurationSettled(),
         leader.map(this::followers).orElse(List.of()),
-        state.repair.isUnderWay());
+        isRepairing());
   }
 
   private List<RaftStatus.FollowerStatus> followers(Role.Leader leader) {

@@ -44,9 +44,18 @@ final class Repair {
 
   private OptionalLong id;
 
-  /** Starts a repair if {@code id} is present. */
-  Repair(OptionalLong id) {
-    this.id = id;
+  /** Starts a repair if the disk is damaged, or has not joined yet (see {@link Standing}). */
+  Repair(Restored restored, Rules rules) {
+    Credentials own = restored.credentials();
+    this.id =
+        restored.repair().isEmpty() && rules.mayHaveForgotten(own.hasJoined())
+            ? OptionalLong.of(own.storage().sighting().start().nonce())
+            : restored.repair();
+  }
+
+  /** Ends the repair of a founder, which has had nothing to forget. */
+  void cancel() {
+    id = OptionalLong.empty();
   }
 
   /** Returns true if this node may have forgotten entries or votes. */

@@ -18,6 +18,7 @@ final class ReplicaState {
   final Durability durability;
   final Configurations configurations;
   final Repair repair;
+  final Standing standing;
 
   Role role;
   long nowTick;
@@ -43,7 +44,8 @@ final class ReplicaState {
     this.vote = behindSnapshot ? Optional.empty() : restored.hardState().vote();
     this.log = new RaftLog(restored.snapshot(), restored.entries());
     this.durability = new Durability(log.lastIndex());
-    this.repair = new Repair(restored.repair());
+    this.repair = new Repair(restored, rules);
+    this.standing = new Standing(this, restored.credentials());
     this.configurations = new Configurations(restored.snapshot());
     this.logTimeMillis = restored.snapshot().timeMillis();
     for (Entry entry : restored.entries()) {
@@ -111,6 +113,7 @@ final class ReplicaState {
   }
 
   void voteFor(NodeId candidate) {
+    standing.join();
     if (!vote.equals(Optional.of(candidate))) {
       vote = Optional.of(candidate);
       out.hardStateChanged();

@@ -185,8 +185,12 @@ final class DiskHealth {
     if (announcedMembers != core.configurationChanges()) {
       announcePeers();
     }
-    if (core.isRepairing() && core.leader().isEmpty() && tick % REPAIR_REMINDER_TICKS == 0) {
-      environment.observe(new ReplicaEvent.RepairStalled());
+    if (core.leader().isEmpty() && tick % REPAIR_REMINDER_TICKS == 0) {
+      if (!core.hasJoined()) {
+        environment.observe(new ReplicaEvent.NotJoined(core.awaitedFounders()));
+      } else if (core.isRepairing()) {
+        environment.observe(new ReplicaEvent.RepairStalled());
+      }
     }
     if (!damaged.isEmpty() && tick >= retryTick) {
       retryTick = tick + RETRY_TICKS;

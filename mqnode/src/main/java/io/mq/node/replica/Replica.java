@@ -75,6 +75,8 @@ public final class Replica {
   private long tick;
   private long forcedSequence;
   private boolean delaysAcks;
+  private boolean isDamaged;
+  private boolean hasJoined;
 
   private record Request(ByteBuffer payload, Consumer<Answer> client) {}
 
@@ -97,6 +99,8 @@ public final class Replica {
     this.settings = settings;
     this.environment = environment;
     this.queues = queues;
+    this.isDamaged = restored.repair().isPresent();
+    this.hasJoined = restored.credentials().hasJoined();
     this.appliedIndex = restored.snapshot().index();
     this.appliedTimeMillis = restored.snapshot().timeMillis();
     this.compaction = new LogCompaction(settings.snapshots(), appliedIndex, queues.diskBytes());
@@ -177,6 +181,15 @@ public final class Replica {
       step(new Input.Receive(from, message));
     } catch (MessageCodec.UnreadableException e) {
       environment.observe(new ReplicaEvent.MessageUnreadable(from, e.getMessage()));
+    }
+  }
+
+  /** Reports the greeting of a peer, before any message on its connection. */
+  public void met(Input.Met met) {
+    boolean wasRefused = core.refusal().isPresent();
+    step(met);
+    if (!wasRefused) {
+      core.refusal().map(ReplicaEvent.Refused::new).ifPresent(environment::observe);
     }
   }
 
@@ -489,8 +502,15 @@ public final class Replica {
 
     @Override
     public void repaired() {
-      environment.repaired();
-      environment.observe(new ReplicaEvent.Repaired(core.term(), core.lastIndex()));
+      if (!hasJoined) {
+        hasJoined = true;
+        environment.observe(new ReplicaEvent.Joined());
+      }
+      if (isDamaged) {
+        isDamaged = false;
+        environment.repaired();
+        environment.observe(new ReplicaEvent.Repaired(core.term(), core.lastIndex()));
+      }
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -32,6 +33,39 @@ public sealed interface ReplicaEvent {
     @Override
     public String describe() {
       return "repaired in " + term + " up to " + index + "; back in the quorum";
+    }
+  }
+
+  /** This node's new storage counts from now on. The observer must store that before it returns. */
+  record Joined() implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "joined: this data directory counts from now on";
+    }
+  }
+
+  /**
+   * This node's storage is new, and there is no leader.
+   *
+   * @param awaited the nodes without which it founds no cluster
+   */
+  record NotJoined(List<NodeId> awaited) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "this data directory is new and may replace a lost one, so it does not vote until the"
+          + " other nodes have elected a leader, or "
+          + (awaited.isEmpty()
+              ? "a majority of them is new too"
+              : "all are up and new; waiting for " + awaited)
+          + "; if most disks are lost, start a new cluster from a backup";
+    }
+  }
+
+  /** This node lacks the storage with which it joined. The observer must store that, and stop. */
+  record Refused(String reason) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return reason;
     }
   }
 

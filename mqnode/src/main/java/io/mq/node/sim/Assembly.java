@@ -53,6 +53,15 @@ public class Assembly {
   }
 
   /**
+   * Returns as whom a node opens its disk.
+   *
+   * @throws IOException if the disk fails
+   */
+  public Identity identity(Disk disk, Identity own) throws IOException {
+    return own;
+  }
+
+  /**
    * Wraps a replica's environment.
    *
    * @param persisted reports a durable write to the replica

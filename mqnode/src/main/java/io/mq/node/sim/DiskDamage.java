@@ -28,6 +28,9 @@ final class DiskDamage {
 
   /** Returns true if a node's disk has no damage now. */
   static boolean isIntact(SimNode node) {
+    if (node.isSwapped() || !node.hasJoined()) {
+      return false;
+    }
     return !node.disk().wasHarmed()
         || (!node.isDamaged() && inspect(node).filter(LogInspector.Report::isIntact).isPresent());
   }
@@ -42,7 +45,8 @@ final class DiskDamage {
 
   /** Returns false if the victim must be spared, or has nothing to damage. */
   boolean inject(FaultKind kind, SimNode victim, RandomGenerator random) {
-    return mayHarm(victim)
+    return !victim.isSwapped()
+        && mayHarm(victim)
         && switch (kind) {
           case BIT_ROT -> victim.disk().rot();
           case CUT_FILE -> cut(victim, random);
@@ -89,7 +93,8 @@ final class DiskDamage {
         : Optional.of(files.get(random.nextInt(files.size())));
   }
 
-  private boolean mayHarm(SimNode victim) {
+  /** Returns true if a majority stays intact without the victim. */
+  boolean mayHarm(SimNode victim) {
     long others = sim.nodes.stream().filter(node -> node != victim && !isIntact(node)).count();
     // With membership changes there may be only three voters.
     int voters = sim.options.has(FaultKind.MEMBER_CHANGE) ? 3 : sim.firstMembers.voters().size();

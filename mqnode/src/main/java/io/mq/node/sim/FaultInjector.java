@@ -20,12 +20,14 @@ final class FaultInjector {
   private final RandomGenerator snapshotResets;
   private final SimOperator operator;
   private final DiskDamage damage;
+  private final DiskSwaps swaps;
   private boolean stopped;
 
   FaultInjector(Simulation sim) {
     this.sim = sim;
     this.operator = new SimOperator(sim);
     this.damage = new DiskDamage(sim);
+    this.swaps = new DiskSwaps(sim, damage);
     this.snapshotResets = sim.seeds.of("snapshot resets");
     for (FaultKind kind : FaultKind.values()) {
       generators.put(kind, sim.seeds.of("fault " + kind.describe()));
@@ -70,8 +72,8 @@ final class FaultInjector {
     return switch (kind) {
       case LOSS, DUPLICATION, REORDERING, SLOW_DISK, CLOCK_DRIFT, CLIENT_LOSS -> 0;
       case PARTITION, ONE_WAY_CUT, LINK_RESET, KILL, POWER_LOSS, CRASH_IN_DISK_OPERATION -> mean;
-      case TRANSFER -> mean;
-      case MEMBER_CHANGE -> mean / 2;
+      case TRANSFER, LOST_DISK, OTHER_DISK -> mean;
+      case MEMBER_CHANGE, OLD_COPY -> mean / 2;
       case UPGRADE -> mean / 4;
       case HUNG_DISK, FAILING_FORCE, FULL_DISK, STALL, DELAY -> 2 * mean;
       case RESTART_SEVERAL, BIT_ROT, CUT_FILE, DELETED_FILE -> 5 * mean;
@@ -118,18 +120,21 @@ final class FaultInjector {
           }
           case RESTART_SEVERAL -> restart(random);
           case BIT_ROT, CUT_FILE, DELETED_FILE -> damage.inject(kind, victim, random);
+          case LOST_DISK, OLD_COPY, OTHER_DISK -> swaps.inject(kind, victim, nanos, random);
           case HUNG_DISK -> {
             victim.times().hangUntil(sim.scheduler.nowNanos() + nanos);
             yield true;
           }
           case FAILING_FORCE -> {
-            victim.disk().failForces(true);
-            sim.scheduler.after(nanos / 10, () -> victim.disk().failForces(false));
+            SimDisk disk = victim.disk();
+            disk.failForces(true);
+            sim.scheduler.after(nanos / 10, () -> disk.failForces(false));
             yield true;
           }
           case FULL_DISK -> {
-            victim.disk().fill(true);
-            sim.scheduler.after(nanos, () -> victim.disk().fill(false));
+            SimDisk disk = victim.disk();
+            disk.fill(true);
+            sim.scheduler.after(nanos, () -> disk.fill(false));
             yield true;
           }
           case STALL -> {

@@ -51,7 +51,18 @@ public enum FaultKind {
   /** An operator adds, promotes and removes members. */
   MEMBER_CHANGE,
   /** The nodes begin with an older version and are upgraded one by one. */
-  UPGRADE;
+  UPGRADE,
+  /** Nodes start on empty disks, and are started again whenever they exit (lesson 26). */
+  LOST_DISK,
+  /** A node starts on an old copy of its disk. */
+  OLD_COPY,
+  /** A node starts on a copy of another node's disk. */
+  OTHER_DISK;
+
+  /** Returns true if a node starts on a disk that is not its own. */
+  boolean swapsDisk() {
+    return this == LOST_DISK || this == OLD_COPY || this == OTHER_DISK;
+  }
 
   /**
    * Finds a kind by name.

@@ -128,6 +128,10 @@ final class MessageInvariants {
 
   private static void undamaged(SimNode node, String does) {
     check(
+        !node.isSwapped() || node.isReadmitted(),
+        "a node without its disk does not vote or acknowledge (lesson 26)",
+        () -> node.id() + " " + does);
+    check(
         !node.isDamaged() || !node.replica().core().status().repairing(),
         "a node with a damaged disk does not vote or acknowledge",
         () -> node.id() + " " + does);

@@ -390,6 +390,9 @@ final class Narrator {
           case FULL_DISK -> "The disk of " + node + " is full.";
           case CUT_FILE -> "A file on the disk of " + node + " is cut short.";
           case DELETED_FILE -> "A file vanishes from the disk of " + node + ".";
+          case LOST_DISK -> "The disk of " + node + " is replaced by an empty one.";
+          case OLD_COPY -> "The disk of " + node + " is copied, or replaced by its old copy.";
+          case OTHER_DISK -> "The disk of " + node + " is replaced by that of another node.";
           case BIT_ROT -> "A bit flips on the disk of " + node + ".";
           case STALL -> node + " stands still.";
           case TRANSFER -> "The leader is asked to hand over.";

@@ -20,6 +20,8 @@ public enum Profile {
   CLOCK(0.9),
   /** Membership changes and leadership transfers during network faults and crashes. */
   CHURN(0.6),
+  /** Nodes that start on the wrong disk, during partitions and crashes. */
+  SWAP(0.7),
   /** No faults and a single client, to be watched. */
   DEMO(0);
 
@@ -30,8 +32,9 @@ public enum Profile {
   }
 
   /** Returns the probability that a run has a given kind. */
-  double share() {
-    return share;
+  double share(FaultKind kind) {
+    // A cluster that lacks disks stands still, which leaves less time for the other faults.
+    return this == DEFAULT && kind.swapsDisk() ? share / 3 : share;
   }
 
   /** Returns the kinds that a run may have. */
@@ -77,6 +80,15 @@ public enum Profile {
               FaultKind.CLIENT_LOSS,
               FaultKind.LINK_RESET,
               FaultKind.TRANSFER);
+      case SWAP ->
+          EnumSet.of(
+              FaultKind.LOST_DISK,
+              FaultKind.OLD_COPY,
+              FaultKind.OTHER_DISK,
+              FaultKind.PARTITION,
+              FaultKind.KILL,
+              FaultKind.POWER_LOSS,
+              FaultKind.CRASH_IN_DISK_OPERATION);
       case CHURN ->
           EnumSet.of(
               FaultKind.MEMBER_CHANGE,

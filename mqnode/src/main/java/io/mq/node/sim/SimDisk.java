@@ -74,6 +74,28 @@ final class SimDisk implements Disk {
     capacityBytes = bytes;
   }
 
+  /** Returns an empty disk of the same size. */
+  SimDisk blank() {
+    SimDisk blank = new SimDisk(random);
+    blank.capacityBytes = capacityBytes;
+    return blank;
+  }
+
+  /** Returns a durable copy of what can be read now. */
+  SimDisk copy() {
+    SimDisk copy = blank();
+    copy.wasHarmed = wasHarmed;
+    names.forEach(
+        (name, content) -> {
+          Content same = new Content(MAX_VERSIONS);
+          same.write(0, List.of(content.visible()));
+          same.force();
+          copy.names.put(name, same);
+        });
+    copy.durableNames.putAll(copy.names);
+    return copy;
+  }
+
   /** Plans a power loss after a number of operations. */
   void losePowerAfter(int operations) {
     operationsUntilPowerLoss = operations;

@@ -174,6 +174,10 @@ final class SimLinks {
     send(pair(from, to).snapshots, from, to, message);
   }
 
+  boolean isCut(NodeId from, NodeId to) {
+    return pair(from, to).isCut();
+  }
+
   private Pair pair(NodeId from, NodeId to) {
     return pairs[from.number()][to.number()];
   }

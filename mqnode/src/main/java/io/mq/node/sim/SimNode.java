@@ -13,6 +13,7 @@ import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogRefusedException;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.Recovered;
+import io.mq.node.storage.Refusal;
 import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.snapshot.SnapshotDamagedException;
@@ -29,18 +30,31 @@ final class SimNode implements SimLinks.Receiver {
 
   private static final LogSettings LOG = new LogSettings(16 << 10, 2 << 10, 8 << 10);
 
+  /** After this time, the supervisor starts a node again that has refused to start. */
+  private static final long RESTART_NANOS = 2 * Scheduler.SECONDS;
+
   private final Simulation sim;
   private final NodeId id;
-  private final SimDisk disk;
+  private final SimAdmission admission;
   private final DiskTimes times;
-  private final DiskContents contents;
+
   private final long tickNanos;
 
   private Optional<SimProcess> process = Optional.empty();
 
   private int incarnation;
+  private SimDisk disk;
+  private DiskContents contents;
+
+  /** The last process that ran on {@link #disk}. */
+  private Optional<SimProcess> lastOnDisk = Optional.empty();
+
+  private boolean isSwapped;
+  private boolean isRefused;
+  private boolean isReadmitted;
   private boolean damaged;
   private boolean repairEnds;
+  private boolean wasJoinedAtStart;
   private boolean unusable;
   private boolean upgraded;
   private Build build = Build.CURRENT;
@@ -55,6 +69,7 @@ final class SimNode implements SimLinks.Receiver {
             sim.seeds.of("disk times " + id),
             () -> sim.counters.fault(FaultKind.SLOW_DISK));
     this.contents = new DiskContents(sim);
+    this.admission = new SimAdmission(sim, this);
     this.tickNanos = (long) (sim.settings.raft().tickMillis() * 1e6 * (1 + clockDrift));
   }
 
@@ -64,6 +79,63 @@ final class SimNode implements SimLinks.Receiver {
 
   SimDisk disk() {
     return disk;
+  }
+
+  SimAdmission admission() {
+    return admission;
+  }
+
+  /** Returns true while the node lacks its own disk. */
+  boolean isSwapped() {
+    return isSwapped;
+  }
+
+  /** Returns false for a first member, or a started one, whose storage does not count yet. */
+  boolean hasJoined() {
+    return hasStarted()
+        ? (isUp() || wasJoinedAtStart) && replica().core().hasJoined()
+        : !DiskSwaps.occursIn(sim.options) || !sim.firstMembers.isMember(id);
+  }
+
+  /** Returns true if a leader that had never met this node has repaired its empty disk. */
+  boolean isReadmitted() {
+    return isReadmitted;
+  }
+
+  void joined() {
+    isReadmitted = replica().core().leader().isPresent();
+  }
+
+  /** Stops the node and gives it another disk. Returns what gives it its own back. */
+  Runnable swapDisk(SimDisk wrong) {
+    sim.crashed(this, false, "stopped for another disk");
+    SimDisk own = disk;
+    DiskContents ownContents = contents;
+    Optional<SimProcess> lastOnOwn = lastOnDisk;
+    use(wrong, new DiskContents(sim), Optional.empty(), true);
+    return () -> {
+      sim.crashed(this, false, "stopped for its own disk");
+      use(own, ownContents, lastOnOwn, false);
+    };
+  }
+
+  private void use(
+      SimDisk next, DiskContents expected, Optional<SimProcess> last, boolean isWrong) {
+    disk = next;
+    contents = expected;
+    lastOnDisk = last;
+    isSwapped = isWrong;
+    isRefused = false;
+    isReadmitted = false;
+    damaged = isWrong;
+    unusable = false;
+  }
+
+  /** Ends the process of a node that a peer has rejected. A supervisor starts it again. */
+  void refused(String reason) {
+    Invariants.check(isSwapped, "a node with its own disk is never refused", () -> reason);
+    isRefused = true;
+    sim.crashed(this, false, "refused");
   }
 
   DiskTimes times() {
@@ -89,7 +161,7 @@ final class SimNode implements SimLinks.Receiver {
 
   /** Returns true if the disk is so damaged that the node cannot start. */
   boolean isUnusable() {
-    return unusable;
+    return unusable || isSwapped;
   }
 
   /** Returns true if the disk is damaged and not yet repaired. */
@@ -141,8 +213,17 @@ final class SimNode implements SimLinks.Receiver {
     }
     try {
       Disk seen = sim.assembly.disk(disk);
-      Identity identity = new Identity("simulated", id);
+      Identity identity = sim.assembly.identity(seen, new Identity("simulated", id));
+      if (Refusal.read(seen).isPresent()) {
+        sim.trace(id, () -> "exits, because it was refused");
+        sim.scheduler.after(RESTART_NANOS, this::start);
+        return;
+      }
+      Invariants.check(!isRefused, "a refused node stays refused (lesson 26)", id::toString);
       if (!SegmentedLog.isCreated(seen)) {
+        if (DiskSwaps.occursIn(sim.options)) {
+          admission.create(seen);
+        }
         SegmentedLog.create(seen, identity, settings(), Seeds.mix(id.number()));
       }
       Optional<Recovered.Intact> planted = sim.assembly.opened(seen, identity, settings());
@@ -159,7 +240,15 @@ final class SimNode implements SimLinks.Receiver {
                   line -> sim.trace(id, () -> line))
               .open(incarnation);
       found(opened.lost());
-      run(opened.log(), opened.restored(), opened.snapshots(), opened.queues());
+      Invariants.check(
+          identity.nodeId().equals(id),
+          "a node runs only on its own directory (lesson 26)",
+          id::toString);
+      Restored restored =
+          DiskSwaps.occursIn(sim.options)
+              ? opened.restored().with(admission.start(seen, opened.snapshots()))
+              : opened.restored();
+      run(opened.log(), restored, opened.snapshots(), opened.queues());
     } catch (SimDisk.PowerLost e) {
       sim.crashed(this, true, "power lost during startup");
     } catch (LogRefusedException | SnapshotDamagedException e) {
@@ -187,12 +276,14 @@ final class SimNode implements SimLinks.Receiver {
     if (damaged) {
       sim.invariants.damaged(this);
     } else {
-      List<Output.Write> underWay = process.map(SimProcess::writesUnderWay).orElse(List.of());
+      List<Output.Write> underWay = lastOnDisk.map(SimProcess::writesUnderWay).orElse(List.of());
       sim.invariants.recovered(this, onDisk, restored.snapshot(), underWay);
     }
     contents.found(onDisk, snapshots);
     SimProcess started = new SimProcess(sim, this, incarnation);
     process = Optional.of(started);
+    lastOnDisk = process;
+    wasJoinedAtStart = restored.credentials().hasJoined();
     started.run(log, restored, snapshots, queues, onDisk.copy());
   }
 
@@ -205,7 +296,7 @@ final class SimNode implements SimLinks.Receiver {
   private void found(Optional<String> lost) {
     if (lost.isPresent()) {
       damaged(lost.get());
-    } else if (damaged) {
+    } else if (damaged && !isSwapped) {
       Invariants.check(repairEnds, "damage is detected until it is repaired", id::toString);
       repaired();
     }
@@ -219,7 +310,7 @@ final class SimNode implements SimLinks.Receiver {
 
   /** Only a fault that flips, cuts or deletes may damage data. */
   void checkHarmed(String what) {
-    if (!disk.wasHarmed()) {
+    if (!disk.wasHarmed() && !isSwapped) {
       throw new InvariantViolation("crashes do not damage durable data", id + ": " + what);
     }
   }
@@ -231,7 +322,7 @@ final class SimNode implements SimLinks.Receiver {
 
   /** The disk is marked as undamaged. */
   void repaired() {
-    damaged = false;
+    damaged = isSwapped;
     sim.counters.repairs++;
   }
 
@@ -263,9 +354,13 @@ final class SimNode implements SimLinks.Receiver {
     }
   }
 
+  private boolean isConnected(NodeId peer) {
+    return !DiskSwaps.occursIn(sim.options) || admission.connect(sim.node(peer));
+  }
+
   @Override
   public void received(NodeId from, ByteBuffer message) {
-    if (isUp()) {
+    if (isUp() && isConnected(from)) {
       sim.recorder.arrived(id, from, message);
       process().event(() -> replica().received(from, message));
     } else {
@@ -275,7 +370,7 @@ final class SimNode implements SimLinks.Receiver {
 
   @Override
   public void linkUp(NodeId peer) {
-    if (isUp()) {
+    if (isUp() && (sim.links.isCut(id, peer) || isConnected(peer))) {
       int newestFormat = sim.node(peer).build().newestFormat();
       process()
           .event(

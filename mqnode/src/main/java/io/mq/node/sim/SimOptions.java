@@ -90,7 +90,7 @@ public record SimOptions(
     EnumSet<FaultKind> faults = EnumSet.noneOf(FaultKind.class);
     for (FaultKind kind : FaultKind.values()) {
       // Each kind has its own generator, so that a new kind does not change the other choices.
-      boolean drawn = new Seeds(seed).of("has " + kind).nextDouble() < profile.share();
+      boolean drawn = new Seeds(seed).of("has " + kind).nextDouble() < profile.share(kind);
       if (drawn && profile.kinds().contains(kind)) {
         faults.add(kind);
       }

@@ -81,7 +81,11 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
     HardState hardState = sim.assembly.restored(found.hardState());
     Restored restored =
         new Restored(
-            hardState, found.snapshot(), sim.assembly.restored(found.entries()), found.repair());
+            hardState,
+            found.snapshot(),
+            sim.assembly.restored(found.entries()),
+            found.repair(),
+            found.credentials());
     writer = new SimWriter(sim.scheduler, log, node.times(), this);
     snapshotting =
         new SimSnapshots(
@@ -381,6 +385,9 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
 
   @Override
   public void send(NodeId to, ByteBuffer message) {
+    if (!up) {
+      return; // The process has ended within this step.
+    }
     sim.recorder.stepped(node);
     sim.invariants.sending(node, to, message);
     sim.links.send(id, to, message);
@@ -393,6 +400,11 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
   @Override
   public void observe(ReplicaEvent event) {
     sim.trace(id, event::describe);
+    try {
+      node.admission().record(event).ifPresent(node::refused);
+    } catch (IOException e) {
+      node.failed(e);
+    }
   }
 
   private void handle(SnapshotEvent event) {

@@ -251,6 +251,10 @@ public final class Simulation {
       // A node keeps damaged files during its repair, for which a small disk may have no room.
       nodes.forEach(node -> node.disk().capacityBytes(2 * SMALL_DISK_BYTES));
     }
+    if (DiskSwaps.occursIn(options)) {
+      scheduler.runUntil(healedNanos + FaultInjector.LONGEST_MILLIS * Scheduler.MILLIS);
+      injector.stop(); // For the disks that have come back meanwhile.
+    }
     nodes.stream().filter(SimNode::isStoppedByHand).forEach(SimNode::start);
     if (restartAll) {
       nodes.stream().filter(SimNode::isUp).forEach(node -> crashed(node, true, "power lost"));

@@ -16,6 +16,7 @@ import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Refusal;
 import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.raft.Configuration;
+import io.mq.node.raft.Greeting;
 import io.mq.node.raft.Mutants;
 import io.mq.node.raft.Rules;
 import io.mq.node.replica.AdminOutcome;
@@ -27,6 +28,7 @@ import io.mq.node.snapshot.Backup;
 import io.mq.node.snapshot.LogExcerpt;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.id.Term;
 import io.mq.shared.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -366,6 +368,17 @@ final class NodeMutants {
     @Override
     WriteAheadLog log(WriteAheadLog log) {
       return new LateLog(log);
+    }
+
+    /** Otherwise a node would stop when a leader shows it the entries that it has lost. */
+    @Override
+    Rules rules() {
+      return new Rules() {
+        @Override
+        public boolean lacksAcknowledged(Greeting.Testimony leader, Term term, LogIndex last) {
+          return false;
+        }
+      };
     }
   }
 }

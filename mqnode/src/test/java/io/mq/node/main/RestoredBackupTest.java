@@ -65,7 +65,8 @@ final class RestoredBackupTest {
   }
 
   private DataDirectory open() throws StartFailedException {
-    return DataDirectory.open(data, N1, LogSettings.DEFAULT, MEMBERS, true, disk -> disk, _ -> {});
+    return DataDirectory.open(
+        data, N1, LogSettings.DEFAULT, MEMBERS, true, Bootstrap.MAJORITY, disk -> disk, _ -> {});
   }
 
   @Test

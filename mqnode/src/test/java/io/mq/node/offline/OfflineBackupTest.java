@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.storage.KnownPeers;
+import io.mq.node.storage.Origin;
+import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.backup.BackupContent;
 import io.mq.shared.backup.BackupId;
 import io.mq.shared.backup.BackupMessage;
@@ -126,6 +129,26 @@ final class OfflineBackupTest {
     assertSays("may have been only on n1, n2");
     assertFalse(content("saved").toString().contains("not on n3"));
     assertEquals(expected.size() - 1, content("saved").size());
+  }
+
+  @Test
+  void a_directory_that_replaces_a_lost_one_does_not_complete_a_majority() throws IOException {
+    try (FileDisk disk = FileDisk.open(n2)) {
+      new Origin(7, Origin.read(disk).orElseThrow().initial()).create(disk);
+    }
+
+    assertEquals(5, backUp(n3, n2));
+    assertSays("may have been only on n1, n2");
+  }
+
+  @Test
+  void a_directory_that_has_not_joined_does_not_complete_a_majority() throws IOException {
+    try (FileDisk disk = FileDisk.open(n2)) {
+      KnownPeers.createUnjoined(disk);
+    }
+
+    assertEquals(5, backUp(n3, n2));
+    assertSays("it has not joined its cluster");
   }
 
   @Test

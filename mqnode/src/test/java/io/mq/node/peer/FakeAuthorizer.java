@@ -4,6 +4,7 @@ import io.mq.node.http.ApiException;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,7 +17,8 @@ final class FakeAuthorizer implements PeerEndpoint.Authorizer {
   final AtomicInteger admitted = new AtomicInteger();
 
   @Override
-  public void authorize(NodeId peer, String incarnation) throws ApiException {
+  public void authorize(NodeId peer, String incarnation, Optional<String> greeting)
+      throws ApiException {
     if (!isAuthorized(peer)) {
       throw new ApiException(ErrorCode.NODE_REMOVED, peer + " is out");
     }

@@ -102,6 +102,7 @@ class MutantTest {
   static List<Mutant> mutants() {
     List<Mutant> all = new ArrayList<>(DiskMutants.all());
     all.addAll(DamageMutants.all());
+    all.addAll(StorageMutants.all());
     all.addAll(MessageMutants.all());
     all.addAll(RequestMutants.all());
     all.addAll(QueueMutants.all());

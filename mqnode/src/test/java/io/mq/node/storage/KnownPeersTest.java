@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.raft.Configuration;
+import io.mq.node.raft.Greeting;
+import io.mq.node.raft.Storage;
 import io.mq.node.storage.disk.DiskFile;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.id.NodeId;
@@ -38,16 +40,16 @@ class KnownPeersTest {
   @Test
   void a_peer_is_recognized_by_its_data_directory() throws Exception {
     KnownPeers known = KnownPeers.open(disk);
-    assertTrue(known.isSame(N1, "ffffffffffffffff"));
-    assertTrue(known.isSame(N2, "7"));
-    assertTrue(known.isSame(N1, "ffffffffffffffff"));
+    assertTrue(isSame(known, N1, "ffffffffffffffff"));
+    assertTrue(isSame(known, N2, "7"));
+    assertTrue(isSame(known, N1, "ffffffffffffffff"));
 
     KnownPeers afterRestart = KnownPeers.open(disk);
 
-    assertTrue(afterRestart.isSame(N1, "ffffffffffffffff"));
-    assertFalse(afterRestart.isSame(N1, "1"));
-    assertFalse(afterRestart.isSame(N2, "8"));
-    assertTrue(afterRestart.isSame(N2, "7"));
+    assertTrue(isSame(afterRestart, N1, "ffffffffffffffff"));
+    assertFalse(isSame(afterRestart, N1, "1"));
+    assertFalse(isSame(afterRestart, N2, "8"));
+    assertTrue(isSame(afterRestart, N2, "7"));
   }
 
   @Test
@@ -75,9 +77,57 @@ class KnownPeersTest {
 
   @Test
   void a_peer_with_another_directory_is_still_recognized_after_the_file_is_lost() throws Exception {
-    assertTrue(KnownPeers.open(disk).isSame(N1, "a1"));
+    assertTrue(isSame(KnownPeers.open(disk), N1, "a1"));
     disk.delete("peers");
 
-    assertFalse(KnownPeers.open(disk).isSame(N1, "b2"));
+    assertFalse(isSame(KnownPeers.open(disk), N1, "b2"));
+  }
+
+  @Test
+  void a_copy_is_told_from_its_original_however_often_it_is_started() throws Exception {
+    Storage copy = new Storage(7, List.of()).started(1);
+    Storage original = copy.started(2);
+    assertFalse(KnownPeers.open(disk).meet(N1, greeting(original)).isStranger());
+
+    for (int start = 0; start < Storage.MAX_STARTS; start++) {
+      copy = copy.started(100 + start);
+      assertTrue(KnownPeers.open(disk).meet(N1, greeting(copy)).isStranger());
+    }
+    for (int start = 0; start < 2 * Storage.MAX_STARTS; start++) {
+      original = original.started(200 + start);
+    }
+    assertFalse(KnownPeers.open(disk).meet(N1, greeting(original)).isStranger());
+  }
+
+  @Test
+  void a_directory_whose_starts_an_earlier_release_has_dropped_is_no_stranger() throws Exception {
+    Storage bare = new Storage(7, List.of());
+    KnownPeers known = KnownPeers.open(disk);
+    known.meet(N1, greeting(bare.started(1).started(2)));
+
+    assertFalse(known.meet(N1, greeting(bare.started(3))).isStranger());
+    assertFalse(known.meet(N1, greeting(bare)).isStranger());
+  }
+
+  @Test
+  void a_new_directory_has_not_joined_until_that_is_recorded() throws Exception {
+    Origin origin = new Origin(1, Configuration.of(List.of(N1)));
+    KnownPeers.createUnjoined(disk);
+    assertFalse(KnownPeers.open(disk).start(origin, 1, false).hasJoined());
+    assertFalse(KnownPeers.open(disk).start(origin, 2, false).hasJoined());
+
+    KnownPeers.open(disk).joined();
+
+    assertTrue(KnownPeers.open(disk).start(origin, 3, false).hasJoined());
+  }
+
+  /** Returns a greeting as it arrives over a link. */
+  private static Greeting greeting(Storage storage) {
+    return Greeting.decode(new Greeting(storage, Optional.empty()).encode()).orElseThrow();
+  }
+
+  private static boolean isSame(KnownPeers known, NodeId peer, String id) throws Exception {
+    Storage storage = new Storage(Long.parseUnsignedLong(id, 16), List.of());
+    return !known.meet(peer, greeting(storage)).isStranger();
   }
 }

@@ -149,6 +149,8 @@ public interface NodeProgram {
             .variable(name, toolEnvironment)
             .ifPresent(value -> variables.put(name, value));
       }
+      // Every start but the first has --existing, so an empty directory is known to be new.
+      variables.put("MQ_BOOTSTRAP", "new");
       variables.putAll(state.jvmVariables(node));
       return variables;
     }

@@ -12,6 +12,8 @@ import static io.mq.node.storage.StorageFixture.utf8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.raft.Greeting;
+import io.mq.node.raft.Storage;
 import io.mq.node.storage.Damage;
 import io.mq.node.storage.FileNames;
 import io.mq.node.storage.KnownPeers;
@@ -30,6 +32,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,7 +46,8 @@ final class ScrubberTest {
   private static MemoryDisk directory(int messageBytes) throws IOException {
     MemoryDisk disk = created();
     new Origin(7, point(1, 1).configuration()).create(disk);
-    assertTrue(KnownPeers.open(disk).isSame(new NodeId(2), "a1"));
+    KnownPeers.open(disk)
+        .meet(new NodeId(2), new Greeting(new Storage(0xa1, List.of()), Optional.empty()));
     SnapshotStore store = SnapshotStore.open(disk, N1, SMALL);
     try (SegmentedLog log = openIntact(disk).log();
         KeptWriter kept = store.beginKept()) {
