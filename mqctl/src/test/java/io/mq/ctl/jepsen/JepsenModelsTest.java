@@ -135,6 +135,7 @@ class JepsenModelsTest {
   @Test
   void an_operation_that_never_succeeds_leaves_the_verdict_undecided() throws IOException {
     expect("UNDECIDED no write succeeded", "0 write 1 ! fail;".repeat(10) + "0 read nil");
+    expect("OK", "0 cas [1 2] ! fail;".repeat(10) + "0 read nil");
   }
 
   @Test

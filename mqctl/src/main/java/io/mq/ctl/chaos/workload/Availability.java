@@ -138,11 +138,19 @@ public final class Availability {
     group(failures, Operation::f)
         .forEach(
             (f, all) -> {
-              if (!successes.contains(f) && all.size() >= minAttempts) {
+              if (!successes.contains(f)
+                  && all.stream().filter(o -> !isMismatch(o)).count() >= minAttempts) {
                 findings.undecided(
                     "no %s succeeded, of %d%s".formatted(f, all.size(), firstError(all)));
               }
             });
+  }
+
+  /** A compare-and-set that is refused without an error has been served: the value differed. */
+  private static boolean isMismatch(Operation failed) {
+    return failed.kind() == Operation.Kind.CAS
+        && failed.outcome() == Outcome.FAIL
+        && failed.error() == null;
   }
 
   private static Map<String, List<Operation>> group(
