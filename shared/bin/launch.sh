@@ -138,6 +138,18 @@ cache_fits() {
   done
 }
 
+# The JVM encodes the names of files in the character set of the locale. That is ASCII under cron and systemd, in most
+# containers, and if any part of the locale is not installed. The JVM could then open no file with another letter in its path.
+leave_ascii() {
+  case ${LC_ALL-} in C.UTF-8 | C.utf8) return ;; esac
+  case $(locale charmap 2>&1) in
+    *' '*) export LC_ALL=C.UTF-8 ;; # a warning
+    ANSI_X3.4-1968 | *ASCII | '')
+      if [ -n "${LC_ALL-}" ]; then export LC_ALL=C.UTF-8; else export LC_CTYPE=C.UTF-8; fi
+      ;;
+  esac
+}
+
 launch() {
   jar=$root/$name/target/$name.jar
   lib=$root/$name/target/lib
@@ -145,6 +157,7 @@ launch() {
   lock=$root/target/build.lock
   stamp=$root/target/built
   find_java
+  leave_ascii
   # MQ_BUILDING: a training run, which is part of the build.
   [ -n "${MQ_BUILDING-}" ] || built || build
   # The nodes that mqctl starts belong to this build: an edit during a chaos run must not hold up a restart.

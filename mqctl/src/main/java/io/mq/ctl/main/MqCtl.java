@@ -8,6 +8,7 @@ import io.mq.ctl.cli.output.StandardStream;
 import io.mq.ctl.cli.output.Terminals;
 import java.io.FileDescriptor;
 import java.io.PrintWriter;
+import java.net.ProxySelector;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
 
@@ -33,6 +34,7 @@ public final class MqCtl {
       System.exit(ExitCode.USAGE.status());
       return;
     }
+    ProxySelector.setDefault(new LocalProxyBypass(ProxySelector.getDefault()));
     Context context =
         new Context(
             System.getenv(),

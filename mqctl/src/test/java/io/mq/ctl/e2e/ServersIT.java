@@ -20,6 +20,7 @@ class ServersIT {
 
   private final List<Integer> ports = RealCluster.freePorts(8);
   private final Map<String, Process> running = new TreeMap<>();
+  private String folder = "prod";
   private Tool mqctl;
 
   @BeforeEach
@@ -44,10 +45,7 @@ class ServersIT {
     String hint = configure(node("n1", "127.0.0.1", 0), node("n2", "127.0.0.1", 1)).err();
     start("n1");
     start("n2");
-    String attach =
-        hint.lines().filter(line -> line.contains("cluster attach")).findFirst().orElseThrow();
-    waitFor("the nodes")
-        .until(() -> mqctl.run(attach.strip().substring("mqctl ".length())).status() == 0);
+    attach(hint);
     awaitVoters("n1", "n2");
     mqctl.run("topic create orders --timeout 60s").done();
     mqctl.run("put orders hello --timeout 60s").done();
@@ -76,12 +74,68 @@ class ServersIT {
     assertEquals("hello", asUser(secret, "get orders --timeout 60s").done());
   }
 
+  @Test
+  void secrets_are_rotated_node_by_node_and_a_backup_is_restored_beside_the_old_data()
+      throws Exception {
+    String[] nodes = {node("n1", "127.0.0.1", 0), node("n2", "127.0.0.1", 1)};
+    Files.writeString(mqctl.state().resolve("users.yaml"), "users: []\n");
+    String hint = configure(nodes).err();
+    start("n1");
+    start("n2");
+    attach(hint);
+    mqctl.run("topic create orders --timeout 60s").done();
+    String oldToken = Files.readString(mqctl.state().resolve("prod/admin-token"));
+
+    // Of two nodes, both must take part in every put.
+    configureWith(" --rotate start", nodes);
+    restartAndPut("n1", "n2");
+    attach(configureWith(" --rotate finish", nodes).err());
+    restartAndPut("n1", "n2");
+
+    assertTrue(asUser(oldToken, "put orders refused").err().contains("bearer token"));
+
+    Path backup = mqctl.state().resolve("orders.backup");
+    mqctl.run("cluster backup " + backup).done();
+    mqctl.run("cluster detach prod").done();
+    kill("n1");
+    kill("n2");
+    folder = "restored";
+    hint = configureWith(" --from " + backup, nodes).err();
+    start("n1");
+    start("n2");
+    attach(hint);
+
+    assertEquals("n1\nn2\nn1\nn2", mqctl.run("consume orders -n 4").done());
+    assertTrue(Files.exists(mqctl.state().resolve("data $x/n1/identity")), "the old data is kept");
+  }
+
+  private void restartAndPut(String... nodes) throws Exception {
+    for (String node : nodes) {
+      kill(node);
+      start(node);
+      mqctl.run("put orders " + node + " --timeout 60s").done();
+    }
+  }
+
+  /** Runs the command that configure has suggested, and waits for a leader. */
+  private void attach(String hint) {
+    String attach =
+        hint.lines().filter(line -> line.contains("cluster attach")).findFirst().orElseThrow();
+    waitFor("the nodes")
+        .until(() -> mqctl.run(attach.strip().substring("mqctl ".length())).status() == 0);
+    mqctl.run("wait leader 60s").done();
+  }
+
   private String node(String name, String ip, int slot) {
     return "{node: %s, ip: %s, port: %d, internal_port: %d}"
         .formatted(name, ip, ports.get(2 * slot), ports.get(2 * slot + 1));
   }
 
   private Tool.Ended configure(String... nodes) throws IOException {
+    return configureWith("", nodes);
+  }
+
+  private Tool.Ended configureWith(String options, String... nodes) throws IOException {
     Path file =
         Files.writeString(
             mqctl.state().resolve("prod.yaml"),
@@ -94,7 +148,8 @@ class ServersIT {
             nodes: [%s]
             """
                 .formatted(mqctl.state(), String.join(", ", nodes)));
-    Tool.Ended ended = mqctl.run("cluster configure " + file + " " + mqctl.state().resolve("prod"));
+    Tool.Ended ended =
+        mqctl.run("cluster configure " + file + " " + mqctl.state().resolve(folder) + options);
     ended.done();
     return ended;
   }
@@ -115,7 +170,7 @@ class ServersIT {
                 "-ac",
                 ". ./mqnode.env; " + command,
                 Tool.root().resolve("mqnode/bin/mqnode").toString())
-            .directory(mqctl.state().resolve("prod").resolve(node).toFile())
+            .directory(mqctl.state().resolve(folder).resolve(node).toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(mqctl.state().resolve("log").toFile()))
             .start());

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,10 +28,13 @@ class ServersOnHosts {
   private final List<String> servers = List.of(property("hosts.addresses").split(" +"));
 
   @Test
-  void nothing_is_lost_when_one_server_is_cut_off_and_the_node_of_another_is_killed()
+  void nothing_is_lost_through_a_cut_off_server_a_killed_node_a_rotation_and_a_restore()
       throws Exception {
     try (Tool mqctl = new Tool()) {
-      String printed = shell(mqctl, install());
+      String printed =
+          shell(
+              mqctl,
+              unpack() + commands("Write the files", "Install and start", "The first message"));
       System.out.println(printed);
       assertTrue(printed.lines().anyMatch("hello"::equals), printed);
       String run =
@@ -52,25 +56,69 @@ class ServersOnHosts {
       System.out.println(verdict);
       assertTrue(verdict.contains(": OK "), verdict);
       assertEquals(3, mqctl.voters());
+
+      rotateUnderLoad(mqctl);
+      restore(mqctl);
     }
   }
 
-  /** Returns the commands of the page, with the addresses of these servers. */
-  private String install() throws IOException {
-    String page = Files.readString(Tool.root().resolve("docs/servers.md"));
-    String commands =
-        Pattern.compile("(?s)```sh\n(.*?)```")
-            .matcher(page)
-            .results()
-            .map(block -> block.group(1))
-            .collect(Collectors.joining());
+  /** The producer is a user, and numbers its puts. Each must be acknowledged. */
+  private void rotateUnderLoad(Tool mqctl) throws Exception {
+    String script =
+        """
+        cp prod/admin-token old-token
+        n=0
+        while [ ! -e rotated ] && n=$((n + 1)); do echo $n; sleep 0.05; done | tee ledger |
+          MQ_TOKEN=$(mqctl user secret shop --file users.yaml) mqctl put orders - --timeout 60s &
+        producer=$!
+        trap 'touch rotated' EXIT
+        %s
+        touch rotated
+        wait $producer
+        for server in $servers; do
+          curl -s -o /dev/null -w 'old token: %%{http_code}\\n' --cacert prod/tls/ca.pem \\
+            -H "Authorization: Bearer $(cat old-token)" https://$server:5001/admin/state
+        done
+        """;
+    String printed = shell(mqctl, helpers() + script.formatted(commands("Rotate the secrets")));
+    System.out.println(printed);
+    assertEquals(3, printed.lines().filter("old token: 401"::equals).count(), printed);
+  }
+
+  /** The restored cluster must have exactly the puts of the rotation, in order. */
+  private void restore(Tool mqctl) throws Exception {
+    System.out.println(shell(mqctl, helpers() + commands("Restore a backup")));
+    List<String> ledger = Files.readAllLines(mqctl.state().resolve("ledger"));
+    System.out.println(ledger.size() + " puts in the ledger");
+    assertEquals(ledger, mqctl.run("consume orders -n " + ledger.size()).done().lines().toList());
+    assertEquals("", mqctl.run("get orders").out());
+  }
+
+  private static String unpack() {
     return """
     ln -s '%s' .
     mkdir own && tar -xzf mq-*.tar.gz --strip-components=1 -C own
-    PATH=$PWD/own/bin:$PATH
     """
-            .formatted(property("hosts.archive"))
-        + commands.replaceFirst("servers=.*", "servers='" + String.join(" ", servers) + "'");
+        .formatted(property("hosts.archive"));
+  }
+
+  /** Returns the variables and functions that the page has defined before its procedures. */
+  private String helpers() throws IOException {
+    return Pattern.compile("(?ms)^(servers|first)=.*?$|^\\w+\\(\\) \\{.*?^}")
+        .matcher(commands("Write the files", "Install and start", "The first message", "Change it"))
+        .results()
+        .map(definition -> definition.group() + "\n")
+        .collect(Collectors.joining());
+  }
+
+  /** Returns the commands of sections of the page, with the addresses of these servers. */
+  private String commands(String... titles) throws IOException {
+    return Stream.of(Files.readString(Tool.root().resolve("docs/servers.md")).split("\n## "))
+        .filter(section -> Stream.of(titles).anyMatch(title -> section.startsWith(title + "\n")))
+        .flatMap(section -> Pattern.compile("(?s)```sh\n(.*?)```").matcher(section).results())
+        .map(block -> block.group(1))
+        .collect(Collectors.joining())
+        .replaceFirst("servers=.*", "servers='" + String.join(" ", servers) + "'");
   }
 
   private static String awaitSuccessor(Tool mqctl, String former) {
@@ -88,6 +136,7 @@ class ServersOnHosts {
   private static String shell(Tool mqctl, String script) throws Exception {
     String functions =
         """
+        PATH=$PWD/own/bin:$PATH
         ssh() { command ssh -F '%1$s' "$@"; }
         scp() { command scp -F '%1$s' "$@"; }
         """

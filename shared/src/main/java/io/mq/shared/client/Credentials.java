@@ -31,6 +31,8 @@ public record Credentials(
     if (certificate.isPresent() != key.isPresent()) {
       throw new IllegalArgumentException("a client certificate and its key must be given together");
     }
+    // A token that was read from a file ends in a line break.
+    token = token.map(String::strip);
     if (token.isPresent() && !isToken(token.get())) {
       throw new IllegalArgumentException("a token must consist of printable ASCII characters");
     }

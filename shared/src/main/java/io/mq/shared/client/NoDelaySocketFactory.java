@@ -3,6 +3,7 @@ package io.mq.shared.client;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.util.List;
@@ -29,10 +30,14 @@ public final class NoDelaySocketFactory extends SocketFactory {
   /** Lets a client use such sockets, and ask a dialer where they connect. */
   public static OkHttpClient.Builder install(OkHttpClient.Builder client, Dialer dialer) {
     client.socketFactory(new NoDelaySocketFactory(dialer));
-    // A name that the dialer leads elsewhere need not resolve here, so it is only passed on.
+    // A name that the dialer leads elsewhere need not resolve here, so it is only passed on. A
+    // proxy
+    // would connect to that name, and not to where the dialer says.
     return dialer.equals(Dialer.DIRECT)
         ? client
-        : client.dns(host -> List.of(InetAddress.getByAddress(host, new byte[4])));
+        : client
+            .proxy(Proxy.NO_PROXY)
+            .dns(host -> List.of(InetAddress.getByAddress(host, new byte[4])));
   }
 
   private final class RoutedSocket extends Socket {

@@ -146,7 +146,7 @@ public final class Adoption {
             folder.name(),
             config.clusterId(),
             secret(first, "MQ_CLUSTER_SECRET"),
-            secret(first, "MQ_ADMIN_TOKEN"),
+            secret(first, "MQ_ADMIN_TOKEN").strip(),
             Optional.of(config.timing()),
             Optional.of(config.snapshots()),
             Optional.empty(),

@@ -9,9 +9,13 @@ import io.mq.shared.client.Credentials;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.UsersFile;
+import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -20,7 +24,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The files for a cluster on servers. Only their owner can read them. Writing them again keeps the
@@ -34,30 +41,43 @@ import java.util.TreeMap;
  * n1/             all that the server of n1 needs in /etc/mqnode:
  * n1/config.json  its configuration
  * n1/mqnode.env   its secrets and arguments, for systemd or a shell
- * n1/ca.pem, n1/node.pem, n1/node.key, n1/users.yaml
+ * n1/server       its host name or address, for scripts that copy the folder
+ * n1/ca.pem, n1/node.pem, n1/node.key, n1/users.yaml, n1/restore.backup
+ * retired/        the folders of nodes that have left the cluster file
  * </pre>
  */
 public final class ServerFiles {
 
   private static final String USERS = "users.yaml";
+  private static final String BACKUP = "restore.backup";
+
+  /** A step in the rotation of the cluster secret and the admin token. */
+  public enum Rotation {
+    START,
+    FINISH
+  }
 
   /**
    * What must stay the same.
    *
    * @param firstNodes those that form the cluster; all others join it
    * @param addresses the peer URL of each node
+   * @param isRestored whether the first nodes begin with a backup. This never ends, because a node
+   *     that began without it would differ from the others
    */
-  public record Saved(
+  private record Saved(
       String clusterId,
-      String secret,
-      String adminToken,
+      ServerSecrets secrets,
       List<String> firstNodes,
-      Map<String, String> addresses) {
+      Map<String, String> addresses,
+      boolean isRestored) {
 
-    /** Omits the secrets. */
-    @Override
-    public String toString() {
-      return clusterId;
+    String json() {
+      Map<String, Object> fields = new LinkedHashMap<>(Json.object("clusterId", clusterId));
+      fields.putAll(secrets.fields());
+      fields.putAll(
+          Json.object("firstNodes", firstNodes, "addresses", addresses, "restored", isRestored));
+      return Json.writePretty(fields) + "\n";
     }
   }
 
@@ -81,17 +101,19 @@ public final class ServerFiles {
   /**
    * Writes all files, with new certificates.
    *
+   * @param backup a verified backup with which a new cluster begins
    * @throws ClusterException if the folder holds other files, or a node would take the place of
    *     another; nothing is written then
    * @throws ConfigException if the file of users is invalid
    */
-  public List<Written> write() throws ConfigException {
-    Saved saved = next(read());
+  public List<Written> write(Optional<Rotation> rotation, Optional<Path> backup)
+      throws ConfigException {
+    Saved saved = next(read(), rotation, backup.isPresent());
     Optional<String> users = users();
     createFolder(folder);
+    ClusterFolder.writePrivately(folder.resolve("secrets.json"), saved.json());
     ClusterFolder.writePrivately(
-        folder.resolve("secrets.json"), Json.writePretty(Json.fields(saved)) + "\n");
-    ClusterFolder.writePrivately(folder.resolve("admin-token"), saved.adminToken() + "\n");
+        folder.resolve("admin-token"), saved.secrets().current().adminToken() + "\n");
     if (file.users().equals(Optional.of(ClientSetup.OWN_USERS))
         && !Files.exists(folder.resolve(USERS))) {
       ClusterFolder.writePrivately(folder.resolve(USERS), users.orElseThrow());
@@ -103,20 +125,84 @@ public final class ServerFiles {
       boolean joins = !saved.firstNodes().contains(node.id().toString());
       createFolder(own);
       ClusterFolder.writePrivately(own.resolve("config.json"), NodeConfig.write(state, node));
-      ClusterFolder.writePrivately(own.resolve("mqnode.env"), environment(state, node, joins));
+      ClusterFolder.writePrivately(
+          own.resolve("mqnode.env"), environment(saved, state, node, joins));
+      ClusterFolder.writePrivately(own.resolve("server"), node.ip() + "\n");
       users.ifPresent(text -> ClusterFolder.writePrivately(own.resolve(USERS), text));
       if (file.hasTls()) {
         writeCertificates(state, node, own);
       }
       written.add(new Written(node, own, joins));
     }
+    if (file.isMutual()) {
+      certificates.issueForTool();
+    }
+    backup.ifPresent(source -> distribute(source, written));
     return written;
+  }
+
+  /** Copies a backup once, and links it into the other folders where the file system allows. */
+  private static void distribute(Path backup, List<Written> nodes) {
+    Path first = nodes.getFirst().folder().resolve(BACKUP);
+    try (InputStream in = Files.newInputStream(backup)) {
+      ClusterFolder.createPrivately(first);
+      try (OutputStream out = Files.newOutputStream(first)) {
+        in.transferTo(out);
+      }
+      for (Written node : nodes.subList(1, nodes.size())) {
+        try {
+          Files.createLink(node.folder().resolve(BACKUP), first);
+        } catch (FileSystemException | UnsupportedOperationException e) {
+          Files.copy(first, node.folder().resolve(BACKUP));
+        }
+      }
+    } catch (IOException e) {
+      throw ClusterException.failed(
+          "cannot copy the backup %s: %s; begin again with a new folder."
+              .formatted(backup, e.getMessage()));
+    }
+  }
+
+  /**
+   * Moves the folders of nodes that the cluster file no longer has out of the way. On the server of
+   * its successor, such a folder would start the old member again.
+   *
+   * @return the new place of each, by its name
+   */
+  public SortedMap<String, Path> retireOthers() {
+    List<NodeId> listed = file.servers().stream().map(each -> each.address().node()).toList();
+    SortedMap<String, Path> moved = new TreeMap<>();
+    try (Stream<Path> entries = Files.list(folder)) {
+      for (Path old : entries.toList()) {
+        String name = old.getFileName().toString();
+        if (NodeId.parse(name).filter(node -> !listed.contains(node)).isPresent()
+            && Files.exists(old.resolve("mqnode.env"))) {
+          Path target = folder.resolve("retired").resolve(name);
+          createFolder(target.getParent());
+          for (int copy = 2; Files.exists(target); copy++) {
+            target = target.resolveSibling(name + "." + copy);
+          }
+          moved.put(name, Files.move(old, target));
+        }
+      }
+    } catch (IOException e) {
+      throw ClusterException.failed(
+          "cannot move the folder of a former node: " + e.getMessage() + ".");
+    }
+    return moved;
+  }
+
+  /** Returns true if the nodes have both the old and the next secrets. */
+  public boolean isRotating() {
+    return read().orElseThrow().secrets().next().isPresent();
   }
 
   private Optional<Saved> read() {
     Path saved = folder.resolve("secrets.json");
     if (!Files.exists(saved)) {
-      String[] others = folder.toFile().list();
+      // A new cluster may take over the CA and the users of another, so that its clients need no
+      // change.
+      String[] others = folder.toFile().list((_, name) -> !Set.of("tls", USERS).contains(name));
       if (Files.exists(folder) && (others == null || others.length > 0)) {
         throw ClusterException.usage(
             folder
@@ -134,39 +220,50 @@ public final class ServerFiles {
       return Optional.of(
           new Saved(
               json.text("clusterId"),
-              json.text("secret"),
-              json.text("adminToken"),
+              ServerSecrets.read(json),
               json.texts("firstNodes"),
-              addresses));
+              addresses,
+              json.truth("restored", false)));
     } catch (IOException e) {
       throw ClusterException.failed(
           "cannot read %s: %s; restore it from a copy.".formatted(saved, e.getMessage()));
     }
   }
 
-  private Saved next(Optional<Saved> before) {
+  private Saved next(Optional<Saved> before, Optional<Rotation> rotation, boolean restores) {
+    if (restores && before.isPresent()) {
+      throw ClusterException.usage(
+          "%s has the files of cluster %s, and a backup is restored into a new one; choose another folder."
+              .formatted(folder, before.get().clusterId()));
+    }
+    if (rotation.isPresent() && before.isEmpty()) {
+      throw ClusterException.usage(
+          folder + " has no secrets to rotate; name the folder of the running cluster.");
+    }
     Map<String, String> addresses = new LinkedHashMap<>();
     for (ServersFile.Server server : file.servers()) {
       before.ifPresent(saved -> requireOwnName(server, saved));
       addresses.put(server.address().node().toString(), server.address().peerUrl());
     }
-    return before
-        .map(
-            saved ->
-                new Saved(
-                    saved.clusterId(),
-                    saved.secret(),
-                    saved.adminToken(),
-                    saved.firstNodes(),
-                    addresses))
-        .orElseGet(
-            () ->
-                new Saved(
-                    name() + "-" + UsersFile.newSecret().substring(0, 12),
-                    UsersFile.newSecret(),
-                    UsersFile.newSecret(),
-                    List.copyOf(addresses.keySet()),
-                    addresses));
+    if (before.isEmpty()) {
+      return new Saved(
+          name() + "-" + UsersFile.newSecret().substring(0, 12),
+          ServerSecrets.random(),
+          List.copyOf(addresses.keySet()),
+          addresses,
+          restores);
+    }
+    Saved saved = before.get();
+    ServerSecrets secrets =
+        rotation
+            .map(
+                step ->
+                    switch (step) {
+                      case START -> saved.secrets().startRotation();
+                      case FINISH -> saved.secrets().finishRotation();
+                    })
+            .orElse(saved.secrets());
+    return new Saved(saved.clusterId(), secrets, saved.firstNodes(), addresses, saved.isRestored());
   }
 
   /** Taking a line out of the list renames the nodes behind it, which would leave their data. */
@@ -215,8 +312,8 @@ public final class ServerFiles {
         new ClusterState(
                 name(),
                 saved.clusterId(),
-                saved.secret(),
-                saved.adminToken(),
+                saved.secrets().current().secret(),
+                saved.secrets().current().adminToken(),
                 cluster.timing(),
                 cluster.snapshots(),
                 cluster.heap(),
@@ -240,7 +337,7 @@ public final class ServerFiles {
   }
 
   /** Paths are relative, because the node runs in the folder with these files. */
-  private String environment(ClusterState state, NodeRecord node, boolean joins) {
+  private String environment(Saved saved, ClusterState state, NodeRecord node, boolean joins) {
     int index = state.indexOf(node.id());
     Map<String, String> variables = new LinkedHashMap<>();
     variables.put(
@@ -248,13 +345,17 @@ public final class ServerFiles {
         "config.json "
             + index
             + (joins ? " --join" : "")
+            + (saved.isRestored() && !joins ? " --restore " + BACKUP : "")
             + (file.hasTls() ? " --tls-cert node.pem --tls-key node.key --tls-ca ca.pem" : "")
             + (file.isMutual() ? " " + TlsFolder.MUTUAL_OPTION : "")
             + (file.users().isPresent() ? " --users " + USERS : ""));
-    variables.put("MQ_DATA", file.servers().get(index).data());
+    // A restored cluster gets directories of its own, beside those of the cluster that it replaces.
+    boolean isBeside = saved.isRestored() && node.overrides().data().isEmpty();
+    variables.put(
+        "MQ_DATA", file.servers().get(index).data() + (isBeside ? "-" + saved.clusterId() : ""));
+    variables.put("MQ_BOOTSTRAP", "all");
     variables.putAll(state.jvmVariables(node));
-    variables.put("MQ_CLUSTER_SECRET", state.secret());
-    variables.put("MQ_ADMIN_TOKEN", state.adminToken());
+    variables.putAll(saved.secrets().variables());
     state.setup().sqsCredentials().ifPresent(pair -> variables.put(NodeSetup.SQS_VARIABLE, pair));
     StringBuilder text = new StringBuilder();
     // systemd and sh read these escapes alike.

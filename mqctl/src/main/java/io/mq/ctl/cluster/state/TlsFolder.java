@@ -106,6 +106,11 @@ public record TlsFolder(Path path) {
     return client(name);
   }
 
+  /** Issues or renews the client certificate of mqctl. */
+  public void issueForTool() {
+    var _ = issueClient(TOOL);
+  }
+
   private Credentials client(String name) {
     return Credentials.NONE
         .withCa(caFile())
@@ -149,7 +154,7 @@ public record TlsFolder(Path path) {
       issue(state, node);
     }
     if (state.access().tls() == Tls.MUTUAL && !clients().contains(TOOL)) {
-      var _ = issueClient(TOOL);
+      issueForTool();
     }
   }
 

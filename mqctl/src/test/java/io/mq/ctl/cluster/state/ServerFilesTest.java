@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.cluster.state.ServerFiles.Rotation;
 import io.mq.ctl.config.ServersFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
@@ -17,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -37,7 +40,14 @@ class ServerFilesTest {
 
     try (Stream<Path> files = Files.list(home.resolve("out/n2"))) {
       assertEquals(
-          List.of("ca.pem", "config.json", "mqnode.env", "node.key", "node.pem", "users.yaml"),
+          List.of(
+              "ca.pem",
+              "config.json",
+              "mqnode.env",
+              "node.key",
+              "node.pem",
+              "server",
+              "users.yaml"),
           files.map(file -> file.getFileName().toString()).sorted().toList());
     }
     assertNotEquals(read("n1/node.key"), read("n2/node.key"));
@@ -82,6 +92,73 @@ class ServerFilesTest {
   }
 
   @Test
+  void the_folder_of_a_replaced_node_is_moved_away_with_all_that_is_in_it() throws Exception {
+    String replaced = "nodes: [{ip: a}, {ip: b, node: n4}, {ip: c}]";
+    write(THREE);
+    Files.writeString(home.resolve("out/n2/notes"), "mine");
+    Files.createDirectories(home.resolve("out/retired/n2"));
+    Files.createDirectory(home.resolve("out/n7"));
+    write(replaced);
+
+    assertEquals(Map.of("n2", home.resolve("out/retired/n2.2")), files(replaced).retireOthers());
+    assertFalse(Files.exists(home.resolve("out/n2")));
+    assertEquals("mine", read("retired/n2.2/notes"));
+    assertEquals("b\n", read("n4/server"));
+  }
+
+  @Test
+  void writing_again_renews_the_certificate_of_mqctl() throws Exception {
+    write("tls: mutual\n" + THREE);
+    String first = read("tls/clients/mqctl.pem");
+
+    write("tls: mutual\n" + THREE);
+
+    assertNotEquals(first, read("tls/clients/mqctl.pem"));
+  }
+
+  @Test
+  void a_rotation_survives_repeated_commands_and_sessions_keep_the_first_secret() throws Exception {
+    assertThrows(ClusterException.class, () -> rotate(Rotation.START));
+    write(THREE);
+    String first = variable("MQ_CLUSTER_SECRET");
+    assertThrows(ClusterException.class, () -> rotate(Rotation.FINISH));
+
+    for (int round = 0; round < 2; round++) {
+      String token = read("admin-token");
+      rotate(Rotation.START);
+      List<String> next =
+          List.of(variable("MQ_NEXT_CLUSTER_SECRET"), variable("MQ_NEXT_ADMIN_TOKEN"));
+      rotate(Rotation.START);
+      write(THREE);
+      assertEquals(token, read("admin-token"));
+      rotate(Rotation.FINISH);
+
+      assertEquals(next, List.of(variable("MQ_CLUSTER_SECRET"), variable("MQ_ADMIN_TOKEN")));
+      assertEquals(next.getLast() + "\n", read("admin-token"));
+      assertEquals("", variable("MQ_NEXT_CLUSTER_SECRET"));
+      assertEquals(first, variable("MQ_SESSION_KEY"));
+    }
+  }
+
+  @Test
+  void the_first_nodes_restore_a_backup_into_new_directories_also_after_a_change()
+      throws Exception {
+    Optional<Path> backup = Optional.of(Files.writeString(home.resolve("backup"), "queues"));
+    files(THREE).write(Optional.empty(), backup);
+    String data = variable("MQ_DATA");
+
+    write("nodes: [{ip: a}, {ip: b}, {ip: c}, {ip: d}]");
+
+    assertEquals("queues", read("n3/restore.backup"));
+    assertTrue(read("n3/mqnode.env").contains("--restore restore.backup"));
+    assertFalse(read("n4/mqnode.env").contains("--restore"));
+    assertTrue(data.startsWith("/var/lib/mqnode/n1-mq-"), data);
+    assertEquals(data, variable("MQ_DATA"));
+    assertEquals("all", variable("MQ_BOOTSTRAP"));
+    assertThrows(ClusterException.class, () -> files(THREE).write(Optional.empty(), backup));
+  }
+
+  @Test
   void tls_and_users_can_be_turned_off() throws Exception {
     write("tls: false\nusers: false\n" + THREE);
 
@@ -120,8 +197,25 @@ class ServerFilesTest {
   }
 
   private void write(String text) throws IOException, ConfigException {
+    files(text).write(Optional.empty(), Optional.empty());
+  }
+
+  private void rotate(Rotation step) throws IOException, ConfigException {
+    files(THREE).write(Optional.of(step), Optional.empty());
+  }
+
+  private ServerFiles files(String text) throws IOException, ConfigException {
     Path file = Files.writeString(home.resolve("prod.yaml"), text);
-    new ServerFiles(home.resolve("out"), ServersFile.read(file, Assertions::fail)).write();
+    return new ServerFiles(home.resolve("out"), ServersFile.read(file, Assertions::fail));
+  }
+
+  private String variable(String name) throws IOException {
+    return read("n1/mqnode.env")
+        .lines()
+        .filter(line -> line.startsWith(name + "="))
+        .map(line -> line.split("\"", -1)[1])
+        .findFirst()
+        .orElse("");
   }
 
   private String read(String name) throws IOException {
