@@ -57,7 +57,7 @@ public record ClientSetup(
     Optional<ConfigValue> credentials = root.field("sqs_credentials");
     if (credentials.isPresent()
         && !(credentials.get().value() instanceof String pair
-            && pair.matches("[!-~&&[^:/]]+:[!-~]+"))) {
+            && pair.matches("[!-~&&[^:/]]+:[!-~]+[\r\n]*"))) {
       // Without the value, which is a secret.
       throw new ConfigException(credentials.get().place() + "expected ACCESS_KEY:SECRET_KEY");
     }
@@ -65,7 +65,7 @@ public record ClientSetup(
     return new ClientSetup(
         sharedPort(root, nodes),
         hostNames,
-        credentials.map(pair -> (String) pair.value()),
+        credentials.map(pair -> ((String) pair.value()).strip()),
         topics.isPresent() ? topics(topics.get()) : Map.of(),
         tls(root),
         users(root));

@@ -75,7 +75,8 @@ class ClusterFileReaderTest {
             "nodes: 1",
             "shared_port: 4566",
             "host_names: [sqs.example.com]",
-            "sqs_credentials: key:se:cret",
+            "sqs_credentials: |",
+            "  key:se:cret",
             "topics:",
             "  orders: {leaseMillis: '500', ordered: true, deadLetterTopic: 1.10}",
             "  1.10:");

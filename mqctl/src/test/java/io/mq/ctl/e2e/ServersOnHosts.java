@@ -79,8 +79,9 @@ class ServersOnHosts {
           curl -s -o /dev/null -w 'old token: %%{http_code}\\n' --cacert prod/tls/ca.pem \\
             -H "Authorization: Bearer $(cat old-token)" https://$server:5001/admin/state
         done
-        """;
-    String printed = shell(mqctl, helpers() + script.formatted(commands("Rotate the secrets")));
+        """
+            .formatted(commands("Rotate the secrets"));
+    String printed = shell(mqctl, helpers() + script);
     System.out.println(printed);
     assertEquals(3, printed.lines().filter("old token: 401"::equals).count(), printed);
   }
