@@ -28,9 +28,10 @@ class SurroundingsIT {
         export %s
         "$0" user add shop --file "$PWD/users.yaml" >&2
         ls
-        """;
+        """
+            .formatted(locale);
 
-    assertEquals("users.yaml", run(script.formatted(locale)).lines().findFirst().orElseThrow());
+    assertEquals("users.yaml", run(script).lines().findFirst().orElseThrow());
   }
 
   @Test
@@ -46,9 +47,10 @@ class SurroundingsIT {
         "$0" topic create orders --timeout 60s >&2
         "$0" put orders hello --timeout 60s >&2
         "$0" get orders --timeout 60s
-        """;
+        """
+            .formatted(RealCluster.freePorts(1).getFirst());
 
-    assertEquals("hello", run(script.formatted(RealCluster.freePorts(1).getFirst())));
+    assertEquals("hello", run(script));
   }
 
   private static String run(String script) throws Exception {
