@@ -63,6 +63,23 @@ tests:
           - {labels: '{alertname="MqQuorumLost", job="mq-never-started"}', value: 1}
           - {labels: '{alertname="MqNodeDown", job="mq-never-started"}', value: 1}
 
+  - name: all pods leave discovery, and one comes back with a leader
+    interval: 1m
+    input_series:
+      - {series: 'up{job="shop/orders-mq", instance="a"}', values: 1x4 stale}
+      - {series: 'mq_has_leader{job="shop/orders-mq", instance="a"}', values: 1x4 stale}
+      - {series: 'up{job="shop/orders-mq", instance="b"}', values: _x30 1x5}
+      - {series: 'mq_has_leader{job="shop/orders-mq", instance="b"}', values: _x30 1x5}
+      - {series: 'up{job="shop/web", instance="c"}', values: 1x4 stale}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="MqQuorumLost", job="shop/orders-mq"}', value: 1}
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 32m
+        exp_samples: []
+
   - name: a cluster of two has no spare voter by design
     interval: 1m
     input_series:

@@ -7,8 +7,9 @@ groups:
       - record: mq:up
         expr: up{job=~"mq(-.*)?"} or (up and on (job) last_over_time(mq_has_leader[1d]))
 
+      # A pod that is deleted or pending is no target at all, so this remembers the job for a day.
       - alert: MqQuorumLost
-        expr: group by (job) (mq:up) unless on (job) mq_has_leader == 1
+        expr: group by (job) (last_over_time(mq:up[1d])) unless on (job) mq_has_leader == 1
         for: 15s
         labels: {severity: critical}
         annotations:

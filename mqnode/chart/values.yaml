@@ -1,6 +1,13 @@
 # The number of nodes of a new cluster. Upgrades keep the current size; mqctl cluster scale changes it.
 initialNodes: 3
 
+# Whether the pods start a new cluster if all their volumes are empty. They never do once mqctl cluster up has seen the
+# cluster. Without mqctl, set this to false after the first start.
+allowNewCluster: true
+
+# The name of the cluster, and the prefix of all objects. Default: the name of the release.
+clusterName: ""
+
 # Default: localhost/mqnode:VERSION, the name in the tar file that mvn -Pimage package writes.
 image: ""
 imagePullPolicy: IfNotPresent
@@ -29,7 +36,7 @@ existingSecrets:
   # Key: users.yaml.
   users: ""
 
-# Further names by which clients call the cluster. A generated certificate includes those given at the installation.
+# Further names and IP addresses by which clients call the cluster. A generated certificate includes those given at the installation.
 hostNames: []
 
 # Fields of each node's CONFIG.json: timing, limits, snapshots.
@@ -40,6 +47,12 @@ extraEnv: []
 
 # Lets holders of the admin token inject faults. mqctl cluster up sets it.
 allowFaults: false
+
+# Set by mqctl cluster up, which recognizes its own installation by it. Leave it empty.
+installId: ""
+
+# Replaces the default, which is user and group 10001, or on OpenShift those that it assigns.
+podSecurityContext: {}
 
 # required: never two nodes on one host. preferred: only if there are too few hosts.
 spread: preferred

@@ -1,9 +1,15 @@
+{{/* The name by which mqctl knows the cluster. */}}
+{{- define "mq.cluster" -}}
+{{- $name := .Values.clusterName | default .Release.Name -}}
+{{- if not (regexMatch "^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$" $name) -}}
+{{- fail (printf "the release name, or else the value clusterName, must be up to 40 lower-case letters, digits and dashes, and start with a letter; got %q" $name) -}}
+{{- end -}}
+{{ $name }}
+{{- end }}
+
 {{/* The prefix of all names. mqctl relies on the names of the objects, and on the port numbers. */}}
 {{- define "mq.name" -}}
-{{- if not (regexMatch "^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$" .Release.Name) -}}
-{{- fail (printf "the release name must be up to 40 lower-case letters, digits and dashes, and start with a letter; got %q" .Release.Name) -}}
-{{- end -}}
-{{ .Release.Name }}-mq
+{{ include "mq.cluster" . }}-mq
 {{- end }}
 
 {{/* The domain below which each pod has its name. */}}
@@ -13,7 +19,7 @@
 
 {{- define "mq.selector" -}}
 app.kubernetes.io/name: mq
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/instance: {{ include "mq.cluster" . | quote }}
 {{- end }}
 
 {{- define "mq.labels" -}}
@@ -40,12 +46,12 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- merge (dict "host_names" (include "mq.clientNames" . | fromJsonArray)) .Values.config | toJson -}}
 {{- end }}
 
-{{/* The metadata of an object that must outlive the release, as the volumes do. Arguments: the root and the name. */}}
-{{- define "mq.keptMetadata" -}}
-name: {{ index . 1 }}
-namespace: {{ (first .).Release.Namespace | quote }}
-labels:
-  {{- include "mq.labels" (first .) | nindent 2 }}
-annotations:
-  helm.sh/resource-policy: keep
+{{/* OpenShift admits a pod only with the user and groups that it assigns itself. */}}
+{{- define "mq.podSecurityContext" -}}
+{{- $ids := dict "runAsUser" 10001 "runAsGroup" 10001 "fsGroup" 10001 -}}
+{{- if .Capabilities.APIVersions.Has "security.openshift.io/v1" -}}
+{{- $ids = dict -}}
+{{- end -}}
+{{- $always := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") -}}
+{{- mergeOverwrite $always (.Values.podSecurityContext | default $ids) | toYaml -}}
 {{- end }}

@@ -1,7 +1,14 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "mq.keptMetadata" (list . (include "mq.name" .)) | nindent 2 }}
+  name: {{ include "mq.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "mq.labels" . | nindent 4 }}
+  annotations:
+    # It must outlive the release, as the volumes do.
+    helm.sh/resource-policy: keep
 data:
   nodes: {{ include "mq.nodes" . | quote }}
+  allow-new-cluster: {{ ne (toString .Values.allowNewCluster) "false" | quote }}
   config.json: {{ include "mq.config" . | quote }}

@@ -1,19 +1,24 @@
-{{- /* Each Secret is generated once. Upgrades, and installations over kept volumes, find it and leave it as it is. */}}
+{{- /*
+Each Secret is generated if it is missing. It is a hook, and so no part of any revision: neither an upgrade nor a rollback
+nor helm uninstall changes it.
+*/}}
 {{- $name := include "mq.name" . }}
 {{- range $kind, $own := .Values.existingSecrets }}
-{{- if not $own }}
 {{- $secret := printf "%s-%s" $name $kind }}
-{{- $existing := lookup "v1" "Secret" $.Release.Namespace $secret }}
+{{- if not (or $own (lookup "v1" "Secret" $.Release.Namespace $secret)) }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
-  {{- include "mq.keptMetadata" (list $ $secret) | nindent 2 }}
+  name: {{ $secret }}
+  namespace: {{ $.Release.Namespace | quote }}
+  labels:
+    {{- include "mq.labels" $ | nindent 4 }}
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
 type: {{ eq $kind "tls" | ternary "kubernetes.io/tls" "Opaque" }}
 data:
-  {{- if $existing }}
-  {{- toYaml $existing.data | nindent 2 }}
-  {{- else if eq $kind "cluster" }}
+  {{- if eq $kind "cluster" }}
   cluster-secret: {{ randAlphaNum 43 | b64enc }}
   admin-token: {{ randAlphaNum 43 | b64enc }}
   {{- else if eq $kind "users" }}
@@ -24,8 +29,16 @@ data:
   app-token: {{ $token | b64enc }}
   {{- else }}
   {{- $ca := genCA (printf "%s CA" $name) 3650 }}
-  {{- $names := concat (list (printf "*.%s" (include "mq.domain" $)) "localhost") (include "mq.clientNames" $ | fromJsonArray) }}
-  {{- $certificate := genSignedCert (printf "%s node" $name) (list "127.0.0.1") $names 3650 $ca }}
+  {{- $names := list (printf "*.%s" (include "mq.domain" $)) "localhost" }}
+  {{- $addresses := list "127.0.0.1" }}
+  {{- range include "mq.clientNames" $ | fromJsonArray }}
+  {{- if regexMatch "^[0-9.]+$|:" . }}
+  {{- $addresses = append $addresses . }}
+  {{- else }}
+  {{- $names = append $names . }}
+  {{- end }}
+  {{- end }}
+  {{- $certificate := genSignedCert (printf "%s node" $name) $addresses $names 3650 $ca }}
   ca.crt: {{ $ca.Cert | b64enc }}
   tls.crt: {{ $certificate.Cert | b64enc }}
   tls.key: {{ $certificate.Key | b64enc }}

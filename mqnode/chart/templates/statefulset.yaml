@@ -32,13 +32,7 @@ spec:
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | int }}
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile:
-          type: RuntimeDefault
+        {{- include "mq.podSecurityContext" . | nindent 8 }}
       affinity:
         podAntiAffinity:
           {{- $sameHost := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "mq.selector" . | fromYaml)) }}
@@ -94,6 +88,12 @@ spec:
             - name: MQ_ADMIN_TOKEN
               valueFrom:
                 secretKeyRef: {name: {{ quote $secrets.cluster }}, key: admin-token}
+            {{- /* A rotation adds these keys. */}}
+            {{- range $key := list "next-cluster-secret" "next-admin-token" "session-key" }}
+            - name: MQ_{{ $key | upper | replace "-" "_" }}
+              valueFrom:
+                secretKeyRef: {name: {{ quote $secrets.cluster }}, key: {{ $key }}, optional: true}
+            {{- end }}
             {{- if (.Values.resources.limits).memory }}
             - name: MQ_MEMORY_LIMIT
               valueFrom:
@@ -138,7 +138,10 @@ spec:
             - {name: users, mountPath: /etc/mq/users, readOnly: true}
       volumes:
         - name: settings
-          configMap: {name: {{ $name }}}
+          projected:
+            sources:
+              - configMap: {name: {{ $name }}}
+              - configMap: {name: {{ $name }}-installation, optional: true}
         - name: tls
           secret: {secretName: {{ quote $secrets.tls }}, defaultMode: 0440}
         - name: users

@@ -52,6 +52,7 @@ class OutputFormatsIT {
           "cluster export",
           "cluster remove",
           "cluster restart",
+          "cluster rotate",
           "cluster scale",
           "complete",
           "completion",

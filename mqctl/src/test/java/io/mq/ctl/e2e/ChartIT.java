@@ -11,6 +11,7 @@ import io.mq.shared.config.UsersFile;
 import io.mq.shared.wire.Version;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The Helm chart as helm renders it, without a cluster. */
 class ChartIT {
@@ -79,8 +81,9 @@ class ChartIT {
     assertTrue(yaml.contains("--users="));
     assertFalse(yaml.contains("--allow-faults"));
     assertEquals(List.of("Retain", "Retain"), values(yaml, " +when(?:Deleted|Scaled)"));
-    assertEquals(
-        List.of("keep", "keep", "keep", "keep"), values(yaml, " +helm.sh/resource-policy"));
+    assertEquals(List.of("keep"), values(yaml, " +helm.sh/resource-policy"));
+    assertEquals(List.of("false"), values(yaml, "  testing"));
+    assertEquals(List.of("10001"), values(yaml, " +runAsUser"));
     assertEquals(List.of("localhost/mqnode:" + Version.current()), values(yaml, " +image"));
     assertTrue(yaml.contains("--port=" + Pods.CLIENT_PORT));
     assertTrue(yaml.contains("--internal-port=" + Pods.INTERNAL_PORT));
@@ -96,12 +99,71 @@ class ChartIT {
 
     assertEquals(
         List.of(
-            "ConfigMap", "PodDisruptionBudget", "PodMonitor", "Service", "Service", "StatefulSet"),
+            "ConfigMap",
+            "ConfigMap",
+            "PodDisruptionBudget",
+            "PodMonitor",
+            "Service",
+            "Service",
+            "StatefulSet"),
         values(yaml, "kind").stream().sorted().toList());
     assertTrue(yaml.contains("secretName: \"b\""), yaml);
     assertEquals(List.of("5", "5"), values(yaml, "  (?:nodes|replicas)"));
     assertEquals(List.of(""), values(yaml, " +storageClassName"));
     assertTrue(yaml.contains("requiredDuringScheduling"), yaml);
+  }
+
+  @Test
+  void addresses_among_the_host_names_are_addresses_in_the_certificate() throws Exception {
+    String yaml = template("--set=hostNames={192.0.2.7,2001:db8::7,7.example}").done();
+
+    int dnsName = 2;
+    int address = 7;
+    var names = List.copyOf(certificate(yaml, "tls.crt").getSubjectAlternativeNames());
+    assertTrue(names.contains(List.of(address, "192.0.2.7")), names.toString());
+    assertTrue(names.contains(List.of(address, "2001:db8:0:0:0:0:0:7")), names.toString());
+    assertTrue(names.contains(List.of(dnsName, "7.example")), names.toString());
+    assertFalse(names.contains(List.of(dnsName, "192.0.2.7")), names.toString());
+    assertNotEquals(0, template("--set=hostNames={192.0.2.777}").status());
+  }
+
+  @Test
+  void openshift_or_a_value_chooses_the_user() throws Exception {
+    String ids = " +(?:runAsUser|runAsGroup|fsGroup)";
+    String openShift = template("--api-versions=security.openshift.io/v1").done();
+
+    assertEquals(List.of(), values(openShift, ids));
+    assertEquals(List.of("true"), values(openShift, " +runAsNonRoot"));
+    assertEquals(List.of("7"), values(template("--set=podSecurityContext.fsGroup=7").done(), ids));
+  }
+
+  @Test
+  void another_chart_can_depend_on_it_twice_and_under_conditions(@TempDir Path parent)
+      throws Exception {
+    Files.writeString(
+        parent.resolve("Chart.yaml"),
+        """
+        apiVersion: v2
+        name: shop
+        version: 1.0.0
+        dependencies:
+          - {name: mq, version: ">=0.0.0-0", condition: mq.enabled}
+          - {name: mq, version: ">=0.0.0-0", alias: audit, condition: audit.enabled}
+        """);
+    Files.writeString(
+        parent.resolve("values.yaml"),
+        """
+        global: {region: eu}
+        mq: {enabled: true, clusterName: orders, initialNodes: 5}
+        audit: {enabled: true, clusterName: audit}
+        """);
+    Files.createSymbolicLink(
+        Files.createDirectory(parent.resolve("charts")).resolve("mq"), Path.of(CHART));
+
+    String yaml = helm("template", "shop.eu", parent.toString(), "--kube-version=1.28.0").done();
+
+    assertEquals(List.of("audit-mq-nodes", "orders-mq-nodes"), values(yaml, "  serviceName"));
+    assertEquals(List.of("3", "5"), values(yaml, "  replicas"));
   }
 
   @Test

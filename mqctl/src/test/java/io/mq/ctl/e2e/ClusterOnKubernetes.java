@@ -3,15 +3,18 @@ package io.mq.ctl.e2e;
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.kube.Kubectl;
 import io.mq.ctl.cluster.kube.Pods;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.HelmRelease;
+import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.MqClient;
 import java.io.IOException;
@@ -19,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -198,13 +202,7 @@ class ClusterOnKubernetes {
           mqctl("put jobs during");
 
           mqctl("start " + first);
-          waitFor("the rollout")
-              .atMost(Duration.ofMinutes(5))
-              .until(
-                  () ->
-                      kubectl
-                          .run("rollout", "status", "statefulset", set, "--watch=false")
-                          .contains("complete"));
+          awaitRollout();
         });
     assertEquals("during", mqctl("get jobs"));
   }
@@ -247,6 +245,95 @@ class ClusterOnKubernetes {
 
   @Test
   @Order(5)
+  void a_rotation_and_a_rollback_under_load_keep_the_secrets_the_users_and_the_size()
+      throws Exception {
+    String chart = Tool.root().resolve("mqnode/chart").toString();
+    underLoad(
+        () -> {
+          kubectl.helm(
+              List.of("upgrade", name, chart, "--reuse-values", "--set=extraEnv[0].name=A"));
+          awaitRollout();
+          addUser();
+          mqctl("cluster scale 4");
+          ClusterState old = state();
+          String oldSecret = secret("cluster", "cluster-secret");
+
+          mqctl("cluster rotate");
+          String rotated = secret("cluster", "cluster-secret");
+          assertNotEquals(oldSecret, rotated);
+
+          kubectl.helm(List.of("rollback", name));
+          awaitRollout();
+          awaitVoters(4);
+          assertEquals(rotated, secret("cluster", "cluster-secret"));
+          assertTrue(secret("users", "users.yaml").contains("billing"));
+          try (AdminClient admin = new AdminClient(old)) {
+            for (NodeRecord node : old.nodes()) {
+              String refusal =
+                  assertThrows(IOException.class, () -> admin.state(node)).getMessage();
+              assertTrue(refusal.contains("401"), refusal);
+            }
+          }
+          mqctl("cluster scale 3");
+        });
+  }
+
+  private void awaitRollout() {
+    waitFor("the rollout")
+        .atMost(Duration.ofMinutes(5))
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> Pods.look(release).set().orElseThrow().isRolledOut());
+  }
+
+  private String secret(String kind, String key) {
+    String template = "-o=go-template={{index .data \"%s\" | base64decode}}".formatted(key);
+    return kubectl.run("get", "secret", set + "-" + kind, template);
+  }
+
+  private void addUser() throws IOException {
+    Path file = tool.state().resolve("users.yaml");
+    ClusterFolder.writePrivately(file, secret("users", "users.yaml"));
+    mqctl("user add billing --consume jobs --file " + file);
+    String users = Base64.getEncoder().encodeToString(Files.readAllBytes(file));
+    String patch = "--patch={\"data\":{\"users.yaml\":\"" + users + "\"}}";
+    var _ = kubectl.run("patch", "secret", set + "-users", patch);
+  }
+
+  @Test
+  @Order(6)
+  void a_backup_made_under_load_starts_another_release_with_all_that_was_acknowledged()
+      throws Exception {
+    Path backup = tool.state().resolve("orders.backup");
+    mqctl("topic create saved");
+    List<String> expected;
+    try (MqClient client = new MqClient(state().clientUrls(), Host.clientSettings(state()))) {
+      Producers producers = Producers.start(client, "saved", 2);
+      try {
+        producers.awaitMorePuts(500);
+        expected = producers.acknowledged().stream().map(Producers.Acknowledged::message).toList();
+        mqctl("cluster backup " + backup);
+      } finally {
+        producers.stop();
+      }
+    }
+
+    String copy = name + "-copy";
+    try {
+      mqctl("cluster up --kube " + PLACE + " --name " + copy + " --from " + backup + IMAGE_OPTION);
+      // Another node must have the data, too.
+      mqctl("--cluster " + copy + " kill-leader");
+      List<String> restored = mqctl("--cluster " + copy + " get saved -n 1000000").lines().toList();
+
+      System.out.printf("%d acknowledged, %d restored%n", expected.size(), restored.size());
+      assertTrue(Set.copyOf(restored).containsAll(expected));
+      assertEquals(restored.size(), Set.copyOf(restored).size());
+    } finally {
+      mqctl("--cluster " + copy + " cluster down --purge");
+    }
+  }
+
+  @Test
+  @Order(7)
   void a_chaos_run_with_kills_and_partitions_is_ok() {
     String verdict =
         mqctl(

@@ -9,7 +9,6 @@ import io.mq.shared.wire.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
-import java.util.Optional;
 
 /** The API of routes that need the admin token. */
 public final class AdminToken implements Route.Api {
@@ -19,11 +18,6 @@ public final class AdminToken implements Route.Api {
   /** Creates the API, which accepts each of the tokens. Without one, it rejects all requests. */
   public AdminToken(List<String> tokens) {
     this.tokens = tokens.stream().map(text -> text.getBytes(StandardCharsets.UTF_8)).toList();
-  }
-
-  /** Creates the API with at most one token. */
-  public AdminToken(Optional<String> token) {
-    this(token.stream().toList());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.mq.node.main;
 
 import io.mq.node.admin.AdminToken;
+import io.mq.node.auth.NodeSecrets;
 import io.mq.node.http.HttpServer;
 import io.mq.node.http.Limits;
 import io.mq.node.http.ListeningPort;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -116,7 +118,8 @@ final class PodCommand implements Callable<Integer> {
   private PodAddress self;
 
   @Override
-  public Integer call() throws IOException, ConfigException, InterruptedException {
+  public Integer call()
+      throws IOException, ConfigException, StartFailedException, InterruptedException {
     self =
         PodAddress.parse(host)
             .orElseThrow(
@@ -125,6 +128,9 @@ final class PodCommand implements Callable<Integer> {
     if (!volume.isComplete() || isHeld()) {
       await(volume);
     }
+    volume.deleteBackups();
+    // The node's configuration lists no peers, so it would start with files that they refuse.
+    readTls(_ -> {}).close();
     PodName name = volume.name().orElseThrow();
     // The data directory knows the other members.
     Path config = hold.resolveSibling("config.json");
@@ -152,24 +158,28 @@ final class PodCommand implements Callable<Integer> {
         TlsSettings.Mode.REQUIRED);
   }
 
+  private NodeTls readTls(Consumer<String> log) throws IOException {
+    return new NodeTls(tlsSettings(), "https://" + host + ":" + internalPort, true, log);
+  }
+
   /** Serves the probes and the admin API of a waiting pod until its node may start. */
-  private void await(Volume volume) throws IOException, ConfigException, InterruptedException {
-    String token =
-        Optional.ofNullable(System.getenv(MqNode.TOKEN_VARIABLE))
-            .filter(text -> !text.isBlank())
-            .orElseThrow(() -> new ConfigException("a pod needs " + MqNode.TOKEN_VARIABLE));
+  private void await(Volume volume)
+      throws IOException, ConfigException, StartFailedException, InterruptedException {
+    List<String> tokens = NodeSecrets.read(System::getenv).adminTokens();
+    if (tokens.isEmpty()) {
+      throw new ConfigException("a pod needs " + MqNode.TOKEN_VARIABLE);
+    }
     WaitingPod pod = new WaitingPod(self.pod(), volume);
     log("waiting: " + pod.reason());
-    String url = "https://" + host + ":" + internalPort;
-    try (NodeTls files = new NodeTls(tlsSettings(), url, true, this::log);
+    try (NodeTls files = readTls(this::log);
         ListeningPort peers = ListeningPort.bind(listen, internalPort);
         ListeningPort probes = ListeningPort.bind(listen, metricsPort)) {
       files.watch(NodeTls.POLL);
       peers.secure(files, false);
-      try (HttpServer _ = serve(peers, pod.adminRoutes(new AdminToken(Optional.of(token))));
+      try (HttpServer _ = serve(peers, pod.adminRoutes(new AdminToken(tokens)));
           HttpServer _ = serve(probes, pod.probes())) {
         if (!volume.isComplete()) {
-          awaitName(volume, token);
+          awaitName(volume, tokens.getFirst());
           createData(volume);
         }
         while (isHeld()) {
@@ -194,7 +204,7 @@ final class PodCommand implements Callable<Integer> {
     try (Http http = new Http(CONNECT_TIMEOUT_MILLIS, WaitingPod.MAX_PODS, trust)) {
       Founder founder =
           new Founder(volume, siblings(new PodClient(http, internalPort, token)), this::log);
-      while (!founder.step(size())) {
+      while (!founder.step(size(), objection())) {
         Thread.sleep(FOUNDER_POLL_MILLIS);
       }
     }
@@ -212,6 +222,17 @@ final class PodCommand implements Callable<Integer> {
         client.name(self.sibling(ordinal), name);
       }
     };
+  }
+
+  /** Empty volumes look the same in a new cluster and in one that has lost them all. */
+  private Optional<String> objection() throws IOException {
+    if (Files.exists(settings.resolve("cluster-id"))) {
+      return Optional.of("these pods belong to cluster " + setting("cluster-id").strip());
+    }
+    return Files.exists(settings.resolve("allow-new-cluster"))
+            && setting("allow-new-cluster").strip().equals("false")
+        ? Optional.of("allowNewCluster is false")
+        : Optional.empty();
   }
 
   /** Read again each time, because mqctl raises it before it adds pods. */
@@ -235,7 +256,7 @@ final class PodCommand implements Callable<Integer> {
   }
 
   /** Creates the data directory now, so that the node never starts without one. */
-  private void createData(Volume volume) throws IOException, ConfigException {
+  private void createData(Volume volume) throws IOException, ConfigException, StartFailedException {
     PodName name = volume.name().orElseThrow();
     boolean joins = name.founders().isEmpty();
     List<Object> addresses =
@@ -246,9 +267,17 @@ final class PodCommand implements Callable<Integer> {
                 .toList();
     int index = joins ? 0 : name.founders().indexOf(volume.id());
     NodeConfig config = new NodeConfigReader(_ -> {}).parse(config(name, addresses), index);
+    Identity identity = new Identity(config.clusterId(), config.self());
+    Optional<Path> backup = volume.backup();
+    if (backup.isPresent()) {
+      MemoryBudget memory = MemoryBudget.of(config);
+      long maxBytes = memory.queueBytes() + memory.uncommittedBytes();
+      InitialData.restore(
+              volume.data(), identity, Node.members(config, joins), backup.get(), maxBytes)
+          .ifPresent(restored -> log("restored the backup of " + restored.createdAt()));
+    }
     try (FileDisk disk = FileDisk.open(volume.data())) {
       if (!SegmentedLog.isCreated(disk)) {
-        Identity identity = new Identity(config.clusterId(), config.self());
         DataDirectory.create(disk, identity, Node.members(config, joins));
       }
     }

@@ -43,16 +43,20 @@ public final class Founder {
    * Tries once to start a cluster, or to finish that after a restart.
    *
    * @param size the number of pods
+   * @param objection why no new cluster may be started, even if all volumes are empty
    * @return true if this pod has a name, and owes none to another pod
    * @throws IOException if the pod's own volume fails
    */
-  public boolean step(int size) throws IOException {
-    if (volume.name().isEmpty() && !clusterExists) {
+  public boolean step(int size, Optional<String> objection) throws IOException {
+    if (volume.name().isEmpty() && objection.isPresent()) {
+      report("no new cluster is started: " + objection.get());
+    } else if (volume.name().isEmpty() && !clusterExists) {
       Optional<List<String>> founders = emptyVolumes(size);
       if (founders.isPresent()) {
         // Recorded first, so that a restart gives the same names to the same volumes.
-        var _ = volume.take(name(UUID.randomUUID().toString(), founders.get(), 0));
-        report("all " + size + " volumes are empty: starting a new cluster");
+        if (volume.take(name(UUID.randomUUID().toString(), founders.get(), 0))) {
+          report("all " + size + " volumes are empty: starting a new cluster");
+        }
       }
     }
     return volume.name().filter(this::nameOthers).isPresent();

@@ -5,6 +5,7 @@ import io.mq.shared.wire.PodName;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -19,6 +20,7 @@ import java.util.UUID;
  * volume-id     random; written when the volume is first used
  * pending.json  the {@link PodName} of a node that has not run yet
  * name.json     the same, renamed when the data directory is complete
+ * backup-ID     the backup from which the cluster with that id starts, until node/ has its data
  * node/         the data directory
  * </pre>
  */
@@ -27,6 +29,10 @@ public final class Volume {
   private static final String ID = "volume-id";
   private static final String PENDING = "pending.json";
   private static final String NAME = "name.json";
+  private static final String BACKUP = "backup-";
+
+  /** The id of a cluster that starts from a backup is a UUID, so it can be part of a file name. */
+  static final String BACKUP_ID = "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}";
 
   private final Path root;
   private final String id;
@@ -98,6 +104,43 @@ public final class Volume {
       name = Optional.of(given);
     }
     return name.equals(Optional.of(given));
+  }
+
+  /**
+   * Durably stores a part of the backup from which a new cluster starts. A part at offset 0
+   * discards all earlier ones. Returns false if the volume has a name, or the part does not follow
+   * the others.
+   */
+  synchronized boolean store(String clusterId, long offset, byte[] part) throws IOException {
+    Path file = root.resolve(BACKUP + clusterId);
+    if (name.isPresent() || (offset > 0 && offset != file.toFile().length())) {
+      return false;
+    }
+    if (offset == 0) {
+      deleteBackups();
+    }
+    Files.write(file, part, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    force(file);
+    force(root);
+    return true;
+  }
+
+  /** Returns the backup from which the cluster of this volume's node starts, if it has one. */
+  public synchronized Optional<Path> backup() {
+    return name.filter(own -> !own.founders().isEmpty() && own.clusterId().matches(BACKUP_ID))
+        .map(own -> root.resolve(BACKUP + own.clusterId()))
+        .filter(Files::exists);
+  }
+
+  /** Deletes the backups that were sent to this volume. */
+  public void deleteBackups() throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(root, BACKUP + "*")) {
+      for (Path file : files) {
+        if (file.getFileName().toString().matches(BACKUP + BACKUP_ID)) {
+          Files.delete(file);
+        }
+      }
+    }
   }
 
   /** Returns true if the node may have run, so that it must not start without its data. */

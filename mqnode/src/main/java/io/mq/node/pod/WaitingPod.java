@@ -17,6 +17,7 @@ import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.PodName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 
 /** The routes of a pod that runs no node: it has no name yet, or mqctl has stopped it. */
@@ -25,7 +26,9 @@ public final class WaitingPod {
   /** The largest cluster, as in the rules for members. */
   public static final int MAX_PODS = 31;
 
-  private static final int MAX_BODY_BYTES = 8 << 10;
+  /** Enough for a part of a backup in Base64. */
+  private static final int MAX_BODY_BYTES = 2 * PodName.BACKUP_PART_BYTES;
+
   private static final int MAX_JSON_VALUES = 100;
 
   private final String pod;
@@ -43,7 +46,8 @@ public final class WaitingPod {
       return "pod "
           + pod
           + " has an empty volume; if it had a node, run mqctl node rejoin with that node, and if"
-          + " it is a new pod of a running cluster, mqctl cluster scale";
+          + " it is a new pod of a running cluster, mqctl cluster scale; if all pods are"
+          + " empty, mqctl cluster up says what to do";
     }
     String node = volume.name().get().node();
     return volume.isComplete()
@@ -56,6 +60,7 @@ public final class WaitingPod {
     return List.of(
         route(GET, PodName.PATH, admin, _ -> emptyVolume()),
         route(POST, PodName.PATH, admin, this::takeName),
+        route(POST, PodName.BACKUP_PATH, admin, this::takeBackup),
         route(
             GET,
             "/admin/state",
@@ -102,6 +107,27 @@ public final class WaitingPod {
           ErrorCode.CHANGE_REFUSED, "this pod has another volume, or its volume has a name");
     }
     return HttpResponse.json(200, Json.write(Json.fields(name)));
+  }
+
+  private HttpResponse takeBackup(HttpRequest request) throws IOException {
+    JsonObject json = RequestJson.parse(request, MAX_JSON_VALUES);
+    String clusterId = json.text("clusterId");
+    if (!clusterId.matches(Volume.BACKUP_ID)) {
+      throw json.wrong("clusterId", "a UUID");
+    }
+    byte[] part;
+    try {
+      part = Base64.getDecoder().decode(json.text("data"));
+    } catch (IllegalArgumentException e) {
+      throw json.wrong("data", "Base64");
+    }
+    if (!json.text("volume").equals(volume.id())
+        || !volume.store(clusterId, json.number("offset", 0, Long.MAX_VALUE), part)) {
+      throw new ApiException(
+          ErrorCode.CHANGE_REFUSED,
+          "this pod has another volume, its volume has a name, or it lacks the earlier parts");
+    }
+    return HttpResponse.json(200, "{}");
   }
 
   static PodName parseName(JsonObject json) throws JsonException {

@@ -8,11 +8,13 @@
  *
  * <ul>
  *   <li>by pod 0, which starts a new cluster with a new cluster id if, and only if, every pod says
- *       that its volume is empty;
+ *       that its volume is empty, and the settings do not say that a cluster has existed;
+ *   <li>by mqctl, which sends a backup to every empty volume and then names pod 0, which names the
+ *       others. So either all first nodes of a cluster have the backup, or none has;
  *   <li>by mqctl, which adds a node with a number that the cluster has never used.
  * </ul>
  *
- * <p>Either names one volume with each name, so no two data directories ever share one.
+ * <p>Each names one volume with each name, so no two data directories ever share one.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code node.http} and {@code node.replica}.
  */

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,14 +71,39 @@ class FounderTest implements Founder.Pods {
   }
 
   @Test
+  void empty_volumes_wait_if_a_cluster_has_existed_until_they_get_a_backup() throws IOException {
+    Founder founder = startPod0();
+    Optional<String> objection = Optional.of("these pods belong to cluster c");
+    assertFalse(founder.step(3, objection));
+    assertEquals(List.of("-", "-", "-"), names());
+
+    String id = UUID.randomUUID().toString();
+    for (Volume volume : volumes) {
+      assertTrue(volume.store(UUID.randomUUID().toString(), 0, new byte[] {9}));
+      assertFalse(volume.store(id, 1, new byte[] {2}), "the first part is missing");
+      assertTrue(volume.store(id, 0, new byte[] {1}));
+      assertTrue(volume.store(id, 1, new byte[] {2}));
+    }
+    List<String> founders = volumes.stream().map(Volume::id).toList();
+    name(0, new PodName(founders.getFirst(), id, "n1", founders));
+
+    assertTrue(startPod0().step(3, objection));
+    assertEquals(List.of("n1", "n2", "n3"), names());
+    for (Volume volume : volumes) {
+      assertFalse(volume.store(id, 0, new byte[] {7}), "it has a name");
+      assertEquals("\1\2", Files.readString(volume.backup().orElseThrow()));
+    }
+  }
+
+  @Test
   void empty_volumes_become_one_cluster_once_all_pods_answer() throws IOException {
     Founder founder = startPod0();
     down.add(2);
-    assertFalse(founder.step(3));
+    assertFalse(founder.step(3, Optional.empty()));
     assertEquals(List.of("-", "-", "-"), names());
 
     down.clear();
-    assertTrue(founder.step(3));
+    assertTrue(founder.step(3, Optional.empty()));
     assertEquals(List.of("n1", "n2", "n3"), names());
     assertEquals(clusterId(0), clusterId(1));
     assertEquals(clusterId(0), clusterId(2));
@@ -86,15 +112,15 @@ class FounderTest implements Founder.Pods {
   @Test
   void a_majority_that_lost_its_volumes_takes_no_names_whether_or_not_the_third_answers()
       throws IOException {
-    assertTrue(startPod0().step(3));
+    assertTrue(startPod0().step(3, Optional.empty()));
     volumes.set(0, newVolume());
     volumes.set(1, newVolume());
 
     Founder founder = startPod0();
     down.add(2);
-    assertFalse(founder.step(3));
+    assertFalse(founder.step(3, Optional.empty()));
     down.clear();
-    assertFalse(founder.step(3));
+    assertFalse(founder.step(3, Optional.empty()));
     assertEquals(List.of("-", "-", "n3"), names());
   }
 
@@ -102,24 +128,24 @@ class FounderTest implements Founder.Pods {
   void pod_0_finishes_after_a_restart_but_names_no_volume_that_has_been_replaced()
       throws IOException {
     refusingNames.add(2);
-    assertFalse(startPod0().step(3));
+    assertFalse(startPod0().step(3, Optional.empty()));
     assertEquals(List.of("n1", "n2", "-"), names());
 
     volumes.set(1, newVolume());
     refusingNames.clear();
-    assertTrue(startPod0().step(3));
+    assertTrue(startPod0().step(3, Optional.empty()));
     assertEquals(List.of("n1", "-", "n3"), names());
     assertEquals(clusterId(0), clusterId(2));
   }
 
   @Test
   void a_cluster_that_lost_all_volumes_is_followed_by_one_with_another_id() throws IOException {
-    assertTrue(startPod0().step(3));
+    assertTrue(startPod0().step(3, Optional.empty()));
     String before = clusterId(0);
     volumes.clear();
     createVolumes();
 
-    assertTrue(startPod0().step(3));
+    assertTrue(startPod0().step(3, Optional.empty()));
     assertNotEquals(before, clusterId(0));
   }
 
@@ -137,7 +163,7 @@ class FounderTest implements Founder.Pods {
   @Test
   void a_volume_with_data_never_counts_as_empty() throws IOException {
     Volume volume = volumes.get(1);
-    assertTrue(startPod0().step(3));
+    assertTrue(startPod0().step(3, Optional.empty()));
     Files.createDirectory(volume.data());
     volume.complete();
     Path root = volume.data().getParent();

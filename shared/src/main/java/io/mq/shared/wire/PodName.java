@@ -14,6 +14,12 @@ public record PodName(String volume, String clusterId, String node, List<String>
   /** The route that a pod serves while it runs no node. */
   public static final String PATH = "/admin/pod";
 
+  /** The route at which an empty volume takes the backup from which its cluster will start. */
+  public static final String BACKUP_PATH = PATH + "/backup";
+
+  /** The most bytes of a backup in one request. */
+  public static final int BACKUP_PART_BYTES = 256 << 10;
+
   /** Treats missing founders as none. */
   public PodName {
     founders = founders == null ? List.of() : List.copyOf(founders);

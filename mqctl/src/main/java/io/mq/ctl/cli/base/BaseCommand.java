@@ -139,8 +139,7 @@ public abstract class BaseCommand implements Callable<Integer> {
    * @throws ClusterException if the user declines, or cannot be asked
    */
   public void confirmFaults(Cluster cluster) {
-    if (context().consents()
-        || cluster.state().attachment().filter(how -> !how.forTesting()).isEmpty()) {
+    if (context().consents() || !cluster.host().mayBeInProduction()) {
       return;
     }
     String name = cluster.folder().name();

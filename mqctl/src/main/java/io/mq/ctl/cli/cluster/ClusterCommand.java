@@ -26,6 +26,7 @@ public final class ClusterCommand extends CommandGroup {
         new ClusterBackupCommand(),
         new ClusterExportCommand(),
         new ClusterRestartCommand(),
+        new ClusterRotateCommand(),
         new ClusterAddCommand(),
         new ClusterRemoveCommand(),
         new ClusterScaleCommand(),

@@ -14,6 +14,7 @@ import io.mq.ctl.cluster.admin.AccessFindings;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.backup.Backup;
 import io.mq.ctl.cluster.change.HelmInstall;
+import io.mq.ctl.cluster.change.PodRestore;
 import io.mq.ctl.cluster.kube.Pods;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.HelmRelease;
@@ -139,12 +140,14 @@ final class ClusterUpCommand extends BaseCommand {
         .ifPresent(
             url -> note("Clients and AWS SDKs for SQS reach any running node at " + url + "."));
     started.state().credentials().ca().ifPresent(ca -> note("Clients must trust " + ca + "."));
-    restored.ifPresent(
-        data ->
-            note(
-                "Restored %s, saved at %s."
-                    .formatted(ClusterBackupCommand.describe(data), data.createdAt())));
+    restored.ifPresent(this::noteRestored);
     return ExitCode.OK;
+  }
+
+  private void noteRestored(BackupSummary data) {
+    note(
+        "Restored %s, saved at %s."
+            .formatted(ClusterBackupCommand.describe(data), data.createdAt()));
   }
 
   private long timeoutMillis(String byDefault) {
@@ -152,9 +155,9 @@ final class ClusterUpCommand extends BaseCommand {
   }
 
   private ExitCode upOnKubernetes(HelmRelease release) {
-    if (file != null || backup != null || temporary || dryRun) {
+    if (file != null || temporary || dryRun) {
       throw ClusterException.usage(
-          "-f, --from, --temporary and --dry-run are for clusters on this machine, not in %s."
+          "-f, --temporary and --dry-run are for clusters on this machine, not in %s."
               .formatted(release.place()));
     }
     if (users != null && !users.equals(ClientSetup.OWN_USERS)) {
@@ -163,12 +166,16 @@ final class ClusterUpCommand extends BaseCommand {
               .formatted(users));
     }
     HelmInstall.Settings settings = kube.settings(Optional.ofNullable(nodes));
+    Optional<PodRestore.Source> from =
+        Optional.ofNullable(backup).map(path -> new PodRestore.Source(path, Backup.verify(path)));
     Cluster started =
-        HelmInstall.up(context().clusters(), release, settings, timeoutMillis("5m"), progress());
+        HelmInstall.up(
+            context().clusters(), release, settings, from, timeoutMillis("5m"), progress());
     printer().rows(StatusCommand.table(started.health()));
     note(
         "Clients in Kubernetes reach it at https://%s.%s.svc:%d."
             .formatted(release.objectName(), release.namespace(), Pods.CLIENT_PORT));
+    from.map(PodRestore.Source::summary).ifPresent(this::noteRestored);
     return ExitCode.OK;
   }
 

@@ -1,15 +1,11 @@
 package io.mq.ctl.cluster.change;
 
-import io.mq.ctl.cluster.AttachedMembers;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
-import io.mq.ctl.cluster.admin.AdminClient;
-import io.mq.ctl.cluster.admin.NodeHealth.Condition;
-import io.mq.ctl.cluster.host.PodHost;
+import io.mq.ctl.cluster.kube.HelmHistory;
 import io.mq.ctl.cluster.kube.Kubectl;
 import io.mq.ctl.cluster.kube.Pods;
 import io.mq.ctl.cluster.kube.ReleaseStatus;
-import io.mq.ctl.cluster.kube.ReleaseStatus.Pod;
 import io.mq.ctl.cluster.kube.ReleaseStatus.StatefulSet;
 import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.cluster.state.ClusterAccess;
@@ -20,11 +16,10 @@ import io.mq.ctl.cluster.state.HelmRelease;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
-import io.mq.ctl.support.Threads;
 import io.mq.shared.client.Credentials;
-import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
-import io.mq.shared.wire.AdminState;
+import io.mq.shared.wire.PodAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,18 +28,16 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.UUID;
 
-/** Installs the Helm chart unless the release exists, starts its nodes, and attaches to them. */
+/**
+ * Installs the Helm chart unless the release exists, starts its nodes, and attaches to them.
+ *
+ * <p>Before Helm runs, the cluster is saved with a random id, which Helm stores with the release
+ * before it creates anything. So whatever an interruption leaves can be recognized, and be
+ * completed or purged.
+ */
 public final class HelmInstall {
-
-  private static final long POLL_MILLIS = 200;
-
-  /** A cluster that serves is not held up for longer by a node that does not come. */
-  private static final long STRAGGLER_MILLIS = 20_000;
 
   /**
    * The settings of a new release.
@@ -65,83 +58,102 @@ public final class HelmInstall {
   }
 
   private final Cluster cluster;
-  private final HelmRelease place;
   private final Kubectl kubectl;
+  private final Settings settings;
+  private final boolean restores;
   private final Progress progress;
+  private HelmRelease place;
 
-  /** Why each pod did not answer. */
-  private final SortedMap<Integer, String> troubles = new TreeMap<>();
-
-  private HelmInstall(Cluster cluster, HelmRelease place, Progress progress) {
+  private HelmInstall(
+      Cluster cluster, HelmRelease place, Settings settings, boolean restores, Progress progress) {
     this.cluster = cluster;
     this.place = place;
     this.kubectl = new Kubectl(place);
+    this.settings = settings;
+    this.restores = restores;
     this.progress = progress;
   }
 
   /**
    * Returns the cluster when it has a leader that has committed.
    *
+   * @param backup the queues of a new cluster
    * @throws ClusterException if it has none in time; the release stays, and mqctl knows it
    */
   public static Cluster up(
       Clusters clusters,
       HelmRelease place,
       Settings settings,
+      Optional<PodRestore.Source> backup,
       long timeoutMillis,
       Progress progress) {
     ClusterFolder folder = clusters.home().folder(place.name());
     Cluster cluster = clusters.open(folder);
     try (ClusterLock _ = ClusterLock.take(folder)) {
-      HelmInstall install = new HelmInstall(cluster, place.withUid(""), progress);
+      HelmInstall install = new HelmInstall(cluster, place, settings, backup.isPresent(), progress);
       if (!folder.exists() && !folder.isEmpty()) {
         throw ClusterException.usage(
             folder.path() + " has files, but no cluster; remove it, or choose another --name.");
       }
       try {
-        install.attach(settings);
+        install.attach();
       } finally {
         if (!folder.exists()) {
           folder.delete(Progress.NONE);
         }
       }
-      install.start(timeoutMillis);
+      new PodStart(cluster, install.place, progress).run(backup, timeoutMillis);
     }
     return cluster;
   }
 
-  private void attach(Settings settings) {
+  private void attach() {
     Optional<ClusterState> known = cluster.folder().read();
-    Optional<HelmRelease> knownRelease =
-        known.flatMap(ClusterState::attachment).flatMap(Attachment::release);
-    if (known.isPresent() && knownRelease.filter(it -> it.withUid("").equals(place)).isEmpty()) {
-      throw ClusterException.usage(
-          "cluster %s exists, but not in %s; choose another --name."
-              .formatted(place.name(), place.place()));
+    if (known.isPresent()) {
+      place =
+          known
+              .flatMap(ClusterState::attachment)
+              .flatMap(Attachment::release)
+              .filter(place::isAt)
+              .orElseThrow(
+                  () ->
+                      ClusterException.usage(
+                          "cluster %s exists, but not in %s; choose another --name."
+                              .formatted(place.name(), place.place())));
     }
-    ReleaseStatus before =
-        knownRelease.map(it -> Pods.of(it).refresh()).orElseGet(() -> Pods.look(place));
-    if (known.isPresent() && before.isGone()) {
+    ReleaseStatus status = known.isPresent() ? Pods.of(place).refresh() : Pods.look(place);
+    if (!place.uid().isEmpty() && status.isGone()) {
       throw ClusterException.failed(
           ("nothing is left of cluster %s in %s, not even its volume claims; to install an empty"
                   + " one, run mqctl cluster detach %s first.")
               .formatted(place.name(), place.place(), place.name()));
     }
     boolean isOurs =
-        before.isGone()
-            || known.flatMap(ClusterState::attachment).filter(Attachment::forTesting).isPresent();
-    ReleaseStatus status = before.set().isPresent() ? before : install(settings, before, isOurs);
-    if (before.set().isPresent()) {
-      requireSize(settings, status);
-      if (settings.hasValues()) {
-        progress.deleted(
-            "Release " + place.name() + " exists, so its values stay; helm upgrade changes them.");
-      }
+        known.isPresent() ? !cluster.host().mayBeInProduction() : status.isGone() && !hasClaims();
+    if (!status.uid().isEmpty()) {
+      requireSize(status);
     }
-    save(known, status, isOurs);
+    if (status.set().isEmpty()) {
+      status = install(known, status, isOurs);
+    } else if (Files.exists(optionsFile())) {
+      finishInstallation();
+    } else if (settings.hasValues()) {
+      progress.deleted(
+          "Release " + place.name() + " exists, so its values stay; helm upgrade changes them.");
+    }
+    save(status, isOurs);
+    var _ = optionsFile().toFile().delete();
   }
 
-  private void requireSize(Settings settings, ReleaseStatus status) {
+  /** Claims that were made by hand have no labels, but the StatefulSet would use them. */
+  private boolean hasClaims() {
+    return kubectl
+        .run("get", "persistentvolumeclaims", "--output=name")
+        .lines()
+        .anyMatch(name -> name.matches(".*/data-" + place.objectName() + "-[0-9]+"));
+  }
+
+  private void requireSize(ReleaseStatus status) {
     if (settings.nodes().filter(nodes -> nodes != status.size()).isPresent()) {
       throw ClusterException.usage(
           ("cluster %s exists in %s with %s nodes, not %s: omit -n and change that with mqctl"
@@ -150,29 +162,97 @@ public final class HelmInstall {
     }
   }
 
-  private ReleaseStatus install(Settings settings, ReleaseStatus kept, boolean isOurs) {
-    if (!kept.uid().isEmpty()) {
-      requireSize(settings, kept);
+  private ReleaseStatus install(Optional<ClusterState> known, ReleaseStatus kept, boolean isOurs) {
+    if (restores && !kept.claims().isEmpty()) {
+      throw ClusterException.usage(
+          "%s has volume claims of cluster %s, but a backup can only start a new cluster; choose another --name."
+              .formatted(place.place(), place.name()));
     }
     Path chart = Path.of(System.getProperty("mq.home", ""), "mqnode", "chart").toAbsolutePath();
     if (!Files.isDirectory(chart)) {
       throw ClusterException.failed("the Helm chart is missing: " + chart + " does not exist.");
     }
-    List<String> arguments = new ArrayList<>(List.of("install", place.name(), chart.toString()));
-    if (lacksNamespace()) {
-      arguments.add("--create-namespace");
+    List<String> options = options();
+    if (known.isPresent() && isUnfinished()) {
+      // Helm neither continues nor repeats an installation. This keeps all volumes and secrets.
+      var _ = kubectl.helm(List.of("uninstall", place.name()));
     }
+    saveIntent(known, kept, isOurs);
+    ClusterFolder.writePrivately(optionsFile(), Json.write(Json.object("options", options)));
     // In a file, so that the user's own files and assignments override it.
     Path defaults = cluster.folder().path().resolve("values.yaml");
     ClusterFolder.writePrivately(defaults, "allowFaults: " + isOurs + "\n");
-    arguments.add("--values=" + csv(defaults));
-    settings.values().forEach(file -> arguments.add("--values=" + csv(file)));
-    settings.assignments().forEach(assignment -> arguments.add("--set=" + assignment));
-    settings.nodes().ifPresent(nodes -> arguments.add("--set=initialNodes=" + nodes));
-    settings.image().ifPresent(image -> arguments.add("--set-literal=image=" + image));
+    List<String> arguments =
+        new ArrayList<>(
+            List.of("install", place.name(), chart.toString(), "--values=" + csv(defaults)));
+    arguments.addAll(options);
+    arguments.add("--set-literal=installId=" + place.installId());
+    // mqctl finds the objects by the name of the cluster.
+    arguments.add("--set-literal=clusterName=" + place.name());
+    if (lacksNamespace()) {
+      arguments.add("--create-namespace");
+    }
     progress.note("Installing release " + place.name() + " in " + place.place() + ".");
-    kubectl.helm(arguments);
+    try {
+      var _ = kubectl.helm(arguments);
+    } catch (ClusterException e) {
+      if (known.isEmpty() && hasLeftNothing()) {
+        cluster.folder().delete(Progress.NONE);
+      }
+      throw e;
+    }
     return Pods.look(place);
+  }
+
+  private boolean isUnfinished() {
+    return new HelmHistory(place)
+        .ownRevision()
+        .filter(HelmHistory.Revision::isUnfinished)
+        .isPresent();
+  }
+
+  private boolean hasLeftNothing() {
+    try {
+      return new HelmHistory(place).ownRevision().isEmpty();
+    } catch (ClusterException e) {
+      // Helm cannot have installed anything if it is missing.
+      return e.getMessage().startsWith("cannot run helm");
+    }
+  }
+
+  /** Returns the file with the options of an installation, which exists until that is complete. */
+  private Path optionsFile() {
+    return cluster.folder().path().resolve("install.json");
+  }
+
+  /** Returns the options for Helm; without new ones, those of the interrupted installation. */
+  private List<String> options() {
+    List<String> options = new ArrayList<>();
+    if (!settings.hasValues() && Files.exists(optionsFile())) {
+      try {
+        options.addAll(Json.parse(Files.readString(optionsFile())).texts("options"));
+      } catch (IOException e) {
+        throw ClusterException.failed(
+            "cannot read %s: %s; remove it, and give all options again."
+                .formatted(optionsFile(), e.getMessage()));
+      }
+    }
+    settings.values().forEach(file -> options.add("--values=" + csv(file)));
+    settings.assignments().forEach(assignment -> options.add("--set=" + assignment));
+    settings.nodes().ifPresent(nodes -> options.add("--set=initialNodes=" + nodes));
+    settings.image().ifPresent(image -> options.add("--set-literal=image=" + image));
+    if (restores) {
+      options.add("--set=allowNewCluster=false");
+    }
+    return options;
+  }
+
+  /** Applies the first revision again, which leaves the pods running and lets Helm upgrade it. */
+  private void finishInstallation() {
+    if (isUnfinished()) {
+      progress.note("Completing the installation of release " + place.name() + ".");
+      var _ = kubectl.helm(List.of("rollback", place.name(), "1"));
+    }
   }
 
   /** Helm reads the option as CSV, and takes some names for URLs. */
@@ -191,42 +271,58 @@ public final class HelmInstall {
     }
   }
 
+  /** Saves what is about to be installed. */
+  private void saveIntent(Optional<ClusterState> known, ReleaseStatus kept, boolean isOurs) {
+    if (known.isEmpty()) {
+      place = place.withUid(kept.uid());
+    }
+    if (place.installId().isEmpty()) {
+      place = place.withInstallId(UUID.randomUUID().toString());
+    }
+    PodAddress first = new PodAddress(place.objectName(), 0, place.namespace());
+    save(
+        known.map(ClusterState::adminToken).orElse(""),
+        PodStart.firstNodes(first, settings.nodes().orElse(Clusters.DEFAULT_SIZE)),
+        known.map(ClusterState::credentials).orElse(Credentials.NONE),
+        isOurs);
+  }
+
   /** Saves the release before its pods run, so that logs and down work if they never do. */
-  private void save(Optional<ClusterState> known, ReleaseStatus status, boolean isOurs) {
+  private void save(ReleaseStatus status, boolean isOurs) {
     if (status.uid().isEmpty() || status.set().isEmpty()) {
       throw ClusterException.failed(
           "release %s in %s lacks its ConfigMap or StatefulSet; helm upgrade restores them."
               .formatted(place.name(), place.place()));
     }
     StatefulSet set = status.set().get();
+    String certificate = secret(set.tlsSecret(), "ca.crt");
+    // Nodes ignore the line break with which a file or echo ends a token.
+    String token = secret(set.tokenSecret(), "admin-token").strip();
     Path ca = cluster.folder().path().resolve("ca.pem").toAbsolutePath();
-    ClusterFolder.writePrivately(ca, secret(set.tlsSecret(), "ca.crt"));
-    Attachment how =
-        new Attachment(
-            isOurs && set.allowsFaults(), List.of(), Optional.of(place.withUid(status.uid())));
-    ClusterState state =
-        ClusterState.attached(
-            place.name(),
-            known.map(ClusterState::clusterId).orElse(""),
-            secret(set.tokenSecret(), "admin-token"),
-            known.map(ClusterState::nodes).orElseGet(() -> firstNodes(set, status.size())),
-            new ClusterAccess(ClusterAccess.Tls.REQUIRED, Credentials.NONE.withCa(ca)).with(how));
-    cluster.folder().save(state);
+    place = place.withUid(status.uid());
+    // The state comes first, because a folder with other files but no state is not touched.
+    save(
+        token,
+        PodStart.firstNodes(set.first(), status.size()),
+        Credentials.NONE.withCa(ca),
+        isOurs && set.allowsFaults());
+    ClusterFolder.writePrivately(ca, certificate);
   }
 
-  /** Returns the nodes of a new cluster, which stand in until a node tells the real ones. */
-  private static List<NodeRecord> firstNodes(StatefulSet set, int size) {
-    return IntStream.range(0, size)
-        .mapToObj(
-            ordinal ->
-                new NodeRecord(
-                        new NodeId(ordinal + 1),
-                        set.first().sibling(ordinal).host(),
-                        Pods.CLIENT_PORT,
-                        Pods.INTERNAL_PORT,
-                        Optional.empty())
-                    .withSecure(true))
-        .toList();
+  /** Saves the cluster with its known members, or else with the given ones. */
+  private void save(
+      String token, List<NodeRecord> firstNodes, Credentials credentials, boolean isForTesting) {
+    Optional<ClusterState> seen = cluster.folder().read().filter(it -> !it.clusterId().isEmpty());
+    Attachment how = new Attachment(isForTesting, List.of(), Optional.of(place));
+    cluster
+        .folder()
+        .save(
+            ClusterState.attached(
+                place.name(),
+                seen.map(ClusterState::clusterId).orElse(""),
+                token,
+                seen.map(ClusterState::nodes).orElse(firstNodes),
+                new ClusterAccess(ClusterAccess.Tls.REQUIRED, credentials).with(how)));
   }
 
   private String secret(String name, String key) {
@@ -237,80 +333,5 @@ public final class HelmInstall {
       throw ClusterException.failed(
           "Secret %s in %s has no key %s; add it.".formatted(name, place.place(), key));
     }
-  }
-
-  private void start(long timeoutMillis) {
-    Pods pods = ((PodHost) cluster.host()).pods();
-    List<NodeRecord> probes = firstNodes(pods.set(), pods.status().size());
-    for (int ordinal = 0; ordinal < probes.size(); ordinal++) {
-      if (pods.status().pod(ordinal).filter(pod -> !pod.isDown()).isEmpty()) {
-        pods.start(ordinal);
-      }
-    }
-    progress.note("Waiting for the pods to elect a leader.");
-    if (!Threads.await(POLL_MILLIS, timeoutMillis, () -> discover(pods, probes))) {
-      throw ClusterException.unreachable(
-          "no leader has committed within %s ms.%s\nThe pods stay; mqctl cluster up waits again."
-              .formatted(timeoutMillis, describeTroubles(pods)));
-    }
-    var _ =
-        Threads.await(
-            POLL_MILLIS,
-            Math.min(timeoutMillis, STRAGGLER_MILLIS),
-            () ->
-                cluster.health().nodes().stream()
-                    .noneMatch(node -> node.condition() == Condition.SILENT));
-  }
-
-  /** Saves the members as the nodes tell them. Returns true if a leader serves. */
-  private boolean discover(Pods pods, List<NodeRecord> probes) {
-    AdminClient admin = cluster.admin();
-    for (NodeRecord probe : probes) {
-      try {
-        AdminState said = admin.state(probe);
-        troubles.remove(PodHost.ordinal(probe));
-        boolean leads = said.role().equals("LEADER") && admin.servesReads(probe);
-        if (leads || cluster.state().clusterId().isEmpty()) {
-          learn(said);
-        }
-        if (leads) {
-          return true;
-        }
-      } catch (IOException e) {
-        troubles.put(PodHost.ordinal(probe), e.getMessage());
-      }
-    }
-    long failing = pods.status().pods().values().stream().filter(Pod::isFailing).count();
-    if (2 * failing >= probes.size()) {
-      throw ClusterException.failed(
-          "too many pods fail to start.%s\nSee mqctl logs; correct the values with helm upgrade, then run mqctl cluster up again."
-              .formatted(describeTroubles(pods)));
-    }
-    return false;
-  }
-
-  private void learn(AdminState said) {
-    ClusterState saved = cluster.state();
-    if (!saved.clusterId().isEmpty() && !saved.clusterId().equals(said.clusterId())) {
-      throw ClusterException.failed(
-          ("the pods have started a new, empty cluster, because the volumes of cluster %s were"
-                  + " gone; to use the new one, run mqctl cluster detach %s, then mqctl cluster up"
-                  + " --kube again.")
-              .formatted(saved.clusterId(), place.name()));
-    }
-    List<NodeRecord> members = AttachedMembers.of(said);
-    if (!members.isEmpty()) {
-      cluster
-          .folder()
-          .save(
-              ClusterState.attached(
-                  saved.name(), said.clusterId(), saved.adminToken(), members, saved.access()));
-    }
-  }
-
-  private String describeTroubles(Pods pods) {
-    return troubles.entrySet().stream()
-        .map(pod -> "\n  " + pods.name(pod.getKey()) + ": " + pod.getValue())
-        .collect(Collectors.joining());
   }
 }

@@ -196,6 +196,8 @@ final class PodMembership {
     if (pods.set().replicas() < size) {
       pods.scale(size);
     }
+    // Before the new pods have members that a rollback would stop.
+    pods.alignRevisions();
   }
 
   private void removePods(int size) {
@@ -206,6 +208,7 @@ final class PodMembership {
         surplus.stream().filter(ordinal -> isDisposable(ordinal, occupant(ordinal))).toList();
     if (pods.status().size() > size) {
       pods.recordSize(size);
+      pods.alignRevisions();
     }
     if (pods.set().replicas() > size) {
       pods.scale(size);

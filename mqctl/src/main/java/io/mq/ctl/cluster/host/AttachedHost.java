@@ -27,11 +27,13 @@ public class AttachedHost implements Host {
 
   private final String cluster;
   private final List<AddressMapping> mappings;
+  private final boolean isForTesting;
 
   /** Returns the host of a cluster that has an attachment. */
   public AttachedHost(ClusterState state) {
     this.cluster = state.name();
     this.mappings = state.attachment().orElseThrow().mappings();
+    this.isForTesting = state.attachment().orElseThrow().forTesting();
   }
 
   @Override
@@ -50,6 +52,11 @@ public class AttachedHost implements Host {
     return Optional.of(
         "cluster %s is attached, so mqctl has no access to its %s; do that where the nodes run"
             .formatted(cluster, what));
+  }
+
+  @Override
+  public boolean mayBeInProduction() {
+    return !isForTesting;
   }
 
   @Override

@@ -121,6 +121,11 @@ public interface Host {
     }
   }
 
+  /** Returns true unless the cluster is known to be for testing, so that faults need consent. */
+  default boolean mayBeInProduction() {
+    return false;
+  }
+
   /** Returns how this machine connects to the addresses of the nodes. */
   default Dialer dialer() {
     return Dialer.DIRECT;

@@ -70,15 +70,22 @@ public final class PodHost implements Host {
     return switch (ability) {
       case PROCESSES, PAUSE, LOGS -> Optional.empty();
       case DELETE_DATA ->
-          cluster.attachment().orElseThrow().forTesting()
+          !mayBeInProduction()
               ? Optional.empty()
               : Optional.of(
-                  ("cluster %s may be in production, because this mqctl has not installed it for"
-                          + " testing; delete its volume claims with kubectl")
+                  ("cluster %s may be in production, because its release is not one that this mqctl"
+                          + " has installed for testing; delete its volume claims with kubectl")
                       .formatted(cluster.name()));
       case LOCAL_FILES ->
           Optional.of("the files of cluster " + cluster.name() + " are in its pods");
     };
+  }
+
+  /** Asks Kubernetes, because the release may have changed since the state was saved. */
+  @Override
+  public boolean mayBeInProduction() {
+    return !cluster.attachment().orElseThrow().forTesting()
+        || !pods.status().isStillForTesting(release);
   }
 
   @Override
@@ -170,8 +177,11 @@ public final class PodHost implements Host {
   @Override
   public void deleteData(
       ClusterFolder folder, ClusterState state, Collection<NodeId> nodes, Progress progress) {
-    require(Ability.DELETE_DATA, "delete data");
-    nodes.forEach(node -> pods.deleteVolume(ordinal(state.node(node)), progress));
+    for (NodeId node : nodes) {
+      var _ = pods.refresh();
+      require(Ability.DELETE_DATA, "delete data");
+      pods.deleteVolume(ordinal(state.node(node)), progress);
+    }
   }
 
   @Override

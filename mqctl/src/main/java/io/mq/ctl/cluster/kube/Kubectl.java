@@ -7,8 +7,11 @@ import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -49,7 +52,7 @@ public final class Kubectl {
 
   /** Runs kubectl and returns its output. */
   public String run(String... arguments) {
-    return execute(command(arguments), "kubectl " + arguments[0], KUBECTL_SECONDS);
+    return execute(command(arguments), "kubectl " + arguments[0], "", KUBECTL_SECONDS);
   }
 
   /** Runs {@code kubectl get} and returns the object or list. */
@@ -57,23 +60,37 @@ public final class Kubectl {
     String[] arguments =
         Stream.concat(Stream.of("get", "--output=json", "--request-timeout=15s"), Stream.of(what))
             .toArray(String[]::new);
+    return parse(run(arguments));
+  }
+
+  /**
+   * Replaces the data of a Secret, unless it has changed since it was read. Returns the new one.
+   */
+  JsonObject replaceData(JsonObject secret, Map<String, Object> data) {
+    Map<String, Object> changed = new LinkedHashMap<>(secret.fields());
+    changed.put("data", data);
+    List<String> command = command("replace", "--filename=-", "--output=json");
+    return parse(execute(command, "kubectl replace", Json.write(changed), KUBECTL_SECONDS));
+  }
+
+  private static JsonObject parse(String output) {
     try {
-      return Json.parse(run(arguments));
+      return Json.parse(output);
     } catch (JsonException e) {
-      throw ClusterException.failed("kubectl get printed no JSON: " + e.getMessage() + ".");
+      throw ClusterException.failed("kubectl printed no JSON: " + e.getMessage() + ".");
     }
   }
 
-  /** Runs helm. */
-  public void helm(List<String> arguments) {
-    var _ =
-        execute(
-            line("helm", "--kube-context=", arguments),
-            "helm " + arguments.getFirst(),
-            HELM_SECONDS);
+  /** Runs helm and returns its output. */
+  public String helm(List<String> arguments) {
+    return execute(
+        line("helm", "--kube-context=", arguments),
+        "helm " + arguments.getFirst(),
+        "",
+        HELM_SECONDS);
   }
 
-  private String execute(List<String> command, String action, long seconds) {
+  private String execute(List<String> command, String action, String input, long seconds) {
     Process process;
     try {
       process = new ProcessBuilder(command).start();
@@ -83,7 +100,7 @@ public final class Kubectl {
     }
     String what = action + " in " + release.place();
     try {
-      process.getOutputStream().close();
+      Thread.ofPlatform().daemon().name("kubectl-input").start(() -> feed(process, input));
       Future<String> output = collect(process.getInputStream());
       Future<String> errors = collect(process.getErrorStream());
       if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
@@ -96,13 +113,21 @@ public final class Kubectl {
       return output.get(seconds, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       throw ClusterException.unknown(what + " did not end within " + seconds + " s.");
-    } catch (IOException | ExecutionException e) {
+    } catch (ExecutionException e) {
       throw ClusterException.failed("cannot read the output of " + what + ".");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw ClusterException.failed("interrupted");
     } finally {
       process.destroyForcibly();
+    }
+  }
+
+  private static void feed(Process process, String input) {
+    try (OutputStream stream = process.getOutputStream()) {
+      stream.write(input.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      // The program has ended, and its exit code says why.
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -94,7 +95,9 @@ public final class Pods {
   public synchronized ReleaseStatus refresh() {
     try {
       ReleaseStatus now = look(release);
-      if (!now.isGone() && !now.uid().equals(release.uid())) {
+      boolean isKnown =
+          release.uid().isEmpty() ? now.isInstalledBy(release) : now.uid().equals(release.uid());
+      if (!now.isGone() && !isKnown) {
         throw ClusterException.failed(
             ("release %s in %s is not the one that mqctl knows; run mqctl cluster detach %s, then"
                     + " mqctl cluster up --kube again.")
@@ -277,11 +280,39 @@ public final class Pods {
     forgetStatus();
   }
 
+  /** Begins to replace the pods, one at a time. */
+  public void restart() {
+    // Unlike the time of kubectl rollout restart, this differs within one second.
+    Map<String, Object> annotations = Map.of("mqctl-restart", UUID.randomUUID().toString());
+    Object template = Map.of("metadata", Map.of("annotations", annotations));
+    String patch = Json.write(Map.of("spec", Map.of("template", template)));
+    var _ = kubectl.run("patch", "statefulset", release.objectName(), "--patch=" + patch);
+    forgetStatus();
+  }
+
   /** Records the number of nodes, for pods with empty volumes and for upgrades of the release. */
   public void recordSize(int size) {
-    String patch = Json.write(Map.of("data", Map.of("nodes", Integer.toString(size))));
-    var _ =
-        kubectl.run("patch", "configmap", release.objectName(), "--type=merge", "--patch=" + patch);
+    record(release.objectName(), "nodes", Integer.toString(size));
+  }
+
+  /** Makes a rollback keep the recorded number of nodes, and the generated secrets. */
+  public void alignRevisions() {
+    new HelmHistory(release).align(refresh().size());
+  }
+
+  /** Records that a cluster has run in the pods, so that they never start an empty one. */
+  public void recordCluster(String clusterId) {
+    if (status()
+        .installation()
+        .filter(it -> !it.clusterId().equals(Optional.of(clusterId)))
+        .isPresent()) {
+      record(release.installationName(), "cluster-id", clusterId);
+    }
+  }
+
+  private void record(String configMap, String key, String value) {
+    String patch = Json.write(Map.of("data", Map.of(key, value)));
+    var _ = kubectl.run("patch", "configmap", configMap, "--type=merge", "--patch=" + patch);
     forgetStatus();
   }
 
@@ -325,21 +356,51 @@ public final class Pods {
     await("the pods to end", now -> now.pods().isEmpty());
   }
 
-  /** Removes a release without pods, with its volume claims and generated secrets. */
+  /**
+   * Removes a release without pods, with its volume claims and generated secrets. Can be repeated
+   * after an interruption, because what identifies the release is deleted last.
+   */
   public void purge(Progress progress) {
-    ReleaseStatus now = refresh();
-    if (now.isGone()) {
+    ReleaseStatus before = refresh();
+    // A release without a record cannot be recognized once it is uninstalled.
+    boolean hasRecord = before.installation().isPresent();
+    requireTesting(before);
+    // Any other release of this name may be of another chart.
+    if (before.set().isPresent() || new HelmHistory(release).ownRevision().isPresent()) {
+      var _ = kubectl.helm(List.of("uninstall", release.name()));
+    }
+    if (before.isGone() && !before.isInstalledBy(release)) {
       return;
     }
-    // Without the StatefulSet, a release of this name may be of any other chart.
-    if (now.set().isPresent()) {
-      kubectl.helm(List.of("uninstall", release.name()));
+    Runnable check =
+        () -> {
+          ReleaseStatus now = refresh();
+          if (hasRecord || now.installation().isPresent() || now.set().isPresent()) {
+            requireTesting(now);
+          }
+        };
+    for (int ordinal : refresh().claims().keySet()) {
+      check.run();
+      deleteVolume(ordinal, progress);
     }
-    now.claims().keySet().forEach(ordinal -> deleteVolume(ordinal, progress));
-    // The ConfigMap goes last, because it identifies the release if this must be repeated.
-    var _ = kubectl.run("delete", "secrets,configmaps", "--selector=" + release.selector());
+    check.run();
+    var _ = kubectl.run("delete", "secrets", "--selector=" + release.selector());
+    var _ =
+        kubectl.run(
+            "delete",
+            "--ignore-not-found",
+            "configmap/" + release.objectName(),
+            "configmap/" + release.installationName());
     progress.deleted("Uninstalled release " + release.name() + " from " + release.place() + ".");
     forgetStatus();
+  }
+
+  private void requireTesting(ReleaseStatus now) {
+    if (!now.isStillForTesting(release)) {
+      throw ClusterException.failed(
+          "release %s in %s is no longer the one that mqctl has installed for testing, so its volume claims stay."
+              .formatted(release.name(), release.place()));
+    }
   }
 
   private void await(String what, Predicate<ReleaseStatus> condition) {

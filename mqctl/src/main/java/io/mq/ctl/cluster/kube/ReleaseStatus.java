@@ -15,15 +15,19 @@ import java.util.TreeMap;
  *
  * @param uid the ConfigMap's UID, or an empty string if the ConfigMap is missing
  * @param size the number of nodes that the ConfigMap records
+ * @param allowsNewCluster whether the chart's values let empty pods start a cluster
  * @param pods by ordinal
  * @param claims the uids of the volume claims, by ordinal
+ * @param installation empty for a release of an earlier chart
  */
 public record ReleaseStatus(
     String uid,
     int size,
+    boolean allowsNewCluster,
     Optional<StatefulSet> set,
     Map<Integer, Pod> pods,
-    Map<Integer, String> claims) {
+    Map<Integer, String> claims,
+    Optional<Installation> installation) {
 
   /** The annotation that says what mqctl has done to the node of a pod. */
   static final String ANNOTATION = "mqctl-node";
@@ -38,13 +42,29 @@ public record ReleaseStatus(
       Set.of("", "ContainerCreating", "PodInitializing");
 
   /**
+   * What the chart has recorded about the latest {@code helm install}.
+   *
+   * @param isForTesting whether mqctl has installed it, and it has allowed faults ever since
+   * @param clusterId that of the cluster which has run in the pods; empty until mqctl has seen one
+   */
+  public record Installation(String id, boolean isForTesting, Optional<String> clusterId) {}
+
+  /**
    * The StatefulSet.
    *
    * @param first the address of pod 0
    * @param tokenSecret the name of the Secret with the admin token
+   * @param takesNextSecrets whether its chart supports a rotation
+   * @param isRolledOut whether all its pods are ready, and of its current template
    */
   public record StatefulSet(
-      int replicas, PodAddress first, String tokenSecret, String tlsSecret, boolean allowsFaults) {}
+      int replicas,
+      PodAddress first,
+      String tokenSecret,
+      String tlsSecret,
+      boolean allowsFaults,
+      boolean takesNextSecrets,
+      boolean isRolledOut) {}
 
   /**
    * A pod.
@@ -96,13 +116,42 @@ public record ReleaseStatus(
     return uid.isEmpty() && set.isEmpty() && pods.isEmpty() && claims.isEmpty();
   }
 
+  /** Returns true if the pods start a new cluster when all their volumes are empty. */
+  public boolean mayStartCluster() {
+    return allowsNewCluster && installation.flatMap(Installation::clusterId).isEmpty();
+  }
+
+  /** Returns true if the latest installation is the one that this mqctl has made. */
+  boolean isInstalledBy(HelmRelease known) {
+    return installation.filter(it -> known.owns(it.id())).isPresent();
+  }
+
+  /**
+   * Returns true if a release that this mqctl has installed for testing is still that: it has
+   * neither been installed again by other means, nor been upgraded for production.
+   */
+  public boolean isStillForTesting(HelmRelease known) {
+    if (isGone() && !isInstalledBy(known)) {
+      return true; // Nothing is left that mqctl would delete.
+    }
+    if (installation.isEmpty()) {
+      // Earlier versions left no record, so the StatefulSet is all there is to go by.
+      return known.installId().isEmpty() && set.filter(StatefulSet::allowsFaults).isPresent();
+    }
+    return isInstalledBy(known)
+        && installation.get().isForTesting()
+        && set.map(StatefulSet::allowsFaults).orElse(true);
+  }
+
   /** Reads the list of objects that kubectl has printed. */
   static ReleaseStatus parse(HelmRelease release, JsonObject list) throws JsonException {
     String uid = "";
     int size = 0;
+    boolean allowsNewCluster = true;
     Optional<StatefulSet> set = Optional.empty();
     Map<Integer, Pod> pods = new TreeMap<>();
     Map<Integer, String> claims = new TreeMap<>();
+    Optional<Installation> installation = Optional.empty();
     for (JsonObject item : list.objects("items")) {
       JsonObject metadata = item.object("metadata");
       String name = metadata.text("name");
@@ -115,22 +164,34 @@ public record ReleaseStatus(
           throw item.object("data").wrong("nodes", "a number of nodes");
         }
         size = Integer.parseInt(nodes);
+        allowsNewCluster = !item.object("data").text("allow-new-cluster", "").equals("false");
+      } else if (kind.equals("ConfigMap") && name.equals(release.installationName())) {
+        JsonObject data = optional(item, "data");
+        installation =
+            Optional.of(
+                new Installation(
+                    data.text("install-id", ""),
+                    data.text("testing", "").equals("true"),
+                    Optional.of(data.text("cluster-id", "")).filter(id -> !id.isEmpty())));
       } else if (kind.equals("StatefulSet") && name.equals(release.objectName())) {
-        set = Optional.of(statefulSet(name, item.object("spec")));
+        set = Optional.of(statefulSet(name, item));
       } else if (kind.equals("Pod") && name.matches(numbered)) {
         pods.put(ordinal(name), pod(item));
       } else if (kind.equals("PersistentVolumeClaim") && name.matches("data-" + numbered)) {
         claims.put(ordinal(name), metadata.text("uid"));
       }
     }
-    return new ReleaseStatus(uid, size, set, pods, claims);
+    return new ReleaseStatus(uid, size, allowsNewCluster, set, pods, claims, installation);
   }
 
   private static int ordinal(String name) {
     return Integer.parseInt(name.substring(name.lastIndexOf('-') + 1));
   }
 
-  private static StatefulSet statefulSet(String name, JsonObject spec) throws JsonException {
+  private static StatefulSet statefulSet(String name, JsonObject set) throws JsonException {
+    JsonObject spec = set.object("spec");
+    JsonObject status = optional(set, "status");
+    long replicas = spec.number("replicas");
     JsonObject pod = spec.object("template").object("spec");
     JsonObject container = require(pod, "containers", CONTAINER);
     List<String> arguments = container.texts("args");
@@ -142,14 +203,19 @@ public record ReleaseStatus(
             .findFirst()
             .orElseThrow(() -> container.wrong("args", "those of mq's chart"));
     return new StatefulSet(
-        (int) spec.number("replicas"),
+        (int) replicas,
         first,
         require(container, "env", "MQ_ADMIN_TOKEN")
             .object("valueFrom")
             .object("secretKeyRef")
             .text("name"),
         require(pod, "volumes", "tls").object("secret").text("secretName"),
-        arguments.contains("--allow-faults"));
+        arguments.contains("--allow-faults"),
+        find(container, "env", "name", "MQ_NEXT_ADMIN_TOKEN").isPresent(),
+        status.number("observedGeneration", 0) >= set.object("metadata").number("generation", 0)
+            && status.text("currentRevision", "").equals(status.text("updateRevision", ""))
+            && status.number("updatedReplicas", 0) == replicas
+            && status.number("readyReplicas", 0) == replicas);
   }
 
   private static Pod pod(JsonObject pod) throws JsonException {

@@ -9,9 +9,11 @@ import io.mq.shared.json.JsonObject;
  *
  * @param context of the user's kubeconfig; never empty, which would mean the current one
  * @param uid of the release's ConfigMap, which tells it from a later one of the same name; empty
- *     before the installation
+ *     until the installation is complete
+ * @param installId random, and given to the chart if this mqctl installs it; otherwise empty
  */
-public record HelmRelease(String context, String namespace, String name, String uid) {
+public record HelmRelease(
+    String context, String namespace, String name, String uid, String installId) {
 
   /**
    * Parses {@code CONTEXT/NAMESPACE}. The names of contexts may contain slashes.
@@ -35,7 +37,7 @@ public record HelmRelease(String context, String namespace, String name, String 
                   + " dashes, and start with a letter; got \"%s\".")
               .formatted(name));
     }
-    return new HelmRelease(place.substring(0, slash), namespace, name, "");
+    return new HelmRelease(place.substring(0, slash), namespace, name, "", "");
   }
 
   static HelmRelease read(JsonObject json) throws JsonException {
@@ -43,11 +45,34 @@ public record HelmRelease(String context, String namespace, String name, String 
       throw json.wrong("context", "the name of a context");
     }
     return new HelmRelease(
-        json.text("context"), json.text("namespace"), json.text("name"), json.text("uid"));
+        json.text("context"),
+        json.text("namespace"),
+        json.text("name"),
+        json.text("uid"),
+        json.text("installId", ""));
   }
 
   public HelmRelease withUid(String other) {
-    return new HelmRelease(context, namespace, name, other);
+    return new HelmRelease(context, namespace, name, other, installId);
+  }
+
+  public HelmRelease withInstallId(String other) {
+    return new HelmRelease(context, namespace, name, uid, other);
+  }
+
+  /** Returns true if both have the same context, namespace and name. */
+  public boolean isAt(HelmRelease other) {
+    return place().equals(other.place()) && name.equals(other.name);
+  }
+
+  /** Returns true if this mqctl has given that id to an installation. */
+  public boolean owns(String id) {
+    return !installId.isEmpty() && installId.equals(id);
+  }
+
+  /** Returns the name of the ConfigMap that says who has installed the release, and for what. */
+  public String installationName() {
+    return objectName() + "-installation";
   }
 
   /** Returns {@code CONTEXT/NAMESPACE}. */
