@@ -57,7 +57,7 @@ class JepsenModelsTest {
   void the_registers_of_transactions_may_start_with_a_value() throws IOException {
     String zero = "0 txn [[:r :x] [:w :x 1]] > [[:r :x 0] [:w :x 1]]; 0 txn [[:r :x]] > [[:r :x ";
 
-    expect("UNDECIDED", zero + "1]]");
+    expect("UNDECIDED reads found 0, which no transaction wrote;", zero + "1]]");
     expect("OK", zero + "1]]", "initial=0");
     expect("VIOLATION", zero + "0]]", "initial=0");
     expect("VIOLATION GARBAGE_READ", zero + "0]]");

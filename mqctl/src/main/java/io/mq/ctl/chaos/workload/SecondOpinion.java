@@ -8,14 +8,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * A history of Jepsen as Jepsen's own checker reads it, where that is more lenient than we are.
  * Tests are written for that reading, so a violation that it excuses is left undecided.
  *
- * @param excuse says how the readings differ
+ * @param doubt gets the sentence of a violation, and says why it is undecided
  */
-record SecondOpinion(History history, String excuse) {
+record SecondOpinion(History history, UnaryOperator<String> doubt) {
 
   /** Returns the other reading, if the history has one. */
   static Optional<SecondOpinion> of(History history) {
@@ -28,13 +29,16 @@ record SecondOpinion(History history, String excuse) {
           Optional.of(
               new SecondOpinion(
                   ofElements(history, true),
-                  "Jepsen accepts that, because it lets a refused addition take effect and demands"
-                      + " all elements only of the very last read"));
+                  found ->
+                      found
+                          + " Jepsen accepts that, because it lets a refused addition take effect"
+                          + " and demands all elements only of the very last read"));
       case "at-least-once-queue" ->
           Optional.of(
               new SecondOpinion(
                   ofElements(history, false),
-                  "Jepsen accepts that, because it lets a refused put take effect"));
+                  found ->
+                      found + " Jepsen accepts that, because it lets a refused put take effect"));
       case "txn-rw-register" ->
           options.containsKey(Options.INITIAL) ? Optional.empty() : ofTransactions(history);
       default -> Optional.empty();
@@ -47,8 +51,10 @@ record SecondOpinion(History history, String excuse) {
             start ->
                 new SecondOpinion(
                     TransactionStart.asEmpty(history, start),
-                    "If each register starts at %s, say so with --initial"
-                        .formatted(Values.show(start))));
+                    _ ->
+                        ("reads found %s, which no transaction wrote; that is an anomaly unless"
+                             + " each register starts with it; say which is right with --initial")
+                            .formatted(Values.show(start))));
   }
 
   private static History ofElements(History history, boolean isSet) {

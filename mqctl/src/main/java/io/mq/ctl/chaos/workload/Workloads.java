@@ -92,8 +92,7 @@ public final class Workloads {
         .map(
             other -> {
               Findings findings = new Findings(settings);
-              findings.undecided(
-                  report.violations().getFirst().explanation() + " " + other.excuse());
+              findings.undecided(other.doubt().apply(report.violations().getFirst().explanation()));
               return findings.report(history.operations(), "");
             })
         .orElse(report);
