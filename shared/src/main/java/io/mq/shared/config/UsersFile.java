@@ -217,15 +217,20 @@ public final class UsersFile {
   }
 
   private static Optional<String> secret(ConfigValue user, String field) throws ConfigException {
-    Optional<ConfigValue> secret = user.field(field);
-    if (secret.isPresent() && !isSecret(secret.get().written())) {
-      throw error(secret.get(), field + " must have " + SECRET_RULE);
+    Optional<ConfigValue> value = user.field(field);
+    if (value.isEmpty()) {
+      return Optional.empty();
     }
-    Optional<String> mistake = secret.map(ConfigValue::written).flatMap(UsersFile::mistakeInSecret);
+    // A block of YAML ends in a line break, and so does a value that a template took from a file.
+    String secret = value.get().written().stripTrailing();
+    if (!isSecret(secret)) {
+      throw error(value.get(), field + " must have " + SECRET_RULE);
+    }
+    Optional<String> mistake = mistakeInSecret(secret);
     if (mistake.isPresent()) {
-      throw error(secret.get(), field + " " + mistake.get());
+      throw error(value.get(), field + " " + mistake.get());
     }
-    return secret.map(ConfigValue::written);
+    return Optional.of(secret);
   }
 
   private List<String> prefixes(Right right, ConfigValue field) throws ConfigException {

@@ -77,6 +77,13 @@ final class UsersFileTest {
   }
 
   @Test
+  void a_secret_may_end_in_a_line_break() throws Exception {
+    User user = parse("users:\n- name: a\n  secret: |\n    " + SECRET + "\n").getFirst();
+
+    assertEquals(List.of(SECRET), user.secrets());
+  }
+
+  @Test
   void json_may_be_indented_with_tabs() throws Exception {
     assertEquals("[a]", parse("{\n\t\"users\": [\n\t\t{\"name\": \"a\"}\n\t]\n}").toString());
   }

@@ -68,7 +68,8 @@ final class UserCommandsTest {
   @Test
   void rights_are_granted_revoked_and_listed_without_secrets() {
     String secret = done("add ops --manage * --manage tmp-");
-    done("grant shop --consume a,b --consume c* --produce orders");
+    assertTrue(run("grant shop --consume a,b").err().contains("several prefixes"));
+    done("grant shop --consume literal:a,b --consume c* --produce orders");
     done("revoke shop --consume c");
     assertTrue(run("revoke ops --manage tmp-").err().contains("ops keeps manage on *"));
 
