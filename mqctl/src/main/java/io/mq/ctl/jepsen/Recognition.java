@@ -25,6 +25,9 @@ final class Recognition {
   /** The classes of the values that clients have written or added. */
   private final Set<Class<?>> stored = new HashSet<>();
 
+  /** Whether some read has no argument, which shows that reads do not look up a value. */
+  private boolean hasPlainRead;
+
   private Recognition(Survey survey) {
     this.survey = survey;
     for (Exchange operation : survey.operations()) {
@@ -33,6 +36,8 @@ final class Recognition {
         Values.elements(argument).forEach(this::store);
       } else if (!operation.invoke().isRead()) {
         store(argument);
+      } else {
+        hasPlainRead |= argument == null;
       }
     }
   }
@@ -124,7 +129,9 @@ final class Recognition {
       case "write" -> argument != null && repeatsArgument(operation);
       case "cas" -> Entry.isPair(argument) && repeatsArgument(operation);
       // A read with an argument looks that value up, unless Knossos has copied the result there.
-      default -> (argument == null || has("cas")) && (result == null || isLikeStored(result));
+      default ->
+          (argument == null || hasPlainRead || has("cas"))
+              && (result == null || isLikeStored(result));
     };
   }
 

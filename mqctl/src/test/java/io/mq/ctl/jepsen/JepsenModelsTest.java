@@ -76,6 +76,7 @@ class JepsenModelsTest {
     expect(refused, "0 add 1; 0 read nil > 1; 0 read nil > [1]");
     expect(refused, "0 add 1; 0 remove 1; 0 read nil > []");
     expect(refused, "0 acquire nil > \"owner\"; 0 acquire nil > \"owner\"");
+    expect("OK", "0 write 7; 0 read 7; 0 read nil > 7");
     expect("OK", "0 write [1 2 3]; 0 read nil > [1 2 3]");
     expect(
         "VIOLATION WRONG_TOTAL",
