@@ -34,6 +34,7 @@ class HelmHistoryTest {
             + object("StatefulSet", "q-mq-mq", "mq", "spec:\n  replicas: 3")
             + object("Deployment", "q-mq", "shop", "spec:\n  replicas: 3");
 
-    assertEquals(ofSize(11) + others, HelmHistory.align(generated + ofSize(3) + others, "q-mq", 11));
+    assertEquals(
+        ofSize(11) + others, HelmHistory.align(generated + ofSize(3) + others, "q-mq", 11));
   }
 }
