@@ -87,7 +87,8 @@ final class CallDecoder {
       case FTRUNCATE, FALLOCATE -> resize(call);
       case IOCTL -> reflink();
       case MMAP -> map();
-      case MREMAP, MPROTECT, PKEY_MPROTECT, REMAP_FILE_PAGES -> calls.add(new ChangeMappings());
+      case MREMAP, REMAP_FILE_PAGES -> calls.add(new ChangeMappings(false));
+      case MPROTECT, PKEY_MPROTECT -> calls.add(new ChangeMappings(true));
       case PTRACE -> calls.add(new Trace());
       case FSYNC, FDATASYNC -> sync();
       case MSYNC -> syncMappings();

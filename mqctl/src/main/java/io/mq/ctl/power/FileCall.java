@@ -53,8 +53,8 @@ sealed interface FileCall {
   /** Syncs {@code [from, to)} of a file, or a directory. */
   record Sync(Target file, long from, long to) implements OnFile {}
 
-  /** Makes mappings writable or larger, or maps other parts of their files. */
-  record ChangeMappings() implements FileCall {}
+  /** Makes mappings writable, or else makes them cover other parts of their files. */
+  record ChangeMappings(boolean makesWritable) implements FileCall {}
 
   /** Changes the entries of directories: one name, or the two of a rename. */
   record ChangeNames(List<Path> names) implements FileCall {}

@@ -63,6 +63,8 @@ final class PageCache {
     /** Whether it has a mapping that is writable or can be made so. */
     boolean isMapped;
 
+    boolean isMappedReadOnly;
+
     /** The part of the file that is mapped for writing; none if {@code mappedTo} is 0. */
     long mappedFrom = Long.MAX_VALUE;
 
@@ -82,6 +84,11 @@ final class PageCache {
       Map<String, Object> identity = Files.readAttributes(pin.path(), "unix:dev,ino");
       device = (Long) identity.get("dev");
       inode = (Long) identity.get("ino");
+    }
+
+    void changed() {
+      changes++;
+      changeTime = null;
     }
 
     boolean isClean() {
@@ -137,7 +144,7 @@ final class PageCache {
   private boolean beforeChange(Caller caller, Target file, Update save) throws IOException {
     Entry entry = follow(caller, file);
     if (entry != null) {
-      entry.changes++;
+      entry.changed();
       update(entry, save);
     }
     return entry != null;
@@ -146,7 +153,7 @@ final class PageCache {
   void afterWrite(Object key, long from, long to) throws IOException {
     Entry entry = entries.get(key);
     if (entry != null) {
-      entry.changes++;
+      entry.changed();
       entry.hasGoneBack |= from < entry.lastFrom;
       entry.lastFrom = from;
       if (!entry.model.afterWrite(from, to)) {
@@ -159,7 +166,7 @@ final class PageCache {
   void afterResize(Object key) throws IOException {
     Entry entry = entries.get(key);
     if (entry != null) {
-      entry.changes++;
+      entry.changed();
       if (!entry.model.afterResize()) {
         giveUp(entry, "it cuts more than " + LIMIT + " off `%s`, or truncates it during a sync");
       }
@@ -182,6 +189,7 @@ final class PageCache {
     Entry entry = follow(caller, map.file());
     if (entry != null) {
       entry.isMapped = true;
+      entry.isMappedReadOnly |= !map.isWritable();
       if (map.isWritable()) {
         mappedWritable(entry, map.from(), map.to());
       }
@@ -190,6 +198,11 @@ final class PageCache {
 
   boolean hasMappings() {
     return entries.values().stream().anyMatch(entry -> entry.isMapped);
+  }
+
+  /** Only then does {@code mprotect} matter, which allocators and compilers call all the time. */
+  boolean hasReadOnlyMappings() {
+    return entries.values().stream().anyMatch(entry -> entry.isMappedReadOnly);
   }
 
   /** Notes a mapping as it is now. */
@@ -230,7 +243,7 @@ final class PageCache {
 
   private void saveMapped(Entry entry) throws IOException {
     if (entry.mappedTo > 0) {
-      entry.changes++;
+      entry.changed();
       if (entry.model.afterWrite(entry.mappedFrom, entry.mappedTo)) {
         update(entry, model -> model.beforeWrite(entry.mappedFrom, entry.mappedTo));
       } else {
@@ -492,18 +505,23 @@ final class PageCache {
   }
 
   /**
-   * Notes the state of the files at the end of the program.
+   * Notes the state of the files at the end of the program. Processes that outlive it may change
+   * some again, and a further call notes only these.
    *
    * @param isUnmapped whether all of its processes have ended
    */
   void programEnded(boolean isUnmapped) throws IOException {
     for (Entry entry : entries.values()) {
       if (isUnmapped) {
+        entry.changeTime = entry.mappedTo > 0 ? null : entry.changeTime;
         entry.isMapped = false;
+        entry.isMappedReadOnly = false;
         entry.mappedFrom = Long.MAX_VALUE;
         entry.mappedTo = 0;
       }
-      entry.changeTime = changeTime(entry);
+      if (entry.changeTime == null) {
+        entry.changeTime = changeTime(entry);
+      }
     }
   }
 
@@ -514,6 +532,7 @@ final class PageCache {
       if (!entry.isMapped && !changeTime(entry).equals(entry.changeTime)) {
         forget(key);
       }
+      entry.changeTime = null;
     }
   }
 

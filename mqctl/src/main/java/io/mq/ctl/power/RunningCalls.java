@@ -144,9 +144,9 @@ final class RunningCalls {
                   cache.mapped(caller, map);
                 }
               });
-      case ChangeMappings() -> {
+      case ChangeMappings(boolean makesWritable) -> {
         // Even a call that fails can have changed some mappings, so /proc is asked.
-        if (cache.hasMappings()) {
+        if (makesWritable ? cache.hasReadOnlyMappings() : cache.hasMappings()) {
           running.then(result -> remapped(caller, result));
         }
       }

@@ -175,6 +175,21 @@ final class SupervisorIT {
   }
 
   @Test
+  void what_a_user_changes_is_also_kept_if_a_process_of_the_node_has_stayed_behind()
+      throws Exception {
+    start("put('a', 'old')", "fork() or time.sleep(100)");
+    program.send("_exit(0)");
+    program.process.waitFor();
+    Files.writeString(data.resolve("a"), "edited");
+    program.start();
+    program.run("pass");
+
+    program.losePower();
+
+    assertEquals("a=edited", files());
+  }
+
+  @Test
   void a_daemon_that_has_left_the_process_tree_loses_its_power_too() throws Exception {
     start(
         "import time; r, w = pipe()",
