@@ -131,7 +131,9 @@ final class Recognition {
       // A read with an argument looks that value up, unless Knossos has copied the result there.
       default ->
           (argument == null || hasPlainRead || has("cas"))
-              && (result == null || isLikeStored(result));
+              && (result == null
+                  || isLikeStored(result)
+                  || (result instanceof String text && isLikeStored(Values.ofText(text))));
     };
   }
 

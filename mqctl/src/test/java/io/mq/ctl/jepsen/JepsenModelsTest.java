@@ -54,6 +54,13 @@ class JepsenModelsTest {
   }
 
   @Test
+  void a_client_that_reads_numbers_as_text_does_not_get_the_store_accused() throws IOException {
+    expect("UNDECIDED the history is linearizable only if", "0 write 4; 0 read nil > \"4\"");
+    expect("VIOLATION STALE_READ", "0 write 4; 0 write 5; 0 read nil > \"4\"");
+    expect("OK", "0 write \"4\"; 0 read nil > \"4\"");
+  }
+
+  @Test
   void the_registers_of_transactions_may_start_with_a_value() throws IOException {
     String zero = "0 txn [[:r :x] [:w :x 1]] > [[:r :x 0] [:w :x 1]]; 0 txn [[:r :x]] > [[:r :x ";
 

@@ -29,6 +29,46 @@ final class RegisterStart {
   static void check(History history, Findings findings) {
     Map<String, String> options = history.header().options();
     Map<String, List<Operation>> keys = Workload.byKey(history);
+    boolean readsText = options.containsKey(Options.JEPSEN) && readNumbersFromText(keys);
+    checkFromStart(keys, options, findings);
+    if (readsText) {
+      findings.undecided(
+          "the history is linearizable only if a read of text, such as \"4\", has found the number"
+              + " 4, which Knossos does not assume; let the client parse what it reads");
+    }
+  }
+
+  /**
+   * Replaces results such as "4" by their numbers, unless a client has stored text. Clients of
+   * stores that hold only text often do not parse it, which is no fault of the store.
+   *
+   * @return true if any was replaced
+   */
+  private static boolean readNumbersFromText(Map<String, List<Operation>> keys) {
+    List<Operation> all = keys.values().stream().flatMap(List::stream).toList();
+    if (all.stream().anyMatch(RegisterStart::storesText)
+        || all.stream().allMatch(operation -> parsed(operation).equals(operation))) {
+      return false;
+    }
+    keys.replaceAll((_, operations) -> operations.stream().map(RegisterStart::parsed).toList());
+    return true;
+  }
+
+  private static boolean storesText(Operation operation) {
+    Object value = operation.argument();
+    return operation.kind() != Operation.Kind.READ
+        && (value instanceof String
+            || Values.elements(value).stream().anyMatch(String.class::isInstance));
+  }
+
+  private static Operation parsed(Operation operation) {
+    return operation.kind() == Operation.Kind.READ && operation.result() instanceof String text
+        ? operation.with(operation.f(), operation.argument(), Values.ofText(text))
+        : operation;
+  }
+
+  private static void checkFromStart(
+      Map<String, List<Operation>> keys, Map<String, String> options, Findings findings) {
     if (options.containsKey(Options.INITIAL)) {
       adopt(check(keys, Options.initial(options), findings.settings()), findings);
       return;
