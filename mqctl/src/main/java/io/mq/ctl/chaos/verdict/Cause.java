@@ -75,9 +75,11 @@ record Cause(String phrase, String explanation, List<String> details) {
             .filter(nanos -> nanos <= replaced)
             .max()
             .orElse(replaced);
-    return scene.nodes().contains(old.node())
-        && scene.toNanos() >= ousted
-        && scene.fromNanos() <= old.toNanos();
+    return scene.operations().stream()
+        .filter(operation -> old.node().equals(operation.node()))
+        .anyMatch(
+            operation ->
+                Scene.endNanos(operation) >= ousted && operation.callNanos() <= old.toNanos());
   }
 
   private static List<FaultSpan> suspects(Scene scene, Timeline timeline, List<FaultSpan> earlier) {

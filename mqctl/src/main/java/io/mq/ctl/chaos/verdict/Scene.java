@@ -19,10 +19,14 @@ import java.util.stream.Collectors;
  * @param last the operation that made the violation visible
  * @param lastSeen for a loss, the last operation that still had the value; else {@code first}
  * @param isLoss whether a value existed and was missing later
- * @param nodes those that answered the operations
+ * @param operations all that show it
  */
 record Scene(
-    Operation first, Operation last, Operation lastSeen, boolean isLoss, Set<String> nodes) {
+    Operation first,
+    Operation last,
+    Operation lastSeen,
+    boolean isLoss,
+    List<Operation> operations) {
 
   private static final Set<String> LOSSES = Set.of("LOST", "VANISHED", "MISSING", "LOST_WRITE");
 
@@ -35,7 +39,7 @@ record Scene(
     Operation first = operations.getFirst();
     Operation last = operations.stream().max(Comparator.comparingLong(Scene::endIndex)).get();
     boolean isLoss = isLoss(violation);
-    Scene whole = new Scene(first, last, first, isLoss, nodes(operations));
+    Scene whole = new Scene(first, last, first, isLoss, operations);
     return isLoss ? whole.narrowed(history) : whole;
   }
 
@@ -72,7 +76,7 @@ record Scene(
             .filter(read -> Objects.equals(read.node(), holder) && !has(read, element))
             .findFirst()
             .orElse(last);
-    return new Scene(first, gone, seen, true, nodes(List.of(first, seen, gone)));
+    return new Scene(first, gone, seen, true, List.of(first, seen, gone));
   }
 
   /** Returns an element that the first operation proves, and that is not among those left. */
@@ -89,7 +93,8 @@ record Scene(
     return ((List<?>) read.result()).contains(element);
   }
 
-  private static Set<String> nodes(List<Operation> operations) {
+  /** Returns the nodes that answered the operations. */
+  Set<String> nodes() {
     return operations.stream()
         .map(Operation::node)
         .filter(Objects::nonNull)
