@@ -119,7 +119,8 @@ record Cause(String phrase, String explanation, List<String> details) {
               .filter(fault -> fault.fromNanos() >= scene.fromNanos())
               .flatMap(fault -> fault.victims().stream())
               .collect(Collectors.toSet());
-      if (restarted.size() > 1 && restarted.containsAll(timeline.nodes())) {
+      boolean isOneRestart = restarted.size() == 1 && suspects.size() == 1;
+      if (!restarted.isEmpty() && !isOneRestart && restarted.containsAll(timeline.nodes())) {
         return of("All nodes had been restarted in between");
       }
       List<FaultSpan> cuts =
