@@ -236,7 +236,8 @@ class JepsenFilesTest {
     }
 
     assertTrue(edn.toString().contains(expected), edn.toString());
-    assertEquals(verdict(own), verdict(edn.toString()).replace("p0", "c1"));
+    // In EDN, a transaction is named after the index of its invocation.
+    assertEquals(verdict(own), verdict(edn.toString()).replace("p0", "c1").replace("T2", "T1"));
   }
 
   private void assertRefused(String message, String text) {

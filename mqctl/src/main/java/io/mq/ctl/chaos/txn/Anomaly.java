@@ -5,6 +5,9 @@ import static io.mq.ctl.chaos.txn.Level.READ_UNCOMMITTED;
 import static io.mq.ctl.chaos.txn.Level.REPEATABLE_READ;
 import static io.mq.ctl.chaos.txn.Level.SNAPSHOT_ISOLATION;
 import static io.mq.ctl.chaos.txn.Level.STRICT_SERIALIZABLE;
+import static io.mq.ctl.chaos.txn.Level.STRONG_SESSION_SERIALIZABLE;
+import static io.mq.ctl.chaos.txn.Level.STRONG_SESSION_SNAPSHOT_ISOLATION;
+import static io.mq.ctl.chaos.txn.Level.STRONG_SNAPSHOT_ISOLATION;
 
 import io.mq.shared.check.Violation;
 
@@ -35,18 +38,47 @@ enum Anomaly {
       "transactions saw writes in different orders (long fork)",
       SNAPSHOT_ISOLATION),
   G2_ITEM("G2-item", "transactions missed each other's writes (write skew)", REPEATABLE_READ),
+  FRACTURED_READ(
+      "FRACTURED_READ",
+      "a transaction saw only part of another one's writes (fractured read)",
+      SNAPSHOT_ISOLATION),
+  NO_WRITE_ORDER("NO_WRITE_ORDER", "no order of the writes explains the reads", SNAPSHOT_ISOLATION),
+  G0_PROCESS(
+      "G0-process",
+      "a write was put before an earlier one of its session",
+      STRONG_SESSION_SNAPSHOT_ISOLATION),
+  G1C_PROCESS(
+      "G1c-process",
+      "a transaction depends on a later one of its session",
+      STRONG_SESSION_SNAPSHOT_ISOLATION),
+  G_SINGLE_PROCESS(
+      "G-single-process",
+      "a transaction missed a write that came before it in its session",
+      STRONG_SESSION_SNAPSHOT_ISOLATION),
+  G_NONADJACENT_PROCESS(
+      "G-nonadjacent-process",
+      "sessions saw writes in different orders",
+      STRONG_SESSION_SNAPSHOT_ISOLATION),
+  G2_ITEM_PROCESS(
+      "G2-item-process",
+      "transactions missed each other's writes, against the order of their sessions",
+      STRONG_SESSION_SERIALIZABLE),
   G0_REALTIME(
-      "G0-realtime", "a write was put before one that had already ended", STRICT_SERIALIZABLE),
+      "G0-realtime",
+      "a write was put before one that had already ended",
+      STRONG_SNAPSHOT_ISOLATION),
   G1C_REALTIME(
-      "G1c-realtime", "a transaction depends on one that had not yet begun", STRICT_SERIALIZABLE),
+      "G1c-realtime",
+      "a transaction depends on one that had not yet begun",
+      STRONG_SNAPSHOT_ISOLATION),
   G_SINGLE_REALTIME(
       "G-single-realtime",
       "a transaction missed a write that had already taken effect (stale read)",
-      STRICT_SERIALIZABLE),
+      STRONG_SNAPSHOT_ISOLATION),
   G_NONADJACENT_REALTIME(
       "G-nonadjacent-realtime",
       "transactions missed writes in a way that no order in real time explains",
-      STRICT_SERIALIZABLE),
+      STRONG_SNAPSHOT_ISOLATION),
   G2_ITEM_REALTIME(
       "G2-item-realtime",
       "transactions missed each other's writes, against their order in real time",
@@ -66,7 +98,8 @@ enum Anomaly {
     return kind;
   }
 
-  boolean rulesOut(Level level) {
-    return level.compareTo(weakest) >= 0;
+  /** Returns the weakest level that can forbid it. A search may refute only a stronger one. */
+  Level weakest() {
+    return weakest;
   }
 }

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.txn;
 
 import static io.mq.ctl.chaos.txn.Ints.NONE;
 
+import io.mq.ctl.chaos.txn.Level.Order;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -10,12 +11,14 @@ import java.util.Map;
 /** Transactions of which each must come before the next, and the last before the first. */
 final class Cycle {
 
-  /** An edge with the steps that prove it, which are NONE for real time. */
+  /** An edge with the steps that prove it, which are NONE for sessions and real time. */
   record Edge(Dependency kind, int from, int to, int fromStep, int toStep) {}
 
   private final Transactions history;
   private final int[] members;
   private final Edge[] edges;
+  private final Order order;
+  private final boolean avoidsAnti;
 
   /** By transaction, its place among the members, or NONE. */
   private final int[] places;
@@ -23,8 +26,14 @@ final class Cycle {
   /** By member and junction of a key, the read that leads into it. */
   private final Map<List<Integer>, Integer> intoJunctions = new HashMap<>();
 
-  /** Derives the edges again, because the graph does not store what proves them. */
-  Cycle(Inference inference, int[] members) {
+  /**
+   * Derives the edges again, because the graph does not store what proves them.
+   *
+   * @param avoidsAnti whether to show any other edge rather than an anti-dependency
+   */
+  Cycle(Inference inference, int[] members, Order order, boolean avoidsAnti) {
+    this.order = order;
+    this.avoidsAnti = avoidsAnti;
     this.history = inference.history;
     this.members = members;
     this.edges = new Edge[members.length];
@@ -37,6 +46,9 @@ final class Cycle {
       int next = members[(i + 1) % members.length];
       if (history.returnIndex(members[i]) < history.callIndex(next)) {
         consider(Dependency.REAL_TIME, members[i], next, NONE, NONE);
+        if (history.process(members[i]).equals(history.process(next))) {
+          consider(Dependency.PROCESS, members[i], next, NONE, NONE);
+        }
       }
     }
   }
@@ -48,7 +60,7 @@ final class Cycle {
       }
       return;
     }
-    if (places[to] == NONE) {
+    if (places[to] == NONE || !kind.holdsIn(order)) {
       return;
     }
     int place = Math.floorMod(places[to] - 1, members.length);
@@ -58,9 +70,15 @@ final class Cycle {
         consider(Dependency.READ_WRITE, members[place], to, read, toStep);
       }
     } else if (from == members[place]
-        && (edges[place] == null || kind.compareTo(edges[place].kind()) < 0)) {
+        && (edges[place] == null || isBetter(kind, edges[place].kind()))) {
       edges[place] = new Edge(kind, from, to, fromStep, toStep);
     }
+  }
+
+  private boolean isBetter(Dependency kind, Dependency other) {
+    return (avoidsAnti && kind.isAnti() != other.isAnti())
+        ? other.isAnti()
+        : kind.compareTo(other) < 0;
   }
 
   List<Edge> edges() {
@@ -75,24 +93,25 @@ final class Cycle {
   Anomaly anomaly(boolean hasCommitted) {
     int anti = 0;
     boolean isAdjacent = false;
-    boolean isRealTime = false;
+    boolean isOrdered = false;
     boolean isOfWrites = true;
     for (int i = 0; i < edges.length; i++) {
       Dependency kind = edges[i].kind();
       anti += kind.isAnti() ? 1 : 0;
       isAdjacent |= kind.isAnti() && edges[(i + 1) % edges.length].kind().isAnti();
-      isRealTime |= kind.needsRealTime();
-      isOfWrites &= kind == Dependency.WRITE_WRITE || kind == Dependency.REAL_TIME;
+      isOrdered |= kind.order() != Order.ANY;
+      isOfWrites &=
+          kind == Dependency.WRITE_WRITE
+              || kind == Dependency.REAL_TIME
+              || kind == Dependency.PROCESS;
     }
-    if (isAdjacent) {
-      return isRealTime ? Anomaly.G2_ITEM_REALTIME : Anomaly.G2_ITEM;
-    } else if (anti > 1) {
-      return isRealTime ? Anomaly.G_NONADJACENT_REALTIME : Anomaly.G_NONADJACENT;
-    } else if (anti == 1) {
-      return isRealTime ? Anomaly.G_SINGLE_REALTIME : Anomaly.G_SINGLE;
-    } else if (isRealTime) {
-      return isOfWrites ? Anomaly.G0_REALTIME : Anomaly.G1C_REALTIME;
+    Anomaly plain;
+    if (anti > 0) {
+      plain = isAdjacent ? Anomaly.G2_ITEM : anti > 1 ? Anomaly.G_NONADJACENT : Anomaly.G_SINGLE;
+    } else {
+      plain = isOfWrites && (hasCommitted || isOrdered) ? Anomaly.G0 : Anomaly.G1C;
     }
-    return isOfWrites && hasCommitted ? Anomaly.G0 : Anomaly.G1C;
+    String suffix = order == Order.SESSION ? "_PROCESS" : "_REALTIME";
+    return isOrdered ? Anomaly.valueOf(plain.name() + suffix) : plain;
   }
 }

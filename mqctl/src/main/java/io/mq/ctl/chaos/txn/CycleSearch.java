@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.txn;
 
 import static io.mq.ctl.chaos.txn.Ints.NONE;
 
+import io.mq.ctl.chaos.txn.Level.Order;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,10 +24,8 @@ final class CycleSearch {
 
   /** Kinds of cycles. Each family contains the following ones. */
   enum Family {
-    /** Forbidden by strict serializability. */
-    ANY,
     /** Forbidden by serializability and repeatable read. */
-    WITHOUT_REAL_TIME,
+    ALL,
     /** Forbidden by snapshot isolation (Cerone and Gotsman 2016). */
     NO_ADJACENT_ANTI,
     /** Forbidden by read committed. */
@@ -43,6 +42,7 @@ final class CycleSearch {
 
   private final Graph graph;
   private final Family family;
+  private final Order order;
   private final BitSet candidates;
   private final int shift;
 
@@ -55,9 +55,11 @@ final class CycleSearch {
   /**
    * Finds the components.
    *
+   * @param order adds the edges of sessions or of real time
    * @param candidates the nodes that can be on a cycle
    */
-  CycleSearch(Graph graph, Family family, BitSet candidates) {
+  CycleSearch(Graph graph, Family family, Order order, BitSet candidates) {
+    this.order = order;
     this.graph = graph;
     this.family = family;
     this.candidates = candidates;
@@ -78,13 +80,12 @@ final class CycleSearch {
     boolean afterAnti = (vertex & shift) == 1;
     boolean isAllowed =
         switch (family) {
-          case ANY -> true;
-          case WITHOUT_REAL_TIME -> !kind.needsRealTime();
-          case NO_ADJACENT_ANTI -> !kind.needsRealTime() && !(afterAnti && kind.isAnti());
-          case WITHOUT_ANTI -> !kind.needsRealTime() && !kind.isAnti();
+          case ALL -> true;
+          case NO_ADJACENT_ANTI -> !(afterAnti && kind.isAnti());
+          case WITHOUT_ANTI -> !kind.isAnti();
           case COMMITTED_WRITES -> kind == Dependency.WRITE_WRITE && graph.hasCommitted(target);
         };
-    if (!isAllowed || !candidates.get(target)) {
+    if (!isAllowed || !kind.holdsIn(order) || !candidates.get(target)) {
       return NONE;
     }
     boolean isAnti = kind == Dependency.ONWARD ? afterAnti : kind.isAnti();

@@ -1,5 +1,7 @@
 package io.mq.ctl.chaos.txn;
 
+import io.mq.ctl.chaos.txn.Level.Order;
+
 /** Why one transaction must come before another. Of two reasons, the earlier one here is shown. */
 enum Dependency {
   /** The second replaced, or appended to, what the first wrote. */
@@ -10,6 +12,8 @@ enum Dependency {
   WRITE_UNREAD_WRITE("ww"),
   /** The first read a key without the second's write: an anti-dependency. */
   READ_WRITE("rw"),
+  /** The same process ran the first and then the second. */
+  PROCESS("process"),
   /** The first ended before the second began. */
   REAL_TIME("rt"),
   /** The first read a value whose write had ended before the second began to write the key. */
@@ -44,7 +48,16 @@ enum Dependency {
     return this == READ_WRITE || this == READ_LATER_WRITE;
   }
 
-  boolean needsRealTime() {
-    return this == REAL_TIME || this == READ_LATER_WRITE;
+  /** Returns what a level must demand for this dependency to exist. */
+  Order order() {
+    return switch (this) {
+      case REAL_TIME, READ_LATER_WRITE -> Order.REAL_TIME;
+      case PROCESS -> Order.SESSION;
+      default -> Order.ANY;
+    };
+  }
+
+  boolean holdsIn(Order demanded) {
+    return order() == Order.ANY || order() == demanded;
   }
 }

@@ -4,6 +4,8 @@ import static io.mq.ctl.chaos.txn.Ints.NONE;
 import static io.mq.shared.check.Findings.at;
 
 import io.mq.ctl.chaos.txn.Transactions.Model;
+import io.mq.ctl.chaos.txn.WriteOrderSearch.Clash;
+import io.mq.ctl.chaos.txn.WriteOrderSearch.Refuted;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Values;
@@ -12,6 +14,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Keeps the first example of each anomaly, and puts it into words. Arguments are steps. */
@@ -20,7 +23,11 @@ final class Evidence {
   /** Of a longer cycle, only the beginning is told. */
   private static final int MAX_EDGES = 1_000;
 
-  private static final int MAX_NAMES = 6;
+  private static final int MAX_NAMES = 7;
+  private static final int MAX_CLASHES = 3;
+
+  private static final Violation.Kind LOST_WRITE =
+      new Violation.Kind("LOST_WRITE", "committed writes are missing from the final reads");
 
   /** Of a longer list, only the end is shown. */
   private static final int MAX_ELEMENTS = 12;
@@ -29,14 +36,29 @@ final class Evidence {
   private final States states;
   private final Map<Anomaly, Violation> found = new EnumMap<>(Anomaly.class);
 
+  /** The levels that a search has refuted. */
+  private final Map<Anomaly, Level> refuted = new EnumMap<>(Anomaly.class);
+
   Evidence(Transactions history) {
     this.history = history;
     this.states = history.states;
   }
 
   /** Returns the examples, the worst anomaly first. */
-  Map<Anomaly, Violation> found() {
-    return found;
+  List<Violation> found() {
+    return List.copyOf(found.values());
+  }
+
+  /** Returns the examples that a level forbids, the worst anomaly first. */
+  List<Violation> forbiddenBy(Level level) {
+    return found.keySet().stream()
+        .filter(anomaly -> level.implies(refuted.getOrDefault(anomaly, anomaly.weakest())))
+        .map(found::get)
+        .toList();
+  }
+
+  boolean rulesOut(Level level) {
+    return !forbiddenBy(level).isEmpty();
   }
 
   void garbageRead(int read, int element) {
@@ -134,6 +156,78 @@ final class Evidence {
         otherRead);
   }
 
+  Violation missingWrite(int write, int read, int count) {
+    Operation writer = history.get(history.owner(write));
+    return new Violation(
+        LOST_WRITE,
+        key(write),
+        "%s missing from the final reads: %s and committed %s, but in the end %s"
+            .formatted(
+                count == 1 ? "a committed write is" : count + " committed writes are",
+                did(write),
+                at(writer.returnNanos()),
+                did(read)),
+        List.of(writer, history.get(history.owner(read))));
+  }
+
+  void noWriteOrder(Refuted proof, Level level) {
+    List<Clash> clashes = proof.clashes();
+    Anomaly anomaly = isFractured(clashes) ? Anomaly.FRACTURED_READ : Anomaly.NO_WRITE_ORDER;
+    List<Operation> members = proof.transactions().stream().map(history::get).toList();
+    String sentence =
+        "%s%s. %s the dependencies among %s%s"
+            .formatted(
+                String.join("; ", clashes.stream().limit(MAX_CLASHES).map(this::describe).toList()),
+                clashes.size() > MAX_CLASHES
+                    ? "; and %d more such choices".formatted(clashes.size() - MAX_CLASHES)
+                    : "",
+                clashes.size() == 1 ? "Neither fits" : "No combination fits",
+                join(members.stream().map(Transactions::name), members.size()),
+                switch (level.order()) {
+                  case ANY -> "";
+                  case SESSION -> " and the order of their sessions";
+                  case REAL_TIME -> " and their order in real time";
+                });
+    refuted.put(anomaly, level);
+    found.put(
+        anomaly,
+        new Violation(anomaly.kind(), keys(clashes.stream().map(Clash::write)), sentence, members));
+  }
+
+  /** Returns true if one transaction missed writes of those that it read from. */
+  private boolean isFractured(List<Clash> clashes) {
+    if (clashes.stream().anyMatch(clash -> clash.read() == NONE)) {
+      return false;
+    }
+    int reader = history.owner(clashes.getFirst().read());
+    List<Integer> writers =
+        IntStream.range(history.firstStep(reader), history.endStep(reader))
+            .filter(history::isKnownRead)
+            .map(read -> history.lastWrite(history.stateRead(read)))
+            .filter(write -> write != NONE)
+            .mapToObj(history::owner)
+            .toList();
+    return clashes.stream()
+        .allMatch(
+            c -> history.owner(c.read()) == reader && writers.contains(history.owner(c.rival())));
+  }
+
+  private String describe(Clash clash) {
+    if (clash.read() == NONE) {
+      return "%s and %s both wrote %s, so one must see the other"
+          .formatted(who(clash.write()), who(clash.rival()), key(clash.write()));
+    }
+    return "%s, so %s, which wrote %s, must come before the writer %s or after the reader"
+        .formatted(did(clash.read()), who(clash.rival()), value(clash.rival()), who(clash.write()));
+  }
+
+  /** Returns a text such as {@code keys x and y}. */
+  private String keys(Stream<Integer> steps) {
+    List<String> keys =
+        steps.map(step -> Values.show(states.keyName(history.key(step)))).distinct().toList();
+    return (keys.size() == 1 ? "key " : "keys ") + join(keys.stream(), keys.size());
+  }
+
   private void add(Anomaly anomaly, Supplier<String> sentence, int... steps) {
     if (!found.containsKey(anomaly)) {
       List<Operation> operations =
@@ -144,19 +238,13 @@ final class Evidence {
 
   void cycle(Anomaly anomaly, List<Cycle.Edge> all) {
     List<Cycle.Edge> edges = all.subList(0, Math.min(all.size(), MAX_EDGES));
-    List<String> keys =
-        edges.stream()
-            .filter(edge -> edge.toStep() != NONE)
-            .map(edge -> Values.show(states.keyName(history.key(edge.toStep()))))
-            .distinct()
-            .toList();
     List<Operation> members = edges.stream().map(edge -> history.get(edge.from())).toList();
     String names = join(members.stream().map(Transactions::name), all.size());
     found.putIfAbsent(
         anomaly,
         new Violation(
             anomaly.kind(),
-            (keys.size() == 1 ? "key " : "keys ") + join(keys.stream(), keys.size()),
+            keys(edges.stream().map(Cycle.Edge::toStep).filter(step -> step != NONE)),
             all.size() == 2
                 ? "each of " + names + " must come before the other"
                 : "each of " + names + " must come before the next, and the last before the first",
@@ -209,6 +297,7 @@ final class Evidence {
       case READ_LATER_WRITE ->
           "%s, but after that value was committed, %s began and wrote %s"
               .formatted(did(first), who(second), value(second));
+      case PROCESS -> "%s ran them in this order".formatted(from.process());
       case REAL_TIME ->
           "%s ended %s, and %s began %s"
               .formatted(

@@ -4,6 +4,8 @@ import static io.mq.ctl.chaos.txn.Ints.NONE;
 
 import io.mq.ctl.chaos.txn.Dependency.Sink;
 import io.mq.shared.history.Operation.Outcome;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * The dependencies between transactions, as compressed rows.
@@ -27,10 +29,10 @@ final class Graph {
 
   /** Derives the edges twice, to count and to store them, which needs no list in between. */
   @SuppressWarnings("EnumOrdinal") // A byte for each edge, which never leaves this object.
-  Graph(Inference inference, boolean withRealTime) {
+  Graph(Inference inference, boolean withRealTime, boolean withSessions) {
     this.history = inference.history;
     int[] ends = new int[junctionOfKey(history, history.states.keyCount()) + 1];
-    derive(inference, withRealTime, (_, from, _, _, _) -> ends[from]++);
+    derive(inference, withRealTime, withSessions, (_, from, _, _, _) -> ends[from]++);
     for (int node = 1; node < ends.length; node++) {
       ends[node] += ends[node - 1];
     }
@@ -39,6 +41,7 @@ final class Graph {
     derive(
         inference,
         withRealTime,
+        withSessions,
         (kind, from, target, _, _) -> {
           int edge = --ends[from];
           to[edge] = target;
@@ -49,10 +52,22 @@ final class Graph {
     this.kinds = ordinals;
   }
 
-  private static void derive(Inference inference, boolean withRealTime, Sink edges) {
+  private static void derive(
+      Inference inference, boolean withRealTime, boolean withSessions, Sink edges) {
     inference.derive(edges);
     Transactions history = inference.history;
     int count = history.size();
+    // A transaction of unknown outcome may take effect after the next one of its process.
+    Map<String, Integer> lastCommitted = new HashMap<>();
+    for (int each = 0; withSessions && each < count; each++) {
+      Integer before = lastCommitted.get(history.process(each));
+      if (before != null && history.returnIndex(before) < history.callIndex(each)) {
+        edges.accept(Dependency.PROCESS, before, each, NONE, NONE);
+      }
+      if (history.outcome(each) == Outcome.OK) {
+        lastCommitted.put(history.process(each), each);
+      }
+    }
     for (int each = 0; withRealTime && each < count; each++) {
       edges.accept(Dependency.ONWARD, count + each, each, NONE, NONE);
       if (each + 1 < count) {
@@ -89,6 +104,10 @@ final class Graph {
 
   boolean isJunction(int node) {
     return node >= history.size();
+  }
+
+  boolean isOfKey(int node) {
+    return node >= junctionOfKey(history, 0);
   }
 
   /** Returns true if a node is, or only leads to, transactions that were called after this one. */

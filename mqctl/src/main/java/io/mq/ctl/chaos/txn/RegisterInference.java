@@ -7,9 +7,10 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * A write to a register erases the past, so only three things are known about the order of its
+ * A write to a register erases the past, so only three things are obvious about the order of its
  * values: it was empty at first; a write follows the value that its transaction read; and, under
- * strict serializability, a write follows those that ended before it began.
+ * strict serializability, a write follows those that ended before it began. {@link
+ * WriteOrderSearch} finds the rest.
  */
 final class RegisterInference extends Inference {
 

@@ -174,6 +174,11 @@ public final class Transactions extends AbstractList<Operation> {
         });
   }
 
+  /** Returns true if the check may take this much more memory than its search for cycles. */
+  boolean hasRoomFor(long moreBytes) {
+    return bytes() + moreBytes <= maxBytes;
+  }
+
   private long bytes() {
     return (long) size() * TRANSACTION_BYTES
         + (long) stepCount() * STEP_BYTES
@@ -327,6 +332,10 @@ public final class Transactions extends AbstractList<Operation> {
 
   Model model() {
     return model;
+  }
+
+  String process(int transaction) {
+    return labels.get(transaction).process();
   }
 
   Outcome outcome(int transaction) {

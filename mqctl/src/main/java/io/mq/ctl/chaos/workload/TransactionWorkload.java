@@ -42,6 +42,14 @@ final class TransactionWorkload implements Workload {
   private static final int MAX_STEPS_SHOWN = 12;
   private static final long PAUSE_MILLIS = 50;
 
+  private static final int MAX_ATTEMPTS = 3;
+
+  /**
+   * Marks a history whose final reads asked every node, after time to converge if the level allows
+   * stale reads. What they lack is lost.
+   */
+  private static final String SETTLED = "final-reads-settled";
+
   private final Model model;
   private final Map<String, String> options;
 
@@ -71,6 +79,11 @@ final class TransactionWorkload implements Workload {
   }
 
   @Override
+  public Map<String, String> impliedOptions() {
+    return Map.of(SETTLED, "true");
+  }
+
+  @Override
   public Optional<List<Operation>> compactStore() {
     return Optional.of(newStore());
   }
@@ -94,6 +107,7 @@ final class TransactionWorkload implements Workload {
         transactions(history),
         level.get(),
         !recorded.containsKey(Options.COMPLETIONS_ONLY),
+        process -> recorded.containsKey(SETTLED) && process.startsWith("drain"),
         findings);
   }
 
@@ -180,28 +194,53 @@ final class TransactionWorkload implements Workload {
       return client.perform(TXN, table, List.of(read(key), write(key))).isOk();
     }
 
-    /** Reads every key, which orders its last writes and shows those that are lost. */
+    /**
+     * Reads every key on every node, which orders its last writes and shows those that are lost.
+     */
     @Override
     public Drained drain(IntFunction<Session> clients, long idleMillis)
         throws InterruptedException {
+      Optional<Level> level =
+          Optional.ofNullable(options.get(Options.CONSISTENCY)).flatMap(Level::named);
+      if (level.isPresent() && !level.get().needsRealTime()) {
+        TimeUnit.MILLISECONDS.sleep(idleMillis);
+      }
       List<Session> readers = IntStream.range(0, nodes).mapToObj(clients).toList();
-      int turn = 0;
+      List<Session> serving = new ArrayList<>(readers);
       for (long first = 0; first < keys.count(); first += maxLength) {
         List<Object> reads =
             LongStream.range(first, Math.min(first + maxLength, keys.count()))
                 .mapToObj(this::read)
                 .toList();
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(idleMillis);
-        Reply reply = readers.get(turn % nodes).perform(TXN, table, reads);
-        while (!reply.isOk()) {
+        String error = readFromEach(serving, reads);
+        while (serving.isEmpty()) {
           if (System.nanoTime() - endNanos > 0) {
-            return new Drained(0, "no node returns key " + first + ": " + reply.error());
+            return new Drained(0, "no node returns key " + first + ": " + error);
           }
-          TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-          reply = readers.get(++turn % nodes).perform(TXN, table, reads);
+          serving.addAll(readers);
+          error = readFromEach(serving, reads);
         }
       }
       return Drained.COMPLETE;
+    }
+
+    /** Removes the readers that keep failing, such as those of standbys, and returns an error. */
+    private String readFromEach(List<Session> readers, List<Object> reads)
+        throws InterruptedException {
+      String error = "";
+      for (Session reader : List.copyOf(readers)) {
+        Reply reply = reader.perform(TXN, table, reads);
+        for (int attempt = 1; !reply.isOk() && attempt < MAX_ATTEMPTS; attempt++) {
+          TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+          reply = reader.perform(TXN, table, reads);
+        }
+        if (!reply.isOk()) {
+          readers.remove(reader);
+          error = reply.error();
+        }
+      }
+      return error;
     }
   }
 }

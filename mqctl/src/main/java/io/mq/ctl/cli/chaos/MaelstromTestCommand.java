@@ -232,11 +232,18 @@ final class MaelstromTestCommand extends BaseCommand {
   }
 
   private Level strongestModel() {
-    return models.stream()
-        .map(name -> name.strip().replace("strong-serializable", "strict-serializable"))
-        .map(name -> WorkloadOptions.level("--consistency-models", name))
-        .max(Comparator.naturalOrder())
-        .orElse(Level.STRICT_SERIALIZABLE);
+    List<Level> levels =
+        models.stream()
+            .map(name -> WorkloadOptions.level("--consistency-models", name.strip()))
+            .toList();
+    Level strongest =
+        levels.stream().max(Comparator.naturalOrder()).orElse(Level.STRICT_SERIALIZABLE);
+    if (!levels.stream().allMatch(strongest::implies)) {
+      throw ClusterException.usage(
+          "one of --consistency-models must imply the others; got %s. Run a test for each."
+              .formatted(String.join(",", models)));
+    }
+    return strongest;
   }
 
   private long clients(int size) {

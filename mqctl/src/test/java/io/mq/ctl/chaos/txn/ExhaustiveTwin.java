@@ -73,34 +73,47 @@ final class ExhaustiveTwin {
       rest.removeIf(each -> each.op() == next.op());
       List<Operation> longer = new ArrayList<>(order);
       longer.add(next);
-      if (mayCommit(order, next, rest) && search(longer, rest)) {
+      if (mayCommit(order, next) && search(longer, rest)) {
         return true;
       }
     }
     return false;
   }
 
-  private boolean mayCommit(List<Operation> before, Operation next, List<Operation> rest) {
-    return switch (level) {
+  private boolean mayCommit(List<Operation> before, Operation next) {
+    List<Operation> earlier = history.stream().filter(t -> mustPrecede(t, next)).toList();
+    if (!before.containsAll(earlier)) {
+      return false;
+    }
+    return switch (level.isolation()) {
       case READ_UNCOMMITTED -> true;
       case READ_COMMITTED -> readsCommitted(before, next);
       case SNAPSHOT_ISOLATION -> {
         // The snapshot may be old, as long as no other transaction has since written a key that
-        // this one writes.
+        // this one writes, or had to precede it.
         for (int size = before.size(); ; size--) {
           if (readsSnapshot(before.subList(0, size), next)) {
             yield true;
           }
-          if (size == 0 || conflict(before.get(size - 1), next)) {
+          if (size == 0
+              || conflict(before.get(size - 1), next)
+              || earlier.contains(before.get(size - 1))) {
             yield false;
           }
         }
       }
-      case REPEATABLE_READ, SERIALIZABLE -> readsSnapshot(before, next);
-      case STRICT_SERIALIZABLE ->
-          readsSnapshot(before, next)
-              && rest.stream().allMatch(t -> t.returnIndex() > next.callIndex());
+      default -> readsSnapshot(before, next);
     };
+  }
+
+  private boolean mustPrecede(Operation first, Operation second) {
+    return first.outcome() == Outcome.OK
+        && first.returnIndex() < second.callIndex()
+        && switch (level.order()) {
+          case ANY -> false;
+          case SESSION -> first.process().equals(second.process());
+          case REAL_TIME -> true;
+        };
   }
 
   private static boolean conflict(Operation a, Operation b) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /** Small histories that begin as a serial execution and are then distorted at random. */
@@ -79,7 +80,64 @@ final class RandomTransactions {
       history.add(operation(count, all, 10_000, 10_001));
     }
     history.sort((a, b) -> Long.compare(a.callIndex(), b.callIndex()));
-    return history;
+    return inSessions(history);
+  }
+
+  /** Lets a transaction often continue the session of one that has ended. */
+  private List<Operation> inSessions(List<Operation> history) {
+    Map<String, Long> ends = new TreeMap<>();
+    List<Operation> renamed = new ArrayList<>();
+    for (Operation t : history) {
+      String process =
+          ends.keySet().stream()
+              .filter(each -> ends.get(each) < t.callIndex() && random.nextInt(3) > 0)
+              .findFirst()
+              .orElse(t.process());
+      ends.put(process, t.returnIndex());
+      renamed.add(
+          new Operation(
+              t.op(),
+              process,
+              t.f(),
+              t.topic(),
+              t.argument(),
+              t.result(),
+              t.outcome(),
+              t.callIndex(),
+              t.callNanos(),
+              t.returnIndex(),
+              t.returnNanos(),
+              null,
+              0,
+              null));
+    }
+    return renamed;
+  }
+
+  /** Returns blind writes to registers, and reads of any values: only a search can order them. */
+  static List<Operation> blind(long seed) {
+    return new RandomTransactions(seed, Model.REGISTER).blind();
+  }
+
+  private List<Operation> blind() {
+    int writers = 2 + random.nextInt(3);
+    List<Operation> history = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      List<List<Object>> steps = new ArrayList<>();
+      for (long key = 0; key <= keys; key++) {
+        List<Write> known = writesTo(key);
+        if (!known.isEmpty() && random.nextInt(i < writers ? 4 : 2) == 0) {
+          steps.add(step("r", key, known.get(random.nextInt(known.size())).value()));
+        } else if (i < writers && random.nextInt(3) > 0) {
+          steps.add(step("w", key, ++values));
+          writes.computeIfAbsent(key, _ -> new ArrayList<>()).add(new Write(i, values));
+        }
+      }
+      plans.add(steps);
+      outcomes.add(random.nextInt(10) == 0 ? Outcome.UNKNOWN : Outcome.OK);
+      history.add(operation(i, steps, 16L * i, 16L * (i + random.nextInt(4)) + i + 1));
+    }
+    return inSessions(history);
   }
 
   private List<Write> writesTo(long key) {

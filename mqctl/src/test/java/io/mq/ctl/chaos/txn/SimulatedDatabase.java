@@ -124,8 +124,8 @@ final class SimulatedDatabase {
 
   private void advance(Running running) {
     if (running.snapshot < 0) {
-      // Only strict serializability demands a fresh snapshot.
-      boolean mayLag = level != Level.STRICT_SERIALIZABLE && isReadOnly(running);
+      // A fresh snapshot satisfies sessions, too.
+      boolean mayLag = level.order() == Level.Order.ANY && isReadOnly(running);
       running.snapshot = Math.max(0, commits - (mayLag ? random.nextInt(4) : 0));
     }
     if (running.results.size() == running.steps.size()) {
@@ -182,7 +182,7 @@ final class SimulatedDatabase {
       return true;
     }
     return running.steps.stream()
-        .filter(step -> level != Level.SNAPSHOT_ISOLATION || !step.get(0).equals("r"))
+        .filter(step -> level.isolation() != Level.SNAPSHOT_ISOLATION || !step.get(0).equals("r"))
         .allMatch(step -> at((Long) step.get(1), commits).commit() <= running.snapshot);
   }
 

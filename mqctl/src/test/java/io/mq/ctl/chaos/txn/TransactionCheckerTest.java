@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.txn;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,8 +19,13 @@ import io.mq.shared.history.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code -Dtwin.histories=100000} sets the number of random histories for each level and model. */
@@ -32,41 +36,38 @@ class TransactionCheckerTest {
   @Test
   void agrees_with_the_exhaustive_twin_where_reads_show_the_order_of_all_writes() {
     for (Model model : Model.values()) {
-      for (Level level : Level.values()) {
-        int violations = 0;
-        for (int seed = 0; seed < HISTORIES; seed++) {
-          List<Operation> history = RandomTransactions.history(seed, model, true);
-          boolean isValid = new ExhaustiveTwin(history, model, level).isValid();
-          CheckReport report = check(history, model, level);
-          assertEquals(isValid, report.violations().isEmpty(), () -> tell(level, history, report));
-          violations += isValid ? 0 : 1;
-        }
-        System.out.printf(
-            "%s, %s: %d agree, %d of them violations%n", model, level, HISTORIES, violations);
-        assertTrue(
-            violations > HISTORIES / 100 && violations < HISTORIES * 0.9, model + " " + level);
-      }
+      assertAgreement(
+          model, Level.READ_UNCOMMITTED, seed -> RandomTransactions.history(seed, model, true));
     }
   }
 
   @Test
-  void never_accuses_a_history_that_the_exhaustive_twin_can_explain() {
+  @Tag("e2e")
+  void agrees_with_the_exhaustive_twin_where_the_order_of_writes_is_open() {
     for (Model model : Model.values()) {
-      for (Level level : Level.values()) {
-        int missed = 0;
-        for (int seed = 0; seed < HISTORIES; seed++) {
-          List<Operation> history = RandomTransactions.history(seed, model, false);
-          boolean isValid = new ExhaustiveTwin(history, model, level).isValid();
-          CheckReport report = check(history, model, level);
-          assertFalse(
-              isValid && !report.violations().isEmpty(), () -> tell(level, history, report));
-          missed += !isValid && report.violations().isEmpty() ? 1 : 0;
-        }
-        System.out.printf(
-            "%s, %s: %d of %d have a violation that does not show%n",
-            model, level, missed, HISTORIES);
-        assertTrue(missed <= HISTORIES / 50, model + " " + level + ": " + missed);
+      assertAgreement(
+          model, Level.READ_UNCOMMITTED, seed -> RandomTransactions.history(seed, model, false));
+    }
+    assertAgreement(Model.REGISTER, Level.SNAPSHOT_ISOLATION, RandomTransactions::blind);
+  }
+
+  private static void assertAgreement(
+      Model model, Level weakest, IntFunction<List<Operation>> histories) {
+    for (Level level : EnumSet.range(weakest, Level.STRICT_SERIALIZABLE)) {
+      int violations = 0;
+      for (int seed = 0; seed < HISTORIES; seed++) {
+        List<Operation> history = histories.apply(seed);
+        boolean isValid = new ExhaustiveTwin(history, model, level).isValid();
+        CheckReport report = check(history, model, level);
+        assertEquals(
+            isValid ? "OK" : "VIOLATION",
+            report.verdict().name(),
+            () -> tell(level, history, report));
+        violations += isValid ? 0 : 1;
       }
+      System.out.printf(
+          "%s, %s: %d agree, %d of them violations%n", model, level, HISTORIES, violations);
+      assertTrue(violations > HISTORIES / 200 && violations < HISTORIES * 0.9, model + " " + level);
     }
   }
 
@@ -75,6 +76,8 @@ class TransactionCheckerTest {
         .map(
             t ->
                 t.op()
+                    + " "
+                    + t.process()
                     + " "
                     + t.outcome()
                     + " "
@@ -92,7 +95,8 @@ class TransactionCheckerTest {
       for (Level level : Level.values()) {
         List<String> stronger =
             Arrays.stream(Level.values())
-                .filter(each -> each.compareTo(level) > 0)
+                .filter(each -> each.isBasic() && !level.implies(each))
+                .filter(each -> level != Level.STRONG_SESSION_SERIALIZABLE)
                 .filter(each -> level != Level.REPEATABLE_READ || each != Level.SERIALIZABLE)
                 .map(Level::toString)
                 .toList();
@@ -184,6 +188,76 @@ class TransactionCheckerTest {
   }
 
   @Test
+  void a_fractured_read_of_blind_writes_is_found() {
+    List<Operation> history = concurrent("w x 1; w y 1", "w x 2; w y 2", "r x 1; r y 2");
+
+    assertEquals(
+        "VIOLATION FRACTURED_READ in keys y and x: a transaction saw only part of another one's"
+            + " writes (fractured read): T2 read key y as 2, so T0, which wrote 1, must come before"
+            + " the writer T1 or after the reader; T2 read key x as 1, so T1, which wrote 2, must"
+            + " come before the writer T0 or after the reader. No combination fits the dependencies"
+            + " among T0, T1 and T2. The history rules out snapshot-isolation, repeatable-read,"
+            + " serializable and strict-serializable.",
+        check(history, Model.REGISTER, Level.STRICT_SERIALIZABLE).verdict().line());
+    assertEquals(List.of(), kinds(check(history, Model.REGISTER, Level.READ_COMMITTED)));
+  }
+
+  @Test
+  void two_later_reads_must_agree_on_the_last_of_two_writes() {
+    List<Operation> history =
+        new ArrayList<>(timed(3, "w x 1", "w x 2", "w y 1", "r x 1", "w y 2", "r x 2"));
+
+    CheckReport report = check(history, Model.REGISTER, Level.STRICT_SERIALIZABLE);
+
+    assertEquals(List.of("NO_WRITE_ORDER"), kinds(report));
+    assertEquals(List.of("strict-serializable"), report.details().get("rules_out"));
+  }
+
+  @Test
+  void a_search_that_reaches_its_limit_is_undecided() {
+    List<Operation> valid = simulate(Model.REGISTER, Level.SERIALIZABLE, Bug.NONE);
+
+    CheckReport report =
+        check(valid, Model.REGISTER, Level.SERIALIZABLE, new CheckSettings(1, 0, 0), _ -> false);
+
+    assertEquals("UNDECIDED", report.verdict().name());
+  }
+
+  @Test
+  void a_committed_write_that_the_final_reads_lack_is_in_the_first_line_at_every_level() {
+    for (Level level : Level.values()) {
+      List<Operation> list = timed(1, "append x 1", "append x 2", "r x 1");
+      List<Operation> register = timed(1, "w x 1", "w x 2", "r x 1");
+      for (CheckReport report :
+          List.of(check(list, Model.LIST, level), check(register, Model.REGISTER, level))) {
+        String line = report.verdict().line();
+        assertTrue(line.contains("a committed write is missing from the final reads: T1"), line);
+        assertEquals(level.needsRealTime(), line.startsWith("VIOLATION"), line);
+      }
+      assertEquals(
+          "LOST_WRITE",
+          kinds(check(list, Model.LIST, level, CheckSettings.DEFAULT, "c2"::equals)).getFirst());
+    }
+  }
+
+  @Test
+  void a_write_that_one_node_still_has_is_not_lost() {
+    List<Operation> history = timed(1, "append x 1", "r x 1", "r x");
+
+    CheckReport report =
+        check(history, Model.LIST, Level.SERIALIZABLE, CheckSettings.DEFAULT, _ -> true);
+
+    assertEquals("OK", report.verdict().name());
+  }
+
+  @Test
+  void levels_have_the_names_of_elle_too() {
+    assertEquals(Optional.of(Level.STRICT_SERIALIZABLE), Level.named("strong-serializable"));
+    assertEquals(Optional.of(Level.REPEATABLE_READ), Level.named("PL-2.99"));
+    assertEquals(Optional.empty(), Level.named(""));
+  }
+
+  @Test
   void the_shortest_cycle_is_shown_even_if_a_long_one_comes_first() {
     List<String> transactions = new ArrayList<>();
     for (int i = 0; i < 20_000; i++) {
@@ -260,10 +334,19 @@ class TransactionCheckerTest {
   }
 
   private static CheckReport check(List<Operation> history, Model model, Level level) {
+    return check(history, model, level, CheckSettings.DEFAULT.withMinimum(0), _ -> false);
+  }
+
+  private static CheckReport check(
+      List<Operation> history,
+      Model model,
+      Level level,
+      CheckSettings settings,
+      Predicate<String> settles) {
     Transactions transactions = new Transactions(model, Long.MAX_VALUE);
     transactions.addAll(history);
-    Findings findings = new Findings(CheckSettings.DEFAULT);
-    TransactionChecker.check(transactions, level, true, findings);
+    Findings findings = new Findings(settings);
+    TransactionChecker.check(transactions, level, true, settles, findings);
     return findings.report(transactions, "");
   }
 }
