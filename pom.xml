@@ -387,14 +387,14 @@
       </properties>
     </profile>
     <profile>
-      <!-- Installs the archive on three throwaway servers; see docs/contributing.md. -->
+      <!-- Installs the archive on three throwaway servers; see docs/internals/contributing.md. -->
       <id>hosts</id>
       <properties>
         <e2e.tests>**/ServersOnHosts.java</e2e.tests>
       </properties>
     </profile>
     <profile>
-      <!-- Installs the chart in a context and namespace that must be named; see docs/contributing.md. -->
+      <!-- Installs the chart in a context and namespace that must be named; see docs/internals/contributing.md. -->
       <id>kubernetes</id>
       <properties>
         <e2e.tests>**/ClusterOnKubernetes.java</e2e.tests>

@@ -1,4 +1,4 @@
-# Alerts for mqnode; docs/monitoring.md says what to do about each. They expect one job for each cluster.
+# Alerts for mqnode; docs/operating/monitoring.md says what to do about each. They expect one job for each cluster.
 groups:
   - name: mq
     rules:

@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/systems.md) into requests to Kafka, through the protocol classes of kafka-python.
+"""Turns mqctl's requests (docs/testing/systems.md) into requests to Kafka, through the protocol classes of kafka-python.
 
 Its producer and consumer would retry, and hide which request had which outcome. ACKS in the environment is 1 or all.
 """

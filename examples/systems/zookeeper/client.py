@@ -1,4 +1,4 @@
-"""Turns mqctl's requests (docs/systems.md) into calls of ZooKeeper's client library kazoo."""
+"""Turns mqctl's requests (docs/testing/systems.md) into calls of ZooKeeper's client library kazoo."""
 
 import json
 import logging

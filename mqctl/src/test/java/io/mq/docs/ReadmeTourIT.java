@@ -49,7 +49,7 @@ class ReadmeTourIT {
   void the_scripts_in_the_manual_pass() throws Exception {
     List<String> scripts =
         Pattern.compile("```mq\n(.*?)```", Pattern.DOTALL)
-            .matcher(Files.readString(root().resolve("docs/scripts.md")))
+            .matcher(Files.readString(root().resolve("docs/start/scripts.md")))
             .results()
             .map(block -> block.group(1))
             .toList();

@@ -45,7 +45,8 @@ class ReferenceTablesTest {
                   again(code.retryRule())));
     }
 
-    assertEquals(expected, firstFourColumns(page("http-api"), "| `[A-Z_]+` \\| \\d+ \\|.*"));
+    assertEquals(
+        expected, firstFourColumns(page("reference/http-api"), "| `[A-Z_]+` \\| \\d+ \\|.*"));
   }
 
   @Test
@@ -56,20 +57,21 @@ class ReferenceTablesTest {
     }
 
     assertEquals(
-        expected, page("mqctl").stream().filter(line -> line.matches("\\| \\d+ \\| .*")).toList());
+        expected,
+        page("start/mqctl").stream().filter(line -> line.matches("\\| \\d+ \\| .*")).toList());
   }
 
   @Test
   void the_table_of_faults_lists_every_effect_and_the_text_every_shape_and_kind_of_message()
       throws IOException {
     List<String> listed =
-        page("faults").stream()
+        page("testing/faults").stream()
             .filter(line -> line.matches("\\| `[a-z-]+` \\| .* \\| (links|nodes)\\b.*"))
             .map(line -> line.split("`", 3)[1])
             .toList();
     assertEquals(Arrays.stream(Effect.Type.values()).map(Effect.Type::toString).toList(), listed);
 
-    String text = String.join("\n", page("faults"));
+    String text = String.join("\n", page("testing/faults"));
     for (Shape shape : Shape.values()) {
       assertTrue(text.contains("`" + shape + "`"), shape.toString());
     }
@@ -82,7 +84,7 @@ class ReferenceTablesTest {
   void the_table_of_chaos_lists_every_kind_of_fault_and_stars_those_for_other_programs()
       throws IOException {
     List<String> cells =
-        page("faults").stream()
+        page("testing/faults").stream()
             .filter(line -> line.matches("\\| [a-z, ]+ \\| (`[a-z-]+`\\*? ?)+\\|"))
             .map(line -> line.split("\\|", 4)[2])
             .toList();
@@ -107,9 +109,9 @@ class ReferenceTablesTest {
   /** Each row of the two tables of fields, and the fields of fields that are named in them. */
   @Test
   void the_tables_of_cluster_files_list_every_field_that_is_read() throws IOException {
-    List<String> section = page("cluster-files");
+    List<String> section = page("start/cluster-files");
     List<String> listed = new ArrayList<>(fields(section, "| field |"));
-    listed.addAll(fields(page("systems"), "| field |"));
+    listed.addAll(fields(page("testing/systems"), "| field |"));
     assertEquals(ClusterFileReader.FIELDS, listed);
     assertEquals(ClusterFileReader.FIELDS_OF_NODE, fields(section, "| field of a node |"));
 
@@ -127,7 +129,7 @@ class ReferenceTablesTest {
   void the_example_of_figure_7_is_the_one_in_the_examples() throws Exception {
     List<String> shown = new ArrayList<>();
     boolean inside = false;
-    for (String line : page("cluster-files")) {
+    for (String line : page("start/cluster-files")) {
       if (line.startsWith("```")) {
         inside = line.equals("```yaml");
       } else if (inside) {

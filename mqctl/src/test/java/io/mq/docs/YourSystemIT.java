@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/your-system.md in an empty folder. */
+/** Follows docs/testing/your-system.md in an empty folder. */
 class YourSystemIT {
 
   private static final Path ROOT = Path.of(System.getProperty("mq.home", "..")).toAbsolutePath();
@@ -25,7 +25,7 @@ class YourSystemIT {
   @Test
   void the_server_is_convicted_with_its_cache_and_acquitted_without() throws Exception {
     RequiredProgram.find("python3");
-    String page = Files.readString(ROOT.resolve("docs/your-system.md"));
+    String page = Files.readString(ROOT.resolve("docs/testing/your-system.md"));
     for (MatchResult file : FILE.matcher(page).results().toList()) {
       Files.writeString(folder.resolve(file.group(2)), file.group(1));
     }

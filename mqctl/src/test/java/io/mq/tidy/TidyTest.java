@@ -169,7 +169,8 @@ class TidyTest {
     }
 
     SortedMap<String, SortedSet<String>> arrows = new TreeMap<>();
-    for (String line : Files.readAllLines(SourceTree.root().resolve("docs/architecture.md"))) {
+    for (String line :
+        Files.readAllLines(SourceTree.root().resolve("docs/internals/architecture.md"))) {
       Matcher box = PACKAGE_BOX.matcher(line);
       if (box.matches()) {
         List<String> targets =

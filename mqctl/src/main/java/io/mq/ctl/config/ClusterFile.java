@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The settings of a cluster, as in {@code docs/cluster-files.md}. Empty settings have their
+ * The settings of a cluster, as in {@code docs/start/cluster-files.md}. Empty settings have their
  * defaults.
  *
  * @param heap the maximum heap of a node, such as 512m

@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a cluster file says about disk faults of another program; see {@code docs/power-loss.md}.
+ * What a cluster file says about disk faults of another program; see {@code
+ * docs/testing/power-loss.md}.
  *
  * @param isSupervised whether its nodes run under the supervisor, which power losses need
  * @param isStrict whether a power loss also drops names whose directory was not synced

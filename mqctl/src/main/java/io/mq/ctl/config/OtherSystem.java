@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * What a cluster file says about a system that does not speak the RRMQ API; see {@code
- * docs/systems.md}.
+ * docs/testing/systems.md}.
  *
  * @param client the program that turns requests into calls of the system's client library
  * @param peer how nodes name each other, which {@code {peers}} repeats for every node

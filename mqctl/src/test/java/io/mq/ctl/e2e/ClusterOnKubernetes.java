@@ -140,7 +140,7 @@ class ClusterOnKubernetes {
   @Order(1)
   void the_manual_leads_from_an_empty_namespace_to_a_message_that_survives_the_leader()
       throws Exception {
-    String page = Files.readString(Tool.root().resolve("docs/kubernetes.md"));
+    String page = Files.readString(Tool.root().resolve("docs/operating/kubernetes.md"));
     int begin = page.indexOf("mqctl cluster up -n 3");
     List<String> printed = new ArrayList<>();
     for (String line : page.substring(begin, page.indexOf("```", begin)).lines().toList()) {

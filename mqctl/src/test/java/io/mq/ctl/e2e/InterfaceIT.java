@@ -45,7 +45,7 @@ class InterfaceIT {
 
   @Test
   void the_example_of_the_java_client_compiles_and_runs() throws Exception {
-    String page = Files.readString(Tool.root().resolve("docs/java-client.md"));
+    String page = Files.readString(Tool.root().resolve("docs/queue/java-client.md"));
     try (Tool mqctl = new Tool()) {
       Files.writeString(mqctl.state().resolve("Orders.java"), page.split("```(java)?\n")[1]);
       mqctl.run("cluster up -n 1").done();

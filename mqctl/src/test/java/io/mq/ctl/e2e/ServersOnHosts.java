@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Follows {@code docs/servers.md} on three real servers. Only the profile {@code hosts} runs it.
+ * Follows {@code docs/operating/servers.md} on three real servers. Only the profile {@code hosts}
+ * runs it.
  */
 class ServersOnHosts {
 
@@ -114,7 +115,8 @@ class ServersOnHosts {
 
   /** Returns the commands of sections of the page, with the addresses of these servers. */
   private String commands(String... titles) throws IOException {
-    return Stream.of(Files.readString(Tool.root().resolve("docs/servers.md")).split("\n## "))
+    return Stream.of(
+            Files.readString(Tool.root().resolve("docs/operating/servers.md")).split("\n## "))
         .filter(section -> Stream.of(titles).anyMatch(title -> section.startsWith(title + "\n")))
         .flatMap(section -> Pattern.compile("(?s)```sh\n(.*?)```").matcher(section).results())
         .map(block -> block.group(1))
@@ -147,7 +149,7 @@ class ServersOnHosts {
 
   private static String property(String name) {
     String value = System.getProperty(name, "");
-    assertFalse(value.isEmpty(), "set -D" + name + "; see docs/contributing.md");
+    assertFalse(value.isEmpty(), "set -D" + name + "; see docs/internals/contributing.md");
     return value;
   }
 }

@@ -229,7 +229,7 @@ class TlsIT {
   @Test
   @Tag("soak")
   void the_commands_of_the_manual_work() throws Exception {
-    String manual = Files.readString(Tool.root().resolve("docs/security.md"));
+    String manual = Files.readString(Tool.root().resolve("docs/operating/security.md"));
     String commands =
         Pattern.compile("(?s)```sh\n(.*?)```")
             .matcher(manual)

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The {@code /v1} API, documented in {@code docs/http-api.md}. */
+/** The {@code /v1} API, documented in {@code docs/reference/http-api.md}. */
 final class V1Routes {
 
   static final long MIN_LEASE_MILLIS = 100;

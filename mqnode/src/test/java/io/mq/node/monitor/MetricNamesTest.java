@@ -68,14 +68,15 @@ class MetricNamesTest {
 
   @Test
   void the_manual_lists_exactly_the_metrics_that_exist() throws IOException {
-    assertEquals(find("# TYPE " + METRIC, exported), find(METRIC, read("docs/monitoring.md")));
+    assertEquals(
+        find("# TYPE " + METRIC, exported), find(METRIC, read("docs/operating/monitoring.md")));
   }
 
   @Test
   void every_alert_is_in_the_manual_and_fires_in_a_test() throws IOException {
     Set<String> alerts = find(ALERT, read("examples/monitoring/alerts.yaml"));
 
-    assertEquals(alerts, find(ALERT, read("docs/monitoring.md")));
+    assertEquals(alerts, find(ALERT, read("docs/operating/monitoring.md")));
     assertEquals(alerts, find(ALERT, read("examples/monitoring/alerts-test.yaml")));
   }
 

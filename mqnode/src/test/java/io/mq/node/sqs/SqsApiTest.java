@@ -541,7 +541,7 @@ final class SqsApiTest {
   @Test
   void no_command_of_the_documentation_can_reach_the_real_aws() throws Exception {
     List<String> commands =
-        Files.readAllLines(Path.of("../docs/sqs.md")).stream()
+        Files.readAllLines(Path.of("../docs/queue/sqs.md")).stream()
             .filter(line -> line.matches("(\\$ )?aws .*"))
             .toList();
 
@@ -552,7 +552,7 @@ final class SqsApiTest {
 
   @Test
   void the_documentation_names_all_operations() throws Exception {
-    String page = Files.readString(Path.of("../docs/sqs.md"));
+    String page = Files.readString(Path.of("../docs/queue/sqs.md"));
     List<String> names = List.copyOf(new Operations(null, null, null, null).names());
 
     assertEquals(List.of(), names.stream().filter(n -> !page.contains("`" + n + "`")).toList());

@@ -103,7 +103,7 @@ public final class MqSession {
     return change(HttpRequest.json("PUT", "/topic", body), response -> true);
   }
 
-  /** Creates an empty topic with settings, which {@code docs/http-api.md} describes. */
+  /** Creates an empty topic with settings, which {@code docs/reference/http-api.md} describes. */
   public Outcome<Boolean> createTopic(String topic, Map<String, Object> settings) {
     return settings.isEmpty()
         ? createTopic(topic)
@@ -148,7 +148,7 @@ public final class MqSession {
     return change(HttpRequest.json("PUT", "/message", body), response -> true);
   }
 
-  /** Appends one message with options, which {@code docs/http-api.md} describes. */
+  /** Appends one message with options, which {@code docs/reference/http-api.md} describes. */
   public Outcome<Boolean> put(String topic, String message, Map<String, Object> options) {
     if (options.isEmpty()) {
       return put(topic, message);

@@ -53,7 +53,7 @@ public final class PodRotation {
             .orElseThrow(
                 () ->
                     ClusterException.usage(
-                        "cluster %s is not on Kubernetes; docs/security.md says how to rotate its secrets."
+                        "cluster %s is not on Kubernetes; docs/operating/security.md says how to rotate its secrets."
                             .formatted(cluster.folder().name())));
     var _ = cluster.currentState();
     try (ClusterLock _ = ClusterLock.take(cluster.folder())) {

@@ -115,7 +115,7 @@ final class PodStart {
       throw ClusterException.failed(
           ("all volumes of cluster %s are empty, and its pods may not start a new cluster. Restore"
                + " a backup with mqctl cluster up --from FILE --name %s, or see \"A lost volume\""
-               + " in docs/kubernetes.md to start without data.")
+               + " in docs/operating/kubernetes.md to start without data.")
               .formatted(place.name(), place.name()));
     }
     long failing = pods.status().pods().values().stream().filter(Pod::isFailing).count();
