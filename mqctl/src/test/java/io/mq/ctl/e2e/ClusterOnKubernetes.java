@@ -271,7 +271,7 @@ class ClusterOnKubernetes {
             for (NodeRecord node : old.nodes()) {
               String refusal =
                   assertThrows(IOException.class, () -> admin.state(node)).getMessage();
-              assertTrue(refusal.contains("401"), refusal);
+              assertTrue(refusal.contains("refused the admin token"), refusal);
             }
           }
           mqctl("cluster scale 3");
