@@ -165,12 +165,7 @@ public final class NodeProcesses {
     if (node.servesAdminApi() && !host.mayListen(node, node.internalPort())) {
       return false; // Cheaper than a failing request while nodes need the CPU to start.
     }
-    try {
-      admin.state(node);
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
+    return admin.answers(node);
   }
 
   /** A leader answers reads only after it has committed an entry of its own term. */

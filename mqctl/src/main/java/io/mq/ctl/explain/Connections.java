@@ -18,12 +18,16 @@ import java.util.TreeSet;
 /** Tells which nodes can reach each other, from the state of their links and their faults. */
 public final class Connections {
 
-  private final Map<NodeId, AdminState> answering = new TreeMap<>();
+  private final Map<NodeId, List<AdminState.Link>> answering = new TreeMap<>();
   private final Map<NodeId, List<FaultView>> faults;
 
   /** Uses the status and the active faults of the nodes. */
   public Connections(List<NodeHealth> nodes, Map<NodeId, List<FaultView>> faults) {
-    nodes.forEach(node -> node.state().ifPresent(state -> answering.put(node.id(), state)));
+    nodes.stream()
+        .filter(NodeHealth::answers)
+        .forEach(
+            node ->
+                answering.put(node.id(), node.state().map(AdminState::links).orElse(List.of())));
     this.faults = faults;
   }
 
@@ -42,7 +46,7 @@ public final class Connections {
   }
 
   private boolean linkIsUp(NodeId from, NodeId to) {
-    return answering.get(from).links().stream()
+    return answering.get(from).stream()
         .filter(link -> link.peer().equals(to.toString()))
         .allMatch(AdminState.Link::outgoing);
   }

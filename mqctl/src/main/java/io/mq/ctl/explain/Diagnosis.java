@@ -102,9 +102,8 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       addOtherLeaders(leader.filter(_ -> serves));
       addLongestLog();
       if (serves) {
-        AdminState state = leader.get().state().orElseThrow();
-        addLaggingFollowers(state);
-        addFullQueues(state);
+        leader.get().state().ifPresent(this::addLaggingFollowers);
+        leader.get().state().ifPresent(this::addFullQueues);
       }
       String verdict =
           serves
@@ -279,7 +278,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
 
     private boolean answers(String node) {
       return health.nodes().stream()
-          .anyMatch(view -> view.id().toString().equals(node) && view.state().isPresent());
+          .anyMatch(view -> view.id().toString().equals(node) && view.answers());
     }
   }
 }

@@ -2,7 +2,6 @@ package io.mq.ctl.proxy;
 
 import io.mq.ctl.proxy.LinkFaults.Passage.Fate;
 import io.mq.shared.fault.ActiveFault;
-import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.Bandwidth;
 import io.mq.shared.fault.Effect.Block;
@@ -14,26 +13,19 @@ import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultTable;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.fault.MessageType;
-import io.mq.shared.fault.Timers.SystemTimers;
 import io.mq.shared.id.NodeId;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.WeakHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
-/**
- * The active faults of all links. Each belongs to the node that would inject it if it ran mqnode.
- * Thread-safe.
- */
+/** Applies the active faults to streams and messages between nodes. Thread-safe. */
 public final class LinkFaults implements AutoCloseable {
 
   /** Limits the bytes that delays buffer for all connections. */
@@ -72,8 +64,7 @@ public final class LinkFaults implements AutoCloseable {
   }
 
   private final Semaphore delayBuffer = new Semaphore(MAX_DELAYED_BYTES);
-  private final SystemTimers timers = new SystemTimers();
-  private final Map<NodeId, FaultTable> tables = new TreeMap<>();
+  private final FaultTables tables;
   private final Map<ActiveFault, RandomGenerator> randoms = new WeakHashMap<>();
   private final boolean seesMessages;
   private volatile boolean carriedTraffic;
@@ -93,19 +84,18 @@ public final class LinkFaults implements AutoCloseable {
    */
   public LinkFaults(
       Collection<NodeId> nodes, boolean seesMessages, BiConsumer<NodeId, String> log) {
+    this(new FaultTables(nodes, log), seesMessages);
+  }
+
+  LinkFaults(FaultTables tables, boolean seesMessages) {
+    this.tables = tables;
     this.seesMessages = seesMessages;
-    for (NodeId node : nodes) {
-      TreeSet<NodeId> peers = new TreeSet<>(nodes);
-      peers.remove(node);
-      FaultTable table = new FaultTable(() -> peers, timers, text -> log.accept(node, text));
-      table.onChange(this::wakeWaiting);
-      tables.put(node, table);
-    }
+    tables.onChange(this::wakeWaiting);
   }
 
   /** Returns the faults of a node. */
   public FaultTable of(NodeId node) {
-    return tables.get(node);
+    return tables.of(node);
   }
 
   /**
@@ -118,7 +108,7 @@ public final class LinkFaults implements AutoCloseable {
     return of(node).add(specs);
   }
 
-  private void requireSupported(FaultSpec spec) {
+  void requireSupported(FaultSpec spec) {
     if (!seesMessages && !spec.messages().isEmpty()) {
       throw new IllegalArgumentException(
           "a proxy cannot tell the messages of another program apart; leave messages out");
@@ -168,7 +158,7 @@ public final class LinkFaults implements AutoCloseable {
       NodeId from, NodeId to, Optional<MessageType> type, FaultEvidence traffic) {
     carriedTraffic = true;
     Passage passage = Passage.FREE;
-    for (ActiveFault fault : affecting(from, to, type)) {
+    for (ActiveFault fault : tables.affecting(from, to, type)) {
       RandomGenerator random = randoms.computeIfAbsent(fault, each -> each.random(0));
       Passage own = passage(fault.spec().effect(), random);
       if (!own.equals(Passage.FREE)) {
@@ -182,13 +172,13 @@ public final class LinkFaults implements AutoCloseable {
   /** Records that traffic between two nodes has escaped the faults of their link. */
   void doubt(NodeId one, NodeId other, String reason) {
     FaultEvidence doubt = new FaultEvidence(0, 0, 0, reason);
-    affecting(one, other, Optional.empty()).forEach(fault -> fault.record(doubt));
-    affecting(other, one, Optional.empty()).forEach(fault -> fault.record(doubt));
+    tables.affecting(one, other, Optional.empty()).forEach(fault -> fault.record(doubt));
+    tables.affecting(other, one, Optional.empty()).forEach(fault -> fault.record(doubt));
   }
 
   /** Records that a node has exchanged data with a caller that may be any other node. */
   void doubtAll(NodeId node, String reason) {
-    tables.keySet().forEach(other -> doubt(node, other, reason));
+    tables.nodes().forEach(other -> doubt(node, other, reason));
   }
 
   /**
@@ -203,8 +193,8 @@ public final class LinkFaults implements AutoCloseable {
     }
     held++;
     try {
-      while (tables.keySet().stream()
-          .anyMatch(other -> !affecting(other, target, Optional.empty()).isEmpty())) {
+      while (tables.nodes().stream()
+          .anyMatch(other -> !tables.affecting(other, target, Optional.empty()).isEmpty())) {
         wait();
       }
       return true;
@@ -214,7 +204,7 @@ public final class LinkFaults implements AutoCloseable {
   }
 
   boolean isAnyActive() {
-    return !tables.values().stream().allMatch(FaultTable::isEmpty);
+    return tables.isAnyActive();
   }
 
   /** Waits until some fault is active, and returns how often the faults have changed. */
@@ -233,19 +223,6 @@ public final class LinkFaults implements AutoCloseable {
     }
   }
 
-  /** What the sender blocks does not reach the faults of the receiver, so that it counts once. */
-  private List<ActiveFault> affecting(NodeId from, NodeId to, Optional<MessageType> type) {
-    List<ActiveFault> faults = new ArrayList<>(of(from).affecting(Direction.OUT, to, type));
-    if (faults.stream().noneMatch(LinkFaults::blocks)) {
-      faults.addAll(of(to).affecting(Direction.IN, from, type));
-    }
-    return faults;
-  }
-
-  private static boolean blocks(ActiveFault fault) {
-    return fault.spec().effect() instanceof Block;
-  }
-
   /** Holds a permit for each byte that delays may buffer. */
   Semaphore delayBuffer() {
     return delayBuffer;
@@ -254,10 +231,10 @@ public final class LinkFaults implements AutoCloseable {
   /** Waits until a link is not blocked, and records what waits if it is. */
   synchronized void awaitUnblocked(NodeId from, NodeId to, FaultEvidence waiting)
       throws InterruptedException {
-    affecting(from, to, Optional.empty()).stream()
-        .filter(LinkFaults::blocks)
+    tables.affecting(from, to, Optional.empty()).stream()
+        .filter(FaultTables::blocks)
         .forEach(fault -> fault.record(waiting));
-    while (affecting(from, to, Optional.empty()).stream().anyMatch(LinkFaults::blocks)) {
+    while (tables.affecting(from, to, Optional.empty()).stream().anyMatch(FaultTables::blocks)) {
       wait();
     }
   }
@@ -269,6 +246,6 @@ public final class LinkFaults implements AutoCloseable {
 
   @Override
   public void close() {
-    timers.close();
+    tables.close();
   }
 }

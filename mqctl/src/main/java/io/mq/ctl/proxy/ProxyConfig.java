@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The configuration of the proxy process.
+ * The configuration of the {@link Sidecar}.
  *
- * @param token with which clients of the admin API authenticate
- * @param controlPort of the admin API, on the loopback address
+ * @param token with which mqctl authenticates
+ * @param controlPort of the {@link ControlServer}, on the loopback address
  * @param client the command of the {@link ClientProgram} that tells the nodes' status; empty if
  *     they speak the RRMQ API
  * @param noNetworkFaults why network faults are impossible, or null

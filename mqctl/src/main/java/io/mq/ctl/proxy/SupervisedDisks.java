@@ -10,22 +10,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * The supervisors of a cluster that asks for disk faults. They live with the proxies, and so
- * outlive both the nodes and the command that started them. Thread-safe.
+ * The supervisors of a cluster that asks for disk faults. They live in the sidecar, and so outlive
+ * both the nodes and the command that started them. Thread-safe.
  */
 final class SupervisedDisks implements AutoCloseable {
 
   private final Map<NodeId, Path> folders = new TreeMap<>();
   private final Map<NodeId, Supervisor> supervisors = new TreeMap<>();
-  private final LinkFaults faults;
+  private final FaultTables faults;
   private final BiConsumer<NodeId, String> log;
 
-  SupervisedDisks(List<ProxyConfig.Node> nodes, LinkFaults faults, BiConsumer<NodeId, String> log) {
+  SupervisedDisks(
+      List<ProxyConfig.Node> nodes, FaultTables faults, BiConsumer<NodeId, String> log) {
     nodes.stream()
         .filter(node -> node.folder() != null)
         .forEach(node -> folders.put(node.id(), Path.of(node.folder())));
@@ -61,9 +61,17 @@ final class SupervisedDisks implements AutoCloseable {
     return supervisors.get(node).start(builder).pid();
   }
 
-  /** Returns the supervisor of a node, if it was started under one. */
-  synchronized Optional<Supervisor> of(NodeId node) {
-    return Optional.ofNullable(supervisors.get(node));
+  /**
+   * Returns the supervisor of a node.
+   *
+   * @throws Refusal if the node was not started under one
+   */
+  synchronized Supervisor of(NodeId node) throws Refusal {
+    if (!supervisors.containsKey(node)) {
+      throw new Refusal(
+          "faults of the disk need a cluster that was created with disk_faults: true in its file");
+    }
+    return supervisors.get(node);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.mq.ctl.ui;
 import io.mq.ctl.cluster.admin.AdminClient.LogExcerpt;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -157,29 +158,36 @@ final class ClusterObserver implements AutoCloseable {
     if (node.condition() == Condition.PAUSED) {
       return with(last, last.role(), last.term(), "", "");
     }
-    if (node.state().isEmpty() || (isOld && last.role().equals(Sentences.STOPPED))) {
+    if (!node.answers() || (isOld && last.role().equals(Sentences.STOPPED))) {
       return last;
     }
-    AdminState now = node.state().get();
+    NodeStatus.State now = node.replication().orElseThrow();
+    Optional<AdminState> details = node.state();
     NodeState known =
         isOld || now.term() < last.term()
             ? last
-            : with(last, role(now.role()), now.term(), vote(now), text(now.leader()));
+            : with(
+                last,
+                role(now.role()),
+                now.term(),
+                details.map(ClusterObserver::vote).orElse(""),
+                details.map(AdminState::leader).orElse(""));
+    long messages = details.map(AdminState::messages).orElse(0L);
     List<String> queue =
-        now.messages() == 0
+        messages == 0
             ? List.of()
-            : List.of("of " + now.messages() + (now.messages() == 1 ? " message" : " messages"));
+            : List.of("of " + messages + (messages == 1 ? " message" : " messages"));
     long after = tail == null ? 0 : tail.after();
     return new NodeState(
         known.role(),
         known.term(),
         known.vote(),
         known.leader(),
-        text(now.membership()),
+        details.map(AdminState::membership).orElse(""),
         after,
         after,
         tail == null ? List.of() : tail.entries(),
-        now.durableIndex(),
+        details.map(AdminState::durableIndex).orElse(-1L),
         now.commitIndex(),
         now.appliedIndex(),
         queue);
@@ -348,11 +356,7 @@ final class ClusterObserver implements AutoCloseable {
 
   /** Returns the vote while it matters: a node that looks for another leader has taken it back. */
   private static String vote(AdminState node) {
-    return node.role().equals("PRE_CANDIDATE") ? "" : text(node.vote());
-  }
-
-  private static String text(String value) {
-    return value == null ? "" : value;
+    return node.role().equals("PRE_CANDIDATE") || node.vote() == null ? "" : node.vote();
   }
 
   @Override

@@ -52,7 +52,6 @@ final class LogTails implements AutoCloseable {
     try (ExecutorService threads = CallThreads.open()) {
       for (NodeHealth node : health.nodes()) {
         node.state()
-            .filter(state -> state.lastIndex() != UNKNOWN)
             .map(state -> new Position(state.lastIndex(), state.lastTerm(), after))
             .filter(now -> !tails.containsKey(node.id()) || !now.equals(position(node.id())))
             .ifPresent(now -> threads.execute(() -> read(node, now)));

@@ -2,6 +2,7 @@ package io.mq.ctl.watch;
 
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
@@ -135,16 +136,16 @@ final class Frame {
     row.add(Cell.left(node.id().toString()).in(BOLD));
     row.add(Cell.left(node.condition().word()).in(style(node.condition())));
     row.add(Cell.left(node.role()).in(style(node.role())));
-    row.add(figure(node, AdminState::term));
+    row.add(figure(node.replication().map(NodeStatus.State::term)));
     row.add(
         Cell.left(
             node.state().flatMap(state -> Optional.ofNullable(state.vote())).orElse(UNKNOWN)));
     row.add(figure(node, AdminState::lastIndex));
     row.add(figure(node, AdminState::commitIndex));
-    row.add(figure(node, AdminState::appliedIndex));
+    row.add(figure(node.appliedIndex()));
     row.add(figure(node, state -> commit - state.appliedIndex()));
     row.add(figure(node, AdminState::messages));
-    Cell faults = figure(node, AdminState::faults);
+    Cell faults = figure(node.faults());
     boolean faulty = !faults.text().equals("0") && !faults.text().equals(UNKNOWN);
     row.add(faulty ? faults.in(RED) : faults);
     row.add(
@@ -160,8 +161,11 @@ final class Frame {
   }
 
   private static Cell figure(NodeHealth node, ToLongFunction<AdminState> figure) {
-    return Cell.right(
-        node.state().map(state -> Long.toString(figure.applyAsLong(state))).orElse(UNKNOWN));
+    return figure(node.state().map(figure::applyAsLong));
+  }
+
+  private static Cell figure(Optional<Long> value) {
+    return Cell.right(value.map(String::valueOf).orElse(UNKNOWN));
   }
 
   private static AttributedStyle style(Condition condition) {
@@ -221,7 +225,7 @@ final class Frame {
 
   private boolean answers(NodeId id) {
     return snapshot.health().nodes().stream()
-        .anyMatch(node -> node.id().equals(id) && node.state().isPresent());
+        .anyMatch(node -> node.id().equals(id) && node.answers());
   }
 
   private List<AttributedString> events(int room) {

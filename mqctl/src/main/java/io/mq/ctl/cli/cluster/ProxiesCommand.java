@@ -3,7 +3,8 @@ package io.mq.ctl.cli.cluster;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.proxy.ProxyConfig;
-import io.mq.ctl.proxy.ProxyServer;
+import io.mq.ctl.proxy.ProxyNetwork;
+import io.mq.ctl.proxy.Sidecar;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -30,8 +31,8 @@ public final class ProxiesCommand extends BaseCommand {
   @Override
   protected ExitCode run() throws Exception {
     ProxyConfig plan = ProxyConfig.parse(Files.readString(file));
-    try (ProxyServer _ = ProxyServer.start(plan, this::log)) {
-      log(plan.links().size() + " proxies, admin API on port " + plan.controlPort());
+    try (Sidecar _ = Sidecar.start(plan, ProxyNetwork::new, this::log)) {
+      log(plan.links().size() + " proxies, control port " + plan.controlPort());
       new CountDownLatch(1).await(); // Runs until the process is terminated.
     }
     return ExitCode.OK;

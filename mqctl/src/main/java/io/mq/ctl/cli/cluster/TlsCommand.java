@@ -53,9 +53,7 @@ public final class TlsCommand extends CommandGroup {
         Optional<AdminState.Tls> tls = node.tls();
         table.add(
             node.id().toString(),
-            node.state()
-                .map(_ -> tls.map(AdminState.Tls::mode).orElse(Tls.OFF.word()))
-                .orElse(null),
+            node.answers() ? tls.map(AdminState.Tls::mode).orElse(Tls.OFF.word()) : null,
             tls.map(AdminState.Tls::serial).orElse(null),
             tls.map(AdminState.Tls::expiresAt).orElse(null),
             tls.map(AdminState.Tls::issuer).orElse(null),

@@ -16,7 +16,6 @@ import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.shared.wire.AdminState;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl status}. */
@@ -71,22 +70,17 @@ public final class StatusCommand extends BaseCommand {
           node.id().toString(),
           node.condition().word(),
           role(node, health),
-          state.map(AdminState::term).orElse(null),
-          position(state, AdminState::commitIndex),
-          position(state, AdminState::appliedIndex),
-          position(state, AdminState::lastIndex),
-          state.map(known -> (long) known.faults()).orElse(null),
+          node.answers() ? node.term() : null,
+          state.map(AdminState::commitIndex).orElse(null),
+          node.appliedIndex().orElse(null),
+          state.map(AdminState::lastIndex).orElse(null),
+          node.faults().orElse(null),
           node.condition() == NodeHealth.Condition.DOWN
               ? null
               : node.node().process().map(ProcessIdentity::pid).orElse(null),
           node.node().clientUrl());
     }
     return table;
-  }
-
-  /** Returns null for positions that other programs do not report. */
-  private static Long position(Optional<AdminState> state, ToLongFunction<AdminState> field) {
-    return state.map(field::applyAsLong).filter(index -> index >= 0).orElse(null);
   }
 
   /** Distinguishes followers with and without a vote, as the leader sees them if there is one. */
@@ -99,7 +93,7 @@ public final class StatusCommand extends BaseCommand {
         health
             .leader()
             .flatMap(NodeHealth::state)
-            .filter(leader -> !leader.members().isEmpty()) // Other programs report no members.
+            .filter(leader -> !leader.members().isEmpty())
             .map(leader -> leader.suffrage(node.id().toString()))
             .orElse(membership);
     return switch (suffrage) {

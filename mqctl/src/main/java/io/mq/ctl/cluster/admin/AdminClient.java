@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.proxy.ProgramStatus;
 import io.mq.shared.backup.BackupWriter;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.client.Http;
@@ -30,7 +31,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Client of the admin API that nodes serve on their peer ports. Thread-safe. */
+/**
+ * Client of the admin API that mqnodes serve on their peer ports. For a node that runs another
+ * program, requests about its status and its faults go to the sidecar. Thread-safe.
+ */
 public final class AdminClient implements AutoCloseable {
 
   private static final int CONNECT_TIMEOUT_MILLIS = 300;
@@ -111,15 +115,34 @@ public final class AdminClient implements AutoCloseable {
   }
 
   /**
-   * Returns the state of a node.
+   * Returns the state of an mqnode.
    *
    * @throws IOException if it does not answer; the message continues a sentence about the node, as
    *     in all methods of this class
    */
   public AdminState state(NodeRecord node) throws IOException {
+    return askState(node).as(AdminState.class);
+  }
+
+  /** Returns the status of a node that runs another program. */
+  public ProgramStatus programStatus(NodeRecord node) throws IOException {
+    return askState(node).as(ProgramStatus.class);
+  }
+
+  /** Returns true if a node of any kind reports its status. */
+  public boolean answers(NodeRecord node) {
+    try {
+      var _ = askState(node);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private JsonObject askState(NodeRecord node) throws IOException {
     JsonObject state = send(node, HttpRequest.of("GET", "/admin/state"));
     var _ = state.text("role"); // Fails if something else answers.
-    return state.as(AdminState.class);
+    return state;
   }
 
   /**

@@ -48,6 +48,10 @@ public record ClusterHealth(List<NodeHealth> nodes) {
     }
     Condition without = state == RunState.UNKNOWN ? Condition.UNREACHABLE : Condition.SILENT;
     try {
+      if (!node.servesAdminApi()) {
+        return new NodeHealth(
+            node, Condition.UP, Optional.empty(), Optional.of(admin.programStatus(node)), "");
+      }
       AdminState said = admin.state(node);
       // Where others hand out the addresses, a successor or a stranger may have this one by now.
       if (cluster.attachment().isPresent()

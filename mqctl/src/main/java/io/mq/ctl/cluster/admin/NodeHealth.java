@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.admin;
 
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.proxy.ProgramStatus;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import java.util.ArrayList;
@@ -11,11 +12,22 @@ import java.util.Optional;
 /**
  * The status of a node.
  *
- * @param state empty if the node did not answer
+ * @param state the answer of an mqnode
+ * @param program the answer of a node that runs another program
  * @param trouble why the node did not answer, or an empty string
  */
 public record NodeHealth(
-    NodeRecord node, Condition condition, Optional<AdminState> state, String trouble) {
+    NodeRecord node,
+    Condition condition,
+    Optional<AdminState> state,
+    Optional<ProgramStatus> program,
+    String trouble) {
+
+  /** Creates the status of an mqnode, or of any node that did not answer. */
+  public NodeHealth(
+      NodeRecord node, Condition condition, Optional<AdminState> state, String trouble) {
+    this(node, condition, state, Optional.empty(), trouble);
+  }
 
   /** The condition of a node's process. */
   public enum Condition {
@@ -41,14 +53,39 @@ public record NodeHealth(
     return node.id();
   }
 
+  /** Returns the node's part in replication, whatever it runs; empty if it did not answer. */
+  public Optional<NodeStatus.State> replication() {
+    return state.map(NodeStatus.State::of).or(() -> program.map(NodeStatus.State::of));
+  }
+
+  /** Returns how many changes the node has applied, if it reports that. */
+  public Optional<Long> appliedIndex() {
+    return state
+        .map(AdminState::appliedIndex)
+        .or(() -> program.flatMap(ProgramStatus::appliedIndex));
+  }
+
+  /** Returns the number of active faults; empty if the node did not answer. */
+  public Optional<Long> faults() {
+    return state
+        .map(AdminState::faults)
+        .or(() -> program.map(ProgramStatus::faults))
+        .map(Long::valueOf);
+  }
+
+  /** Returns true if the node has reported its status. */
+  public boolean answers() {
+    return state.isPresent() || program.isPresent();
+  }
+
   /** Returns true if the node claims to be the leader. */
   public boolean claimsToLead() {
-    return state.filter(known -> known.role().equals("LEADER")).isPresent();
+    return replication().filter(known -> known.role().equals("LEADER")).isPresent();
   }
 
   /** Returns the term, or -1 if it is unknown. */
   public long term() {
-    return state.map(AdminState::term).orElse(-1L);
+    return replication().map(NodeStatus.State::term).orElse(-1L);
   }
 
   /** Returns the certificates of the node, if it answers and has TLS. */
@@ -91,6 +128,8 @@ public record NodeHealth(
     if (isRepairing()) {
       return "repairing";
     }
-    return state.map(known -> known.role().toLowerCase(Locale.ROOT).replace('_', '-')).orElse("-");
+    return replication()
+        .map(known -> known.role().toLowerCase(Locale.ROOT).replace('_', '-'))
+        .orElse("-");
   }
 }

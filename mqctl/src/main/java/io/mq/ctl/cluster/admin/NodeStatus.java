@@ -1,7 +1,9 @@
 package io.mq.ctl.cluster.admin;
 
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.proxy.ProgramStatus;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.AdminState;
 import java.util.Optional;
 
 /**
@@ -23,6 +25,21 @@ public record NodeStatus(NodeId id, Condition condition, Optional<State> state) 
     /** Creates the state of a node that tells nothing about its log. */
     public State(String role, long term) {
       this(role, term, -1, -1, -1, null);
+    }
+
+    static State of(AdminState state) {
+      return new State(
+          state.role(),
+          state.term(),
+          state.lastIndex(),
+          state.commitIndex(),
+          state.appliedIndex(),
+          state.stateHash());
+    }
+
+    static State of(ProgramStatus status) {
+      return new State(
+          status.role(), status.term(), -1, -1, status.appliedIndex().orElse(-1L), null);
     }
   }
 

@@ -1,6 +1,5 @@
 package io.mq.ctl.cluster.admin;
 
-import io.mq.shared.wire.AdminState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -12,20 +11,8 @@ public record SystemStatus(List<NodeStatus> nodes) {
   public static SystemStatus of(ClusterHealth health) {
     return new SystemStatus(
         health.nodes().stream()
-            .map(
-                node ->
-                    new NodeStatus(node.id(), node.condition(), node.state().map(SystemStatus::of)))
+            .map(node -> new NodeStatus(node.id(), node.condition(), node.replication()))
             .toList());
-  }
-
-  private static NodeStatus.State of(AdminState state) {
-    return new NodeStatus.State(
-        state.role(),
-        state.term(),
-        state.lastIndex(),
-        state.commitIndex(),
-        state.appliedIndex(),
-        state.stateHash());
   }
 
   /** Returns the leader: of the nodes that claim to lead, the one with the highest term. */

@@ -6,13 +6,13 @@ import io.mq.ctl.cluster.OldData;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.DataLayout;
 import io.mq.shared.wire.Formats;
 import java.nio.file.Files;
@@ -171,7 +171,11 @@ public final class RollingRestart {
             POLL_MILLIS,
             timeoutMillis,
             () ->
-                cluster.health().leader().flatMap(NodeHealth::state).map(AdminState::commitIndex));
+                cluster
+                    .health()
+                    .leader()
+                    .flatMap(NodeHealth::replication)
+                    .map(NodeStatus.State::commitIndex));
     long applied =
         target
             .flatMap(
@@ -193,8 +197,7 @@ public final class RollingRestart {
     return cluster.health().nodes().stream()
         .filter(view -> view.id().equals(node) && !view.isRepairing())
         .findFirst()
-        .flatMap(NodeHealth::state)
-        .map(AdminState::appliedIndex)
+        .flatMap(NodeHealth::appliedIndex)
         .orElse(-1L);
   }
 }

@@ -5,11 +5,11 @@ import io.mq.shared.client.HttpRequest;
 import io.mq.shared.client.HttpResponse;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * A node that runs another program. Polls its status and records changes as events. Thread-safe.
  */
-final class ProxiedNode implements AutoCloseable {
+final class WatchedNode implements AutoCloseable {
 
   private static final long POLL_MILLIS = 200;
   private static final long TIMEOUT_MILLIS = 700;
@@ -38,15 +38,12 @@ final class ProxiedNode implements AutoCloseable {
    *
    * @param role in upper case
    * @param term 0 if the program has none
-   * @param applied how many changes it has applied; -1 if it does not tell
+   * @param applied how many changes it has applied, if it reports that
    */
-  record Status(String role, long term, long applied) {}
-
-  /** An event in the JSON format of mqnode. */
-  record Event(long id, Map<String, Object> json) {}
+  record Status(String role, long term, Optional<Long> applied) {}
 
   /** Asks a node for its status. */
-  interface Probe {
+  private interface Probe {
     Status ask() throws IOException;
   }
 
@@ -54,12 +51,12 @@ final class ProxiedNode implements AutoCloseable {
   private final Probe probe;
   private final Runnable onClose;
   private final Thread thread;
-  private final Deque<Event> events = new ArrayDeque<>();
+  private final Deque<NodeEvent> events = new ArrayDeque<>();
 
   /** Higher than the ids of an earlier process. */
   private long lastId = System.currentTimeMillis() * 1_000;
 
-  ProxiedNode(ProxyConfig.Node node, Probe probe, Runnable onClose) {
+  private WatchedNode(ProxyConfig.Node node, Probe probe, Runnable onClose) {
     this.node = node;
     this.probe = probe;
     this.onClose = onClose;
@@ -67,8 +64,8 @@ final class ProxiedNode implements AutoCloseable {
   }
 
   /** Returns a node whose status a client program knows. */
-  static ProxiedNode of(ProxyConfig.Node node, ClientProgram client) {
-    return new ProxiedNode(
+  static WatchedNode of(ProxyConfig.Node node, ClientProgram client) {
+    return new WatchedNode(
         node,
         () ->
             status(
@@ -77,8 +74,12 @@ final class ProxiedNode implements AutoCloseable {
         client::close);
   }
 
-  /** Asks a node that speaks the RRMQ API. */
-  static Status ask(ProxyConfig.Node node, Http http) throws IOException {
+  /** Returns a node that speaks the RRMQ API. */
+  static WatchedNode ofRrmq(ProxyConfig.Node node, Http http) {
+    return new WatchedNode(node, () -> ask(node, http), () -> {});
+  }
+
+  private static Status ask(ProxyConfig.Node node, Http http) throws IOException {
     HttpResponse answer =
         http.send(node.clientUrl(), HttpRequest.of("GET", "/status"), TIMEOUT_MILLIS);
     if (!answer.isSuccess()) {
@@ -91,13 +92,12 @@ final class ProxiedNode implements AutoCloseable {
     if (json.text("type", "").equals("error")) {
       throw new IOException(json.text("text", "the client program knows no status"));
     }
-    long applied =
+    Optional<Long> applied =
         POSITIONS.stream()
             .map(json.fields()::get)
             .filter(Long.class::isInstance)
             .map(Long.class::cast)
-            .findFirst()
-            .orElse(-1L);
+            .findFirst();
     return new Status(json.text("role").toUpperCase(Locale.ROOT), json.number("term", 0), applied);
   }
 
@@ -121,7 +121,9 @@ final class ProxiedNode implements AutoCloseable {
         Optional<Status> status = Optional.empty();
         try {
           // A new position is no event.
-          status = Optional.of(status()).map(now -> new Status(now.role(), now.term(), -1));
+          status =
+              Optional.of(status())
+                  .map(now -> new Status(now.role(), now.term(), Optional.empty()));
         } catch (IOException e) {
           // It is down, paused or starting.
         }
@@ -140,26 +142,26 @@ final class ProxiedNode implements AutoCloseable {
 
   synchronized void addEvent(String type, String text, Optional<Status> status) {
     lastId++;
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("id", lastId);
-    json.put("at", Instant.now().toString());
-    json.put("node", node.id());
-    json.put("type", type);
-    json.put("text", text);
-    status.ifPresent(
-        known -> {
-          json.put("role", known.role());
-          json.put("term", known.term());
-        });
     if (events.size() == MAX_EVENTS) {
       events.removeFirst();
     }
-    events.addLast(new Event(lastId, json));
+    events.addLast(
+        new NodeEvent(
+            lastId,
+            Instant.now().toString(),
+            node.id().toString(),
+            type,
+            text,
+            status.map(Status::role).orElse(null),
+            status.map(Status::term).orElse(null),
+            null,
+            null));
     notifyAll();
   }
 
   /** Returns the events after {@code id}; waits until there is at least one. */
-  synchronized List<Event> eventsAfter(long id, long timeoutMillis) throws InterruptedException {
+  synchronized List<NodeEvent> eventsAfter(long id, long timeoutMillis)
+      throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     while (lastId <= id || events.isEmpty()) {
       long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());

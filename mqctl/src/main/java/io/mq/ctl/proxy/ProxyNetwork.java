@@ -1,0 +1,77 @@
+package io.mq.ctl.proxy;
+
+import io.mq.shared.fault.FaultSpec;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A network of TCP proxies on this machine, which nodes dial instead of each other. */
+public final class ProxyNetwork implements Network {
+
+  private static final long BYPASS_MILLIS = 2_000;
+
+  private final String noNetworkFaults;
+  private final LinkFaults faults;
+  private final Callers callers;
+  private final List<LinkProxy> links = new ArrayList<>();
+  private final Thread bypassWatch =
+      Thread.ofPlatform().daemon().name("bypasses").unstarted(this::watchBypasses);
+
+  /**
+   * Starts all proxies.
+   *
+   * @throws IOException if a port is in use; no proxy keeps running then
+   */
+  public ProxyNetwork(ProxyConfig config, FaultTables tables) throws IOException {
+    noNetworkFaults = config.noNetworkFaults();
+    faults = new LinkFaults(tables, false);
+    callers = new Callers(config.nodes());
+    try {
+      for (ProxyConfig.Link link : config.links()) {
+        links.add(new LinkProxy(link, faults, callers));
+      }
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
+    if (!config.client().isEmpty()) {
+      bypassWatch.start();
+    }
+  }
+
+  @Override
+  public void requireSupported(List<FaultSpec> specs) throws Refusal {
+    if (noNetworkFaults != null) {
+      throw new Refusal("network faults are impossible: " + noNetworkFaults);
+    }
+    if (!faults.carriedTraffic()) {
+      throw new Refusal(
+          "no traffic between the nodes passes the proxies, so the fault would have no effect;"
+              + " mqctl doctor -f FILE finds the right peers_dial");
+    }
+    specs.forEach(faults::requireSupported);
+  }
+
+  /** A fault proves little if the nodes also have connections that no proxy sees. */
+  private void watchBypasses() {
+    try {
+      while (true) {
+        long seen = faults.awaitAny();
+        for (Callers.Bypass bypass : callers.bypasses()) {
+          faults.doubt(bypass.from(), bypass.to(), bypass.describe());
+        }
+        faults.awaitChange(seen, BYPASS_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    bypassWatch.interrupt();
+    for (LinkProxy link : links) {
+      link.close();
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.mq.ctl.proxy;
+
+import io.mq.ctl.power.Supervisor;
+import io.mq.shared.client.Http;
+import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.fault.FaultTable;
+import io.mq.shared.fault.FaultView;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * The process beside the nodes of another program. It owns their network, their disks and their
+ * faults, and watches their roles. {@link ControlServer} passes it the requests of mqctl.
+ */
+public final class Sidecar implements AutoCloseable {
+
+  private static final int CONNECT_TIMEOUT_MILLIS = 300;
+  private static final int MAX_IDLE_CONNECTIONS = 8;
+
+  private final Consumer<String> log;
+  private final Http http = new Http(CONNECT_TIMEOUT_MILLIS, MAX_IDLE_CONNECTIONS);
+  private final Map<NodeId, WatchedNode> nodes = new ConcurrentHashMap<>();
+  private final FaultTables faults;
+  private final SupervisedDisks disks;
+  private Network network;
+  private ControlServer control;
+
+  private Sidecar(ProxyConfig config, Consumer<String> log) {
+    this.log = log;
+    faults =
+        new FaultTables(config.nodes().stream().map(ProxyConfig.Node::id).toList(), this::logFault);
+    disks = new SupervisedDisks(config.nodes(), faults, this::logFault);
+  }
+
+  /**
+   * Opens the network, and then the control port.
+   *
+   * @param log receives a line for every fault that begins or ends
+   * @throws IOException if either fails; nothing keeps running then
+   */
+  public static Sidecar start(ProxyConfig config, Network.Factory network, Consumer<String> log)
+      throws IOException {
+    Sidecar sidecar = new Sidecar(config, log);
+    try {
+      sidecar.network = network.open(config, sidecar.faults);
+      config.nodes().forEach(node -> sidecar.nodes.put(node.id(), sidecar.watch(config, node)));
+      sidecar.control = new ControlServer(config, sidecar);
+      return sidecar;
+    } catch (IOException e) {
+      sidecar.close();
+      throw e;
+    }
+  }
+
+  private WatchedNode watch(ProxyConfig config, ProxyConfig.Node node) {
+    if (config.client().isEmpty()) {
+      return WatchedNode.ofRrmq(node, http);
+    }
+    Consumer<String> errors =
+        line -> log.accept("client for the status of " + node.id() + ": " + line);
+    return WatchedNode.of(node, ClientProgram.of("mqctl", config.client(), config.nodes(), errors));
+  }
+
+  Optional<WatchedNode> node(NodeId id) {
+    return Optional.ofNullable(nodes.get(id));
+  }
+
+  /** Asks a node for its status. */
+  ProgramStatus status(NodeId node) throws Refusal {
+    try {
+      WatchedNode.Status said = nodes.get(node).status();
+      return new ProgramStatus(
+          said.role(), said.term(), said.applied(), faults.of(node).list().size());
+    } catch (IOException e) {
+      throw new Refusal(503, e.getMessage());
+    }
+  }
+
+  FaultTable faults(NodeId node) {
+    return faults.of(node);
+  }
+
+  /** Injects faults, all or none, if the node's disk or the network can apply them. */
+  List<FaultView> addFaults(NodeId node, List<FaultSpec> specs) throws Refusal {
+    if (specs.stream().allMatch(spec -> Supervisor.injects(spec.effect()))) {
+      var _ = disks.of(node);
+    } else {
+      network.requireSupported(specs);
+    }
+    return faults.of(node).add(specs);
+  }
+
+  SupervisedDisks disks() {
+    return disks;
+  }
+
+  private void logFault(NodeId node, String text) {
+    log.accept(node + " " + text);
+    node(node).ifPresent(each -> each.addEvent("fault", text, Optional.empty()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (control != null) {
+      control.close();
+    }
+    disks.close();
+    nodes.values().forEach(WatchedNode::close);
+    if (network != null) {
+      network.close();
+    }
+    faults.close();
+    http.close();
+  }
+}
