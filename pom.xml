@@ -16,9 +16,7 @@
   <modules>
     <module>shared</module>
     <module>mqnode</module>
-    <module>mqnode/simulations</module>
     <module>mqctl</module>
-    <module>mqctl/e2e</module>
   </modules>
 
   <properties>
@@ -93,6 +91,33 @@
         <groupId>io.mq</groupId>
         <artifactId>mq-shared</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <!-- These two decide the order of the modules, and add nothing to a class path. -->
+      <dependency>
+        <groupId>io.mq</groupId>
+        <artifactId>mqnode</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+        <scope>test</scope>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.mq</groupId>
+        <artifactId>mq-page</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+        <scope>test</scope>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
 
       <dependency>
@@ -381,6 +406,9 @@
   <profiles>
     <profile>
       <id>e2e</id>
+      <modules>
+        <module>mqnode/page</module>
+      </modules>
       <properties>
         <e2e.tests>**/*IT.java</e2e.tests>
         <tests.left.out>soak</tests.left.out>
@@ -403,6 +431,9 @@
     <profile>
       <!-- Those of one class alone: mvn verify -Psoak -Dit.test=SoakIT -->
       <id>soak</id>
+      <modules>
+        <module>mqnode/page</module>
+      </modules>
       <properties>
         <e2e.tests>**/*IT.java</e2e.tests>
         <tests.left.out/>
@@ -414,12 +445,15 @@
     <profile>
       <!-- mvn -Pdist package: one archive that needs no JDK. No test can stop an installation. -->
       <id>dist</id>
+      <modules>
+        <module>mqnode/page</module>
+      </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
     <profile>
-      <!-- The playground takes 20 seconds to build. -Dquick leaves it out, unless -Dpage asks for it. -->
+      <!-- The playground takes 20 seconds to build. -Dquick leaves it out, unless -Dpage or a profile above asks for it. -->
       <id>page</id>
       <activation>
         <property>
@@ -450,7 +484,7 @@
         </property>
       </activation>
       <modules>
-        <module>.ci</module>
+        <module>scripts/format</module>
       </modules>
       <build>
         <pluginManagement>

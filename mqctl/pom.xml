@@ -16,6 +16,11 @@
 
   <properties>
     <main.class>io.mq.ctl.main.MqCtl</main.class>
+    <!-- "forbidden" fails the build if a test was skipped, as .ci/run does. -->
+    <skipping>allowed</skipping>
+    <!-- -Dtrain.skip leaves out the training runs behind the caches for a fast start. -->
+    <train.skip>false</train.skip>
+    <soak.messages>2000000</soak.messages>
   </properties>
 
   <dependencies>
@@ -50,6 +55,12 @@
       <artifactId>javalin</artifactId>
     </dependency>
 
+    <dependency>
+      <!-- The training run and the end-to-end tests start mqnode as a process. -->
+      <groupId>io.mq</groupId>
+      <artifactId>mqnode</artifactId>
+      <type>pom</type>
+    </dependency>
     <dependency>
       <groupId>org.jetbrains.pty4j</groupId>
       <artifactId>pty4j</artifactId>
@@ -115,6 +126,213 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <version>${maven-surefire.version}</version>
+        <configuration>
+          <failIfNoTests>true</failIfNoTests>
+          <includes>
+            <include>${e2e.tests}</include>
+          </includes>
+          <argLine>${test.jvm}</argLine>
+          <trimStackTrace>false</trimStackTrace>
+          <excludedGroups>${tests.left.out}</excludedGroups>
+          <systemPropertyVariables>
+            <!-- The tests find the launchers there. -->
+            <mq.home>${maven.multiModuleProjectDirectory}</mq.home>
+            <mq.soak.messages>${soak.messages}</mq.soak.messages>
+          </systemPropertyVariables>
+        </configuration>
+        <executions>
+          <execution>
+            <id>end-to-end</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <forkCount>${e2e.forks}</forkCount>
+              <!-- The nodes do the work; the test JVMs need no second compiler. -->
+              <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
+              <properties>
+                <configurationParameters>${test.concurrency}</configurationParameters>
+              </properties>
+              <!-- The longest tests start first. -->
+              <runOrder>alphabetical</runOrder>
+              <environmentVariables>
+                <MQ_JAVA_OPTS>${e2e.java.options}</MQ_JAVA_OPTS>
+              </environmentVariables>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>train</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${maven.multiModuleProjectDirectory}/scripts/train</executable>
+              <skip>${train.skip}</skip>
+              <arguments>
+                <argument>${maven.multiModuleProjectDirectory}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- In the last module, after all tests. -->
+            <id>skipped</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>java</executable>
+              <arguments>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>${maven.multiModuleProjectDirectory}/scripts/Skipped.java</argument>
+                <argument>${skipping}</argument>
+                <argument>${maven.multiModuleProjectDirectory}</argument>
+                <argument>${maven.build.timestamp}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
+
+  <!-- Only these profiles wait for the playground. In any other build, it compiles while this module does. -->
+  <profiles>
+    <profile>
+      <id>e2e</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.mq</groupId>
+          <artifactId>mq-page</artifactId>
+          <type>pom</type>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>soak</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.mq</groupId>
+          <artifactId>mq-page</artifactId>
+          <type>pom</type>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>dist</id>
+      <properties>
+        <!-- The archive's own Java runtime needs caches of its own. -->
+        <train.skip>true</train.skip>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.mq</groupId>
+          <artifactId>mq-page</artifactId>
+          <type>pom</type>
+        </dependency>
+        <dependency>
+          <!-- For the list of licenses, which covers the libraries of both programs. -->
+          <groupId>io.mq</groupId>
+          <artifactId>mqnode</artifactId>
+          <version>${project.version}</version>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- scripts/dist adds the licenses and notices that the jars contain themselves. -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <version>${license-maven-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>libraries</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+                <configuration>
+                  <includedScopes>compile,runtime,provided</includedScopes>
+                  <excludedGroups>io\.mq</excludedGroups>
+                  <failOnMissing>true</failOnMissing>
+                  <outputDirectory>${project.basedir}/target/licenses</outputDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <id>servlet-api</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>update-project-license</goal>
+                </goals>
+                <configuration>
+                  <licenseName>epl_only_v2</licenseName>
+                  <licenseFile>${project.basedir}/target/licenses/EPL-2.0.txt</licenseFile>
+                </configuration>
+              </execution>
+              <execution>
+                <id>jline</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>update-project-license</goal>
+                </goals>
+                <configuration>
+                  <licenseName>bsd_3</licenseName>
+                  <inceptionYear>2002</inceptionYear>
+                  <copyrightOwners>the original authors of JLine</copyrightOwners>
+                  <licenseFile>${project.basedir}/target/licenses/BSD-3-Clause.txt</licenseFile>
+                </configuration>
+              </execution>
+              <execution>
+                <id>most-libraries</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>update-project-license</goal>
+                </goals>
+                <configuration>
+                  <licenseName>apache_v2</licenseName>
+                  <licenseFile>${project.basedir}/target/licenses/Apache-2.0.txt</licenseFile>
+                </configuration>
+              </execution>
+            </executions>
+            <configuration>
+              <organizationName>mq</organizationName>
+              <inceptionYear>2026</inceptionYear>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>archive</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${maven.multiModuleProjectDirectory}/scripts/dist</executable>
+                  <arguments>
+                    <argument>${project.version}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

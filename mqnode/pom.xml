@@ -121,24 +121,63 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- The module in simulations/ runs these. -->
-          <excludes>
-            <exclude>**/sim/**</exclude>
-          </excludes>
-          <!-- Many tests wait for timers. -->
-          <forkCount>4</forkCount>
-          <!-- The longest are not the last. -->
-          <runOrder>reversealphabetical</runOrder>
-          <properties>
-            <configurationParameters>${test.concurrency}</configurationParameters>
-          </properties>
-        </configuration>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <!-- The profile "simulations" runs these. -->
+              <excludes>
+                <exclude>**/sim/**</exclude>
+              </excludes>
+              <!-- Many tests wait for timers. -->
+              <forkCount>4</forkCount>
+              <!-- The longest are not the last. -->
+              <runOrder>reversealphabetical</runOrder>
+              <properties>
+                <configurationParameters>${test.concurrency}</configurationParameters>
+              </properties>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- The simulation tests need a JVM with other flags. Tests that -Dtest names run with the rest, and only once. -->
+      <id>simulations</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>simulator</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes combine.self="override">
+                    <include>**/sim/**/*Test.java</include>
+                  </includes>
+                  <failIfNoTests>true</failIfNoTests>
+                  <!-- One JVM compiles the simulator once, with both compilers. The tests use all cores. -->
+                  <forkCount>1</forkCount>
+                  <!-- With less inlining, the simulator reaches its full speed much sooner. -->
+                  <argLine>${test.jvm} -XX:FreqInlineSize=50 -XX:InlineSmallCode=1000</argLine>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- mvn -Pimage package writes target/mqnode-image.tar. With -Dpush=NAME, it pushes to a registry instead. -->
       <id>image</id>

@@ -19,7 +19,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * The files that a release wrote, unpacked into the state of a tool; see {@code build/fixtures}.
+ * The files that a release wrote, unpacked into the state of a tool; see {@code scripts/fixtures}.
  */
 record Fixture(Tool mqctl, Path folder) {
 

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** The files that a release wrote, see {@code build/fixtures}: three nodes, of which n3 lags. */
+/** The files that a release wrote, see {@code scripts/fixtures}: three nodes, of which n3 lags. */
 public final class ReleaseFiles {
 
   private ReleaseFiles() {}

@@ -1,6 +1,9 @@
+package io.mq.format;
+
 import com.google.googlejavaformat.java.Main;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +19,9 @@ import java.util.stream.Stream;
 /**
  * Runs google-java-format over every Java file below {@code src} of the modules, in one JVM.
  *
- * <p>Arguments: {@code check} or {@code write}, the folder of the project, and a file that remembers
- * the digests of contents known to be well formatted, so that only changed files cost time.
+ * <p>Arguments: {@code check} or {@code write}, the folder of the project, and a file that
+ * remembers the digests of contents known to be well formatted, so that only changed files cost
+ * time.
  */
 final class Format {
   private Format() {}
@@ -63,7 +67,7 @@ final class Format {
       arguments.add("--set-exit-if-changed");
     }
     files.forEach(file -> arguments.add(file.toString()));
-    var changed = new java.io.StringWriter();
+    var changed = new StringWriter();
     var complaints = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     int code =
         new Main(new PrintWriter(changed, true), complaints, InputStream.nullInputStream())
@@ -81,7 +85,7 @@ final class Format {
 
   private static List<Path> javaFiles(Path root) throws Exception {
     List<Path> found = new ArrayList<>();
-    for (String module : List.of("shared", "mqnode", "mqnode/page", "mqctl")) {
+    for (String module : List.of("shared", "mqnode", "mqnode/page", "mqctl", "scripts/format")) {
       try (Stream<Path> files = Files.walk(root.resolve(module).resolve("src"))) {
         files.filter(file -> file.toString().endsWith(".java")).sorted().forEach(found::add);
       }

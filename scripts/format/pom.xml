@@ -8,38 +8,23 @@
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>mq-format</artifactId>
-  <packaging>pom</packaging>
   <name>format</name>
   <description>Checks the format of all Java files, while the other modules compile.</description>
 
+  <dependencies>
+    <dependency>
+      <groupId>com.google.googlejavaformat</groupId>
+      <artifactId>google-java-format</artifactId>
+      <version>${google-java-format.version}</version>
+    </dependency>
+  </dependencies>
+
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>formatter</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>com.google.googlejavaformat</groupId>
-                  <artifactId>google-java-format</artifactId>
-                  <version>${google-java-format.version}</version>
-                  <classifier>all-deps</classifier>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -62,10 +47,10 @@
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
                 <argument>-cp</argument>
-                <argument>${project.build.directory}/google-java-format-${google-java-format.version}-all-deps.jar</argument>
-                <argument>Format.java</argument>
+                <classpath/>
+                <argument>io.mq.format.Format</argument>
                 <argument>${format}</argument>
-                <argument>${project.basedir}/..</argument>
+                <argument>${maven.multiModuleProjectDirectory}</argument>
                 <argument>${project.build.directory}/formatted-${google-java-format.version}</argument>
               </arguments>
             </configuration>
