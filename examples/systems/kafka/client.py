@@ -1,6 +1,7 @@
-"""Turns mqctl's requests (docs/testing/systems.md) into requests to Kafka, through the protocol classes of kafka-python.
+"""Turns mqctl's requests (docs/reference/client-protocol.md) into requests to Kafka.
 
-Its producer and consumer would retry, and hide which request had which outcome. ACKS in the environment is 1 or all.
+It uses the protocol classes of kafka-python, whose producer and consumer would retry, and hide which request had which
+outcome. ACKS in the environment is 1 or all.
 """
 
 import json

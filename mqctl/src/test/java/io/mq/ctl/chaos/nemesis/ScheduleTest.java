@@ -151,7 +151,7 @@ class ScheduleTest {
 
   @Test
   void the_documented_fault_drops_one_type_of_messages_from_one_node_to_another() throws Exception {
-    String page = Files.readString(Path.of("../docs/testing/systems.md"));
+    String page = Files.readString(Path.of("../docs/testing/maelstrom.md"));
     Schedule schedule =
         ScheduleFile.parse(
             page.substring(page.lastIndexOf("```yaml") + 7, page.lastIndexOf("```")));
