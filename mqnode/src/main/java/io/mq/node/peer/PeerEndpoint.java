@@ -218,18 +218,7 @@ public final class PeerEndpoint {
   }
 
   private HttpResponse admit(HttpRequest request) throws ApiException {
-    Handshake.Hello hello =
-        new Handshake.Hello(
-            request.header(Handshake.NODE),
-            request.header(Handshake.URL),
-            request.header(Handshake.INCARNATION),
-            request.header(Handshake.PEER),
-            request.header(Handshake.CLUSTER),
-            request.header(Handshake.VERSION),
-            request.header(Handshake.CHANNEL),
-            request.header(Handshake.NONCE),
-            request.header(Handshake.PROOF),
-            request.header(Handshake.OTHER_PROOFS));
+    Handshake.Hello hello = hello(request);
     // Without a node id there is nothing to verify. Answers alike with and without a cluster
     // secret.
     Optional<Handshake.Refusal> refusal =
@@ -279,6 +268,20 @@ public final class PeerEndpoint {
     return HttpResponse.empty(101)
         .header(Handshake.CHALLENGE, challenge)
         .header(Handshake.PROOF, handshake.answer(hello, challenge));
+  }
+
+  private static Handshake.Hello hello(HttpRequest request) {
+    return new Handshake.Hello(
+        request.header(Handshake.NODE),
+        request.header(Handshake.URL),
+        request.header(Handshake.INCARNATION),
+        request.header(Handshake.PEER),
+        request.header(Handshake.CLUSTER),
+        request.header(Handshake.VERSION),
+        request.header(Handshake.CHANNEL),
+        request.header(Handshake.NONCE),
+        request.header(Handshake.PROOF),
+        request.header(Handshake.OTHER_PROOFS));
   }
 
   /** The handshake has verified the certificate, but cannot know whose name it must have. */

@@ -144,16 +144,20 @@ final class FaultInjector {
           case LOSS, DUPLICATION, REORDERING, SLOW_DISK, CLOCK_DRIFT, CLIENT_LOSS -> false;
         };
     if (injected) {
-      sim.counters.fault(kind);
-      boolean isStill = kind == FaultKind.STALL || kind == FaultKind.HUNG_DISK;
-      sim.recorder.fault(
-          () -> kind.describe() + " at " + victim.id(),
-          Narrator.fault(kind, victim.id()),
-          isStill
-              ? new Detail.Impaired(
-                  victim.id().toString(), kind.describe(), sim.scheduler.nowNanos() + nanos)
-              : sim.links.state());
+      record(kind, victim, nanos);
     }
+  }
+
+  private void record(FaultKind kind, SimNode victim, long nanos) {
+    sim.counters.fault(kind);
+    boolean isStill = kind == FaultKind.STALL || kind == FaultKind.HUNG_DISK;
+    sim.recorder.fault(
+        () -> kind.describe() + " at " + victim.id(),
+        Narrator.fault(kind, victim.id()),
+        isStill
+            ? new Detail.Impaired(
+                victim.id().toString(), kind.describe(), sim.scheduler.nowNanos() + nanos)
+            : sim.links.state());
   }
 
   private Optional<SimNode> nextToUpgrade() {

@@ -1,5 +1,33 @@
 package io.mq.node.sim;
 
+import static io.mq.node.sim.FaultKind.BIT_ROT;
+import static io.mq.node.sim.FaultKind.CLIENT_LOSS;
+import static io.mq.node.sim.FaultKind.CLOCK_DRIFT;
+import static io.mq.node.sim.FaultKind.CRASH_IN_DISK_OPERATION;
+import static io.mq.node.sim.FaultKind.CUT_FILE;
+import static io.mq.node.sim.FaultKind.DELAY;
+import static io.mq.node.sim.FaultKind.DELETED_FILE;
+import static io.mq.node.sim.FaultKind.DUPLICATION;
+import static io.mq.node.sim.FaultKind.FAILING_FORCE;
+import static io.mq.node.sim.FaultKind.FULL_DISK;
+import static io.mq.node.sim.FaultKind.HUNG_DISK;
+import static io.mq.node.sim.FaultKind.KILL;
+import static io.mq.node.sim.FaultKind.LINK_RESET;
+import static io.mq.node.sim.FaultKind.LOSS;
+import static io.mq.node.sim.FaultKind.LOST_DISK;
+import static io.mq.node.sim.FaultKind.MEMBER_CHANGE;
+import static io.mq.node.sim.FaultKind.OLD_COPY;
+import static io.mq.node.sim.FaultKind.ONE_WAY_CUT;
+import static io.mq.node.sim.FaultKind.OTHER_DISK;
+import static io.mq.node.sim.FaultKind.PARTITION;
+import static io.mq.node.sim.FaultKind.POWER_LOSS;
+import static io.mq.node.sim.FaultKind.REORDERING;
+import static io.mq.node.sim.FaultKind.RESTART_SEVERAL;
+import static io.mq.node.sim.FaultKind.SLOW_DISK;
+import static io.mq.node.sim.FaultKind.STALL;
+import static io.mq.node.sim.FaultKind.TRANSFER;
+import static io.mq.node.sim.FaultKind.UPGRADE;
+
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
@@ -44,62 +72,56 @@ public enum Profile {
       case CALM, DEMO -> EnumSet.noneOf(FaultKind.class);
       case NETWORK ->
           EnumSet.of(
-              FaultKind.DELAY,
-              FaultKind.LOSS,
-              FaultKind.DUPLICATION,
-              FaultKind.REORDERING,
-              FaultKind.PARTITION,
-              FaultKind.ONE_WAY_CUT,
-              FaultKind.LINK_RESET,
-              FaultKind.CLIENT_LOSS,
-              FaultKind.TRANSFER);
+              DELAY,
+              LOSS,
+              DUPLICATION,
+              REORDERING,
+              PARTITION,
+              ONE_WAY_CUT,
+              LINK_RESET,
+              CLIENT_LOSS,
+              TRANSFER);
       case DISK ->
           EnumSet.of(
-              FaultKind.BIT_ROT,
-              FaultKind.CUT_FILE,
-              FaultKind.DELETED_FILE,
-              FaultKind.SLOW_DISK,
-              FaultKind.HUNG_DISK,
-              FaultKind.FAILING_FORCE,
-              FaultKind.FULL_DISK,
-              FaultKind.POWER_LOSS,
-              FaultKind.CRASH_IN_DISK_OPERATION);
+              BIT_ROT,
+              CUT_FILE,
+              DELETED_FILE,
+              SLOW_DISK,
+              HUNG_DISK,
+              FAILING_FORCE,
+              FULL_DISK,
+              POWER_LOSS,
+              CRASH_IN_DISK_OPERATION);
       case CRASH ->
           EnumSet.of(
-              FaultKind.KILL,
-              FaultKind.POWER_LOSS,
-              FaultKind.CRASH_IN_DISK_OPERATION,
-              FaultKind.RESTART_SEVERAL,
-              FaultKind.SLOW_DISK,
-              FaultKind.TRANSFER,
-              FaultKind.UPGRADE);
-      case CLOCK ->
-          EnumSet.of(
-              FaultKind.CLOCK_DRIFT,
-              FaultKind.STALL,
-              FaultKind.CLIENT_LOSS,
-              FaultKind.LINK_RESET,
-              FaultKind.TRANSFER);
+              KILL,
+              POWER_LOSS,
+              CRASH_IN_DISK_OPERATION,
+              RESTART_SEVERAL,
+              SLOW_DISK,
+              TRANSFER,
+              UPGRADE);
+      case CLOCK -> EnumSet.of(CLOCK_DRIFT, STALL, CLIENT_LOSS, LINK_RESET, TRANSFER);
       case SWAP ->
           EnumSet.of(
-              FaultKind.LOST_DISK,
-              FaultKind.OLD_COPY,
-              FaultKind.OTHER_DISK,
-              FaultKind.PARTITION,
-              FaultKind.KILL,
-              FaultKind.POWER_LOSS,
-              FaultKind.CRASH_IN_DISK_OPERATION);
+              LOST_DISK,
+              OLD_COPY,
+              OTHER_DISK,
+              PARTITION,
+              KILL,
+              POWER_LOSS,
+              CRASH_IN_DISK_OPERATION);
       case CHURN ->
           EnumSet.of(
-              FaultKind.MEMBER_CHANGE,
-              FaultKind.TRANSFER,
-              FaultKind.DELAY,
-              FaultKind.LOSS,
-              FaultKind.PARTITION,
-              FaultKind.KILL,
-              FaultKind.POWER_LOSS,
-              FaultKind.RESTART_SEVERAL,
-              FaultKind.UPGRADE);
+              MEMBER_CHANGE,
+              TRANSFER,
+              DELAY,
+              LOSS,
+              PARTITION,
+              KILL,
+              POWER_LOSS,
+              RESTART_SEVERAL,
+              UPGRADE);
     };
   }
 
