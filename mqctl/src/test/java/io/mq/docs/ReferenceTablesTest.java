@@ -106,13 +106,11 @@ class ReferenceTablesTest {
             .toList());
   }
 
-  /** Each row of the two tables of fields, and the fields of fields that are named in them. */
+  /** Each row of the tables of fields, and the fields of fields that are named in them. */
   @Test
   void the_tables_of_cluster_files_list_every_field_that_is_read() throws IOException {
-    List<String> section = page("start/cluster-files");
-    List<String> listed = new ArrayList<>(fields(section, "| field |"));
-    listed.addAll(fields(page("testing/systems"), "| field |"));
-    assertEquals(ClusterFileReader.FIELDS, listed);
+    List<String> section = page("reference/cluster-file");
+    assertEquals(ClusterFileReader.FIELDS, fields(section, "| field |"));
     assertEquals(ClusterFileReader.FIELDS_OF_NODE, fields(section, "| field of a node |"));
 
     String text = String.join("\n", section);

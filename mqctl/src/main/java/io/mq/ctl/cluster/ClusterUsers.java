@@ -4,7 +4,8 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
-import io.mq.ctl.config.ClientSetup;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.UsersFile;
@@ -21,14 +22,14 @@ public final class ClusterUsers {
   /**
    * Makes the nodes of an existing cluster use a file from their next start on.
    *
-   * @param file see {@link ClientSetup#users}; a cluster that has users keeps its file unless this
-   *     names another
+   * @param file see {@link Fields#USERS}; a cluster that has users keeps its file unless this names
+   *     another
    */
   public static void add(ClusterFolder folder, String file) {
     try (ClusterLock _ = ClusterLock.take(folder)) {
       ClusterState before = Host.load(folder).orElseThrow();
       Host.of(before).require(Host.Ability.LOCAL_FILES, "give the nodes users");
-      if (before.setup().users().isEmpty() || !file.equals(ClientSetup.OWN_USERS)) {
+      if (before.setup().users().isEmpty() || !file.equals(ClusterFile.OWN_USERS)) {
         ClusterState after = before.with(before.setup().withUsers(file));
         prepare(folder, after);
         folder.save(after);
@@ -47,7 +48,7 @@ public final class ClusterUsers {
     if (!state.kind().isMqnode()) {
       throw ClusterException.usage("only mqnode has users, but this cluster runs another program.");
     }
-    if (state.setup().users().orElseThrow().equals(ClientSetup.OWN_USERS)
+    if (state.setup().users().orElseThrow().equals(ClusterFile.OWN_USERS)
         && !Files.exists(file.get())) {
       ClusterFolder.writePrivately(file.get(), UsersFile.write(List.of()));
     }

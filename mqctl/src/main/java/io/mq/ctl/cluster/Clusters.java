@@ -13,8 +13,9 @@ import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
-import io.mq.ctl.config.ClientSetup;
 import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.Description;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import java.nio.file.Files;
@@ -66,7 +67,9 @@ public final class Clusters {
     try (ClusterLock _ = ClusterLock.take(folder)) {
       Optional<ClusterState> existing = Host.load(folder);
       check(name, existing, file, backup.isPresent());
-      if (existing.isPresent() && file.isPresent() && !has(existing.get(), file.get().clients())) {
+      if (existing.isPresent()
+          && file.isPresent()
+          && !has(existing.get(), file.get().description())) {
         progress.note(
             "Cluster %s exists, and keeps its shared_port, host_names and sqs_credentials. Run mqctl cluster down --purge first to apply those of the file."
                 .formatted(name));
@@ -97,7 +100,9 @@ public final class Clusters {
       folder.dropBackup();
       OldData.deleteKeptFiles(cluster, progress);
       file.ifPresent(
-          settings -> DeclaredTopics.apply(cluster, settings.clients().topics(), timeoutMillis));
+          settings ->
+              DeclaredTopics.apply(
+                  cluster, settings.description().get(Fields.TOPICS), timeoutMillis));
       return cluster;
     }
   }
@@ -139,7 +144,7 @@ public final class Clusters {
   }
 
   private static Tls tls(ClusterFile file) {
-    return switch (file.clients().tls()) {
+    return switch (file.description().get(Fields.TLS)) {
       case OFF -> Tls.OFF;
       case ON -> Tls.REQUIRED;
       case MUTUAL -> Tls.MUTUAL;
@@ -199,10 +204,10 @@ public final class Clusters {
   }
 
   /** Returns true if a cluster has the port, names and credentials that a file asks for. */
-  private static boolean has(ClusterState state, ClientSetup wanted) {
-    return wanted.sharedPort().orElse(state.sharedPort()) == state.sharedPort()
-        && wanted.hostNames().equals(state.setup().hostNames())
-        && wanted.sqsCredentials().equals(state.setup().sqsCredentials());
+  private static boolean has(ClusterState state, Description wanted) {
+    return wanted.find(Fields.SHARED_PORT).orElse(state.sharedPort()) == state.sharedPort()
+        && wanted.get(Fields.HOST_NAMES).equals(state.setup().hostNames())
+        && wanted.find(Fields.SQS_CREDENTIALS).equals(state.setup().sqsCredentials());
   }
 
   private static void requireNoLeftovers(ClusterFolder folder) {

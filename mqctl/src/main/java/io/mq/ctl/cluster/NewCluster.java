@@ -1,13 +1,16 @@
 package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.host.FreePorts;
+import io.mq.ctl.cluster.state.ClusterAccess;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherProgram.PeerPort;
 import io.mq.shared.id.NodeId;
@@ -16,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -43,7 +47,7 @@ public final class NewCluster {
 
   public ClusterState create(String name, ClusterFile file) {
     Set<Integer> taken = pinned(home);
-    file.clients().sharedPort().ifPresent(taken::add);
+    file.description().find(Fields.SHARED_PORT).ifPresent(taken::add);
     Set<String> ips = new TreeSet<>(Set.of(ProgramState.CONTROL_IP));
     for (ClusterFile.Node node : file.nodes()) {
       node.port().ifPresent(taken::add);
@@ -71,14 +75,14 @@ public final class NewCluster {
         id,
         secret,
         adminToken,
-        file.timing(),
-        file.snapshots(),
-        file.heap(),
-        file.jvmOptions(),
+        NodeSetup.of(file, Map.of()),
         program,
-        file.clients().sharedPort().orElseGet(() -> sharesPort(file) ? freePorts.get() : 0),
+        file.description()
+            .find(Fields.SHARED_PORT)
+            .orElseGet(() -> sharesPort(file) ? freePorts.get() : 0),
         nodes(file, program, freePorts),
-        0);
+        0,
+        ClusterAccess.PLAIN);
   }
 
   /** Returns whether all nodes are mqnodes at one address. */
@@ -110,8 +114,8 @@ public final class NewCluster {
 
   private static NodeOverrides overrides(NodeId id, ClusterFile.Node node, ClusterFile file) {
     NodeOverrides own = node.overrides();
-    Optional<String> data = own.data().or(() -> file.data().map(folder -> folder + "/" + id));
-    return new NodeOverrides(own.timing(), own.heap(), own.jvmOptions(), data);
+    Optional<String> parent = file.description().find(Fields.DATA);
+    return own.withData(own.data().or(() -> parent.map(folder -> folder + "/" + id)));
   }
 
   /**

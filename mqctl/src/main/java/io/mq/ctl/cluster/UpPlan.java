@@ -8,7 +8,6 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterFile.NodeOverrides;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.InitialState;
 import io.mq.shared.config.NodeTiming;
@@ -105,7 +104,7 @@ public record UpPlan(
       } else if (settings.isPresent() && initial.isPresent()) {
         restoreOptions = List.of("--initial", folder.initialFile(node.id()).toString());
       }
-      NodeOverrides own = node.overrides();
+
       Condition condition = condition(runState, settings.isPresent());
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("node", node.id().toString());
@@ -115,12 +114,10 @@ public record UpPlan(
       fields.put("ip", node.ip());
       fields.put("port", node.chosenPort().orElse(null));
       fields.put("internal_port", node.chosenInternalPort().orElse(null));
-      fields.put("data", own.data().orElse(folder.dataFolder(node.id()).toString()));
-      fields.put("heap", own.heap().or(state::heap).orElse(null));
-      fields.put(
-          "jvm_options",
-          Stream.concat(state.jvmOptions().stream(), own.jvmOptions().stream()).toList());
-      fields.put("timing", own.timing().or(state::timing).map(NodeTiming::fields).orElse(null));
+      fields.put("data", node.overrides().data().orElse(folder.dataFolder(node.id()).toString()));
+      fields.put("heap", state.heap(node).orElse(null));
+      fields.put("jvm_options", state.jvmOptions(node));
+      fields.put("timing", state.timing(node).map(NodeTiming::fields).orElse(null));
       fields.put("term", initial.map(InitialState::term).orElse(null));
       fields.put("log", initial.map(Planner::log).orElse(null));
       fields.put("folder", folder.nodeFolder(node.id()).toString());

@@ -1,8 +1,8 @@
 package io.mq.ctl.config;
 
 import io.mq.shared.config.InitialState;
-import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
+import io.mq.shared.json.Json;
 import io.mq.shared.json.Yaml;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -11,25 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The settings of a cluster, as in {@code docs/start/cluster-files.md}. Empty settings have their
- * defaults.
- *
- * @param heap the maximum heap of a node, such as 512m
- * @param jvmOptions additional flags for the nodes' JVMs
- * @param data the folder that contains the nodes' data directories
- * @param program started instead of mqnode
- */
-public record ClusterFile(
-    Optional<String> name,
-    List<Node> nodes,
-    Optional<NodeTiming> timing,
-    Optional<NodeSnapshots> snapshots,
-    Optional<String> heap,
-    List<String> jvmOptions,
-    Optional<String> data,
-    Optional<OtherProgram> program,
-    ClientSetup clients) {
+/** A parsed cluster file: the description of the cluster, and the nodes with which it starts. */
+public record ClusterFile(Description description, List<Node> nodes) {
+
+  /** The values of the field {@code tls}: false, true and mutual. */
+  public enum Tls {
+    OFF,
+    ON,
+    MUTUAL
+  }
+
+  /** Stands for a file of users in the cluster's folder, which is empty at first. */
+  public static final String OWN_USERS = "";
 
   /**
    * The settings of a node that differ from its cluster's.
@@ -53,10 +46,9 @@ public record ClusterFile(
       jvmOptions = List.copyOf(jvmOptions);
     }
 
-    /** Returns a copy with the data directory relative to {@code base}. */
-    NodeOverrides at(Path base) {
-      return new NodeOverrides(
-          timing, heap, jvmOptions, data.map(each -> base.resolve(each).normalize().toString()));
+    /** Returns a copy with another data directory. */
+    public NodeOverrides withData(Optional<String> other) {
+      return new NodeOverrides(timing, heap, jvmOptions, other);
     }
   }
 
@@ -85,130 +77,92 @@ public record ClusterFile(
       this(ip, port, internalPort, NodeOverrides.NONE, Optional.empty());
     }
 
-    private Node temporary() {
-      NodeOverrides own =
-          new NodeOverrides(
-              overrides.timing(), overrides.heap(), overrides.jvmOptions(), Optional.empty());
-      return new Node(ip, port, internalPort, own, initial);
+    private Node withData(Optional<String> data) {
+      return new Node(ip, port, internalPort, overrides.withData(data), initial);
     }
 
     private Node at(Path folder) {
-      return new Node(ip, port, internalPort, overrides.at(folder), initial);
+      return withData(overrides.data().map(data -> Syntaxes.absolute(data, folder)));
+    }
+
+    private Map<String, Object> fields() {
+      Map<String, Object> fields = Json.object("ip", ip);
+      port.ifPresent(number -> fields.put("port", number));
+      internalPort.ifPresent(number -> fields.put("internal_port", number));
+      fields.putAll(
+          Description.DEFAULT
+              .withOptional(Fields.TIMING, overrides.timing())
+              .withOptional(Fields.HEAP, overrides.heap())
+              .with(Fields.JVM_OPTIONS, overrides.jvmOptions())
+              .withOptional(Fields.DATA, overrides.data())
+              .fields());
+      initial.ifPresent(state -> fields.putAll(state.fields()));
+      return fields;
     }
   }
 
-  /** Copies the lists. */
+  /** Copies the list. */
   public ClusterFile {
     nodes = List.copyOf(nodes);
-    jvmOptions = List.copyOf(jvmOptions);
-  }
-
-  /** Creates a file that prepares nothing for clients. */
-  public ClusterFile(
-      Optional<String> name,
-      List<Node> nodes,
-      Optional<NodeTiming> timing,
-      Optional<NodeSnapshots> snapshots,
-      Optional<String> heap,
-      List<String> jvmOptions,
-      Optional<String> data,
-      Optional<OtherProgram> program) {
-    this(name, nodes, timing, snapshots, heap, jvmOptions, data, program, ClientSetup.NONE);
   }
 
   /** Returns a cluster with default settings. */
   public static ClusterFile ofSize(int nodes) {
-    return new ClusterFile(
-        Optional.empty(),
-        Collections.nCopies(nodes, Node.ANY),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        List.of(),
-        Optional.empty(),
-        Optional.empty());
+    return new ClusterFile(Description.DEFAULT, Collections.nCopies(nodes, Node.ANY));
+  }
+
+  /** Returns a file of users with an absolute path, unless it is {@link #OWN_USERS}. */
+  public static String usersAt(String file, Path folder) {
+    return file.equals(OWN_USERS) ? file : Syntaxes.absolute(file, folder);
+  }
+
+  public Optional<String> name() {
+    return description.find(Fields.NAME);
+  }
+
+  /** Returns the program that runs instead of mqnode, if any. */
+  public Optional<OtherProgram> program() {
+    return description.program();
   }
 
   /** Returns a copy with paths relative to {@code folder}. */
   ClusterFile at(Path folder) {
     return new ClusterFile(
-        name,
-        nodes.stream().map(node -> node.at(folder)).toList(),
-        timing,
-        snapshots,
-        heap,
-        jvmOptions,
-        data.map(each -> folder.resolve(each).normalize().toString()),
-        program.map(each -> each.at(folder)),
-        clients.at(folder));
+        description.at(folder), nodes.stream().map(node -> node.at(folder)).toList());
   }
 
   /**
-   * Returns the settings for a temporary cluster. It keeps its data in its own folder, because the
-   * folders that the file names may belong to a cluster that is in use.
+   * Returns the settings for a temporary cluster. It has a data folder and a shared port of its
+   * own, because those that the file names may belong to a cluster that is in use.
    */
   public ClusterFile temporary() {
     return new ClusterFile(
-        name,
-        nodes.stream().map(Node::temporary).toList(),
-        timing,
-        snapshots,
-        heap,
-        jvmOptions,
-        Optional.empty(),
-        program,
-        clients.temporary());
+        description.without(field -> field.is(Field.Trait.EXCLUSIVE)),
+        nodes.stream().map(node -> node.withData(Optional.empty())).toList());
+  }
+
+  /** Returns a copy with another value of a field. */
+  public <T> ClusterFile with(Field<T> field, T value) {
+    return new ClusterFile(description.with(field, value), nodes);
+  }
+
+  /** Returns a copy with the disks of another program. */
+  public ClusterFile with(OtherProgram other) {
+    return with(Fields.DISK_FAULTS, other.disks().mode());
   }
 
   /** Returns a copy with TLS. */
   public ClusterFile withTls() {
-    return with(clients.withTls());
-  }
-
-  /** Returns a copy with another program. */
-  public ClusterFile with(OtherProgram other) {
-    return new ClusterFile(
-        name, nodes, timing, snapshots, heap, jvmOptions, data, Optional.of(other), clients);
-  }
-
-  /** Returns a copy with another set-up for clients. */
-  public ClusterFile with(ClientSetup other) {
-    return new ClusterFile(name, nodes, timing, snapshots, heap, jvmOptions, data, program, other);
+    return description.get(Fields.TLS) == Tls.OFF ? with(Fields.TLS, Tls.ON) : this;
   }
 
   /** Returns the file as YAML, without empty settings. */
   public String toYaml() {
     Map<String, Object> fields = new LinkedHashMap<>();
-    name.ifPresent(name -> fields.put("name", name));
+    name().ifPresent(name -> fields.put(Fields.NAME.name(), name)); // It stands before the nodes.
     boolean alike = nodes.stream().allMatch(Node.ANY::equals);
-    fields.put("nodes", alike ? nodes.size() : nodes.stream().map(ClusterFile::fields).toList());
-    timing.ifPresent(timing -> fields.put("timing", timing.fields()));
-    snapshots.ifPresent(snapshots -> fields.put("snapshots", snapshots.fields()));
-    putJvm(heap, jvmOptions, fields);
-    data.ifPresent(data -> fields.put("data", data));
-    fields.putAll(clients.fields());
-    program.ifPresent(program -> fields.putAll(program.fields()));
+    fields.put("nodes", alike ? nodes.size() : nodes.stream().map(Node::fields).toList());
+    fields.putAll(description.fields());
     return Yaml.write(fields);
-  }
-
-  private static Map<String, Object> fields(Node node) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("ip", node.ip());
-    node.port().ifPresent(port -> fields.put("port", port));
-    node.internalPort().ifPresent(port -> fields.put("internal_port", port));
-    NodeOverrides own = node.overrides();
-    own.timing().ifPresent(timing -> fields.put("timing", timing.fields()));
-    putJvm(own.heap(), own.jvmOptions(), fields);
-    own.data().ifPresent(data -> fields.put("data", data));
-    node.initial().ifPresent(initial -> fields.putAll(initial.fields()));
-    return fields;
-  }
-
-  private static void putJvm(
-      Optional<String> heap, List<String> jvmOptions, Map<String, Object> fields) {
-    heap.ifPresent(size -> fields.put("heap", size));
-    if (!jvmOptions.isEmpty()) {
-      fields.put("jvm_options", jvmOptions);
-    }
   }
 }

@@ -1,11 +1,8 @@
 package io.mq.ctl.config;
 
 import io.mq.shared.config.ConfigException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /**
  * What a cluster file says about a system that does not speak the RRMQ API; see {@code
@@ -47,49 +44,17 @@ public record OtherSystem(
     }
   }
 
-  /** Copies the collections. */
-  public OtherSystem {
-    client = List.copyOf(client);
-    setup = List.copyOf(setup);
-    version = List.copyOf(version);
-  }
-
-  /** Returns a copy in which all commands are rewritten. */
-  OtherSystem withCommands(UnaryOperator<List<String>> rewrite) {
+  static OtherSystem of(Description description) {
     return new OtherSystem(
-        rewrite.apply(client),
-        peer,
-        oneByOne,
-        noNetworkFaults,
-        rewrite.apply(setup),
-        user,
-        leaderOnly,
-        workload,
-        rewrite.apply(version),
-        converge);
-  }
-
-  /** Returns the fields of a cluster file. */
-  Map<String, Object> fields() {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("client", client);
-    fields.put("peer", peer);
-    if (oneByOne) {
-      fields.put("one_by_one", true);
-    }
-    noNetworkFaults.ifPresent(reason -> fields.put("no_network_faults", reason));
-    if (!setup.isEmpty()) {
-      fields.put("setup", setup);
-    }
-    user.ifPresent(name -> fields.put("user", name));
-    if (leaderOnly) {
-      fields.put("leader_only", true);
-    }
-    workload.ifPresent(name -> fields.put("workload", name));
-    if (!version.isEmpty()) {
-      fields.put("version", version);
-    }
-    converge.ifPresent(time -> fields.put("converge", time));
-    return fields;
+        description.get(Fields.CLIENT),
+        description.get(Fields.PEER),
+        description.get(Fields.ONE_BY_ONE),
+        description.find(Fields.NO_NETWORK_FAULTS),
+        description.get(Fields.SETUP),
+        description.find(Fields.USER),
+        description.get(Fields.LEADER_ONLY),
+        description.find(Fields.WORKLOAD),
+        description.get(Fields.VERSION),
+        description.find(Fields.CONVERGE));
   }
 }

@@ -4,7 +4,6 @@ import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.id.NodeId;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,7 +18,7 @@ import java.util.function.Consumer;
  * of the list without renaming the rest.
  *
  * @param servers in the order of the nodes of {@code cluster}
- * @param users see {@link ClientSetup#users}
+ * @param users see {@link Fields#USERS}
  */
 public record ServersFile(
     ClusterFile cluster,
@@ -44,13 +43,7 @@ public record ServersFile(
 
   /** Reads a file, and reports ignored fields to {@code warnings}. */
   public static ServersFile read(Path file, Consumer<String> warnings) throws ConfigException {
-    ClusterFile cluster = new ClusterFileReader(warnings, Set.of("node")).read(file);
-    try {
-      boolean isJson = file.toString().endsWith(".json");
-      return of(cluster, ConfigValue.parse(ConfigValue.read(file), isJson, "nodes is required"));
-    } catch (IOException | ConfigException e) {
-      throw new ConfigException(file + ", " + e.getMessage());
-    }
+    return new ClusterFileReader(warnings, Set.of("node")).read(file, ServersFile::of);
   }
 
   private static ServersFile of(ClusterFile cluster, ConfigValue root) throws ConfigException {
@@ -85,8 +78,8 @@ public record ServersFile(
         !tls.toString().equals("false"),
         tls.equals("mutual"),
         root.field("users").isPresent()
-            ? cluster.clients().users()
-            : Optional.of(ClientSetup.OWN_USERS));
+            ? cluster.description().get(Fields.USERS)
+            : Optional.of(ClusterFile.OWN_USERS));
   }
 
   private static Server server(ClusterFile cluster, ConfigValue element, int index)
@@ -105,7 +98,10 @@ public record ServersFile(
                 .orElseThrow(() -> name.get().wrong("expected a node name such as n2"))
             : new NodeId(index + 1);
     // A folder for each name, so that a successor on the same server starts with an empty one.
-    String data = node.overrides().data().orElse(cluster.data().orElse(DATA) + "/" + id);
+    String data =
+        node.overrides()
+            .data()
+            .orElse(cluster.description().find(Fields.DATA).orElse(DATA) + "/" + id);
     return new Server(
         new NodeAddress(
             id, node.ip(), node.port().orElse(PORT), node.internalPort().orElse(INTERNAL_PORT)),

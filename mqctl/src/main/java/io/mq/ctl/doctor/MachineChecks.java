@@ -4,6 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.config.Fields;
 import io.mq.shared.config.NodeTiming;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -91,7 +92,7 @@ final class MachineChecks {
   static List<CheckResult> diskSpeed(StateHome home, List<ClusterState> clusters) {
     int heartbeatMillis =
         clusters.stream()
-            .flatMap(cluster -> cluster.timing().stream())
+            .flatMap(cluster -> cluster.description().find(Fields.TIMING).stream())
             .map(NodeTiming::heartbeatMillis)
             .min(Integer::compare)
             .orElse(NodeTiming.DEFAULT.heartbeatMillis());

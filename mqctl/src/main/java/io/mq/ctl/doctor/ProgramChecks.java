@@ -3,6 +3,7 @@ package io.mq.ctl.doctor;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherProgram.PeerPort;
 import io.mq.ctl.fault.FaultPlan;
@@ -41,7 +42,8 @@ public final class ProgramChecks {
           clusters.unusedName("doctor-" + ProcessHandle.current().pid() + "-" + port.word());
       String setting = "peers_dial: " + port.word();
       try {
-        Optional<ClusterFile> settings = Optional.of(file.temporary().with(program.with(port)));
+        Optional<ClusterFile> settings =
+            Optional.of(file.temporary().with(Fields.PEERS_DIAL, port));
         Cluster cluster =
             clusters.up(name, settings, Optional.empty(), START_MILLIS, Progress.NONE);
         if (results.stream().noneMatch(result -> result.check().equals("put"))) {

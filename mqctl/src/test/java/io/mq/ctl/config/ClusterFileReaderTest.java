@@ -56,14 +56,13 @@ class ClusterFileReaderTest {
 
     assertEquals(
         new ClusterFile(
-            Optional.of("demo"),
-            List.of(new Node("127.0.0.1", Optional.of(4001), Optional.of(5001)), Node.ANY),
-            Optional.of(new NodeTiming(10, 20, 300, 600)),
-            Optional.of(new NodeSnapshots(32 << 20, 1_000)),
-            Optional.of("256m"),
-            List.of("-XX:+UseSerialGC"),
-            Optional.empty(),
-            Optional.empty()),
+            Description.DEFAULT
+                .with(Fields.NAME, "demo")
+                .with(Fields.TIMING, new NodeTiming(10, 20, 300, 600))
+                .with(Fields.SNAPSHOTS, new NodeSnapshots(32 << 20, 1_000))
+                .with(Fields.HEAP, "256m")
+                .with(Fields.JVM_OPTIONS, List.of("-XX:+UseSerialGC")),
+            List.of(new Node("127.0.0.1", Optional.of(4001), Optional.of(5001)), Node.ANY)),
         file);
     assertEquals(List.of(), warnings);
   }
@@ -82,18 +81,18 @@ class ClusterFileReaderTest {
             "  1.10:");
 
     assertEquals(
-        new ClientSetup(
-            Optional.of(4566),
-            List.of("sqs.example.com"),
-            Optional.of("key:se:cret"),
-            Map.of(
-                "orders",
-                Map.of("leaseMillis", 500L, "ordered", true, "deadLetterTopic", "1.10"),
-                "1.10",
-                Map.of()),
-            ClientSetup.Tls.OFF,
-            Optional.empty()),
-        file.clients());
+        Description.DEFAULT
+            .with(Fields.SHARED_PORT, 4566)
+            .with(Fields.HOST_NAMES, List.of("sqs.example.com"))
+            .with(Fields.SQS_CREDENTIALS, "key:se:cret")
+            .with(
+                Fields.TOPICS,
+                Map.of(
+                    "orders",
+                    Map.of("leaseMillis", 500L, "ordered", true, "deadLetterTopic", "1.10"),
+                    "1.10",
+                    Map.of())),
+        file.description());
     assertEquals(file, yaml(file.toYaml()));
   }
 
@@ -191,10 +190,16 @@ class ClusterFileReaderTest {
             .orElseThrow();
 
     assertEquals(
-        new OtherProgram(List.of("python3", "node.py", "{config}"), "", PeerPort.INTERNAL_PORT),
-        listed);
+        Description.DEFAULT.with(Fields.COMMAND, List.of("python3", "node.py", "{config}")),
+        listed.description());
+    assertEquals("", listed.ipPrefix());
+    assertEquals(PeerPort.INTERNAL_PORT, listed.peersDial());
     assertEquals(
-        new OtherProgram(List.of("node", "{index}", "{port}"), "http://", PeerPort.BOTH), line);
+        Description.DEFAULT
+            .with(Fields.COMMAND, List.of("node", "{index}", "{port}"))
+            .with(Fields.IP_PREFIX, "http://")
+            .with(Fields.PEERS_DIAL, PeerPort.BOTH),
+        line.description());
     assertEquals(List.of("node", "2", "4001"), line.command(Map.of("index", "2", "port", "4001")));
   }
 

@@ -25,16 +25,11 @@ class ClusterFileTest {
   }
 
   private static ClusterFile other(String name, List<String> command) {
-    ClusterFile plain = ClusterFile.ofSize(3);
-    return new ClusterFile(
-        Optional.of(name),
-        plain.nodes(),
-        plain.timing(),
-        plain.snapshots(),
-        plain.heap(),
-        plain.jvmOptions(),
-        plain.data(),
-        Optional.of(new OtherProgram(command, "http://", PeerPort.BOTH)));
+    return ClusterFile.ofSize(3)
+        .with(Fields.NAME, name)
+        .with(Fields.COMMAND, command)
+        .with(Fields.IP_PREFIX, "http://")
+        .with(Fields.PEERS_DIAL, PeerPort.BOTH);
   }
 
   @Test
@@ -60,18 +55,18 @@ class ClusterFileTest {
                 new InitialState.Entry(3, Optional.of("t"), Optional.of("two\nlines"))));
     ClusterFile file =
         new ClusterFile(
-            Optional.of("demo"),
+            Description.DEFAULT
+                .with(Fields.NAME, "demo")
+                .with(Fields.TIMING, NodeTiming.DEFAULT)
+                .with(Fields.SNAPSHOTS, NodeSnapshots.DEFAULT)
+                .with(Fields.HEAP, "256m")
+                .with(Fields.JVM_OPTIONS, List.of("-XX:+UseSerialGC", "-Dx=a,b"))
+                .with(Fields.DATA, "/data"),
             List.of(
                 new Node(
                     "localhost", Optional.of(4001), Optional.of(5001), own, Optional.of(initial)),
                 new Node("[::1]", Optional.of(4001), Optional.empty()),
-                Node.ANY),
-            Optional.of(NodeTiming.DEFAULT),
-            Optional.of(NodeSnapshots.DEFAULT),
-            Optional.of("256m"),
-            List.of("-XX:+UseSerialGC", "-Dx=a,b"),
-            Optional.of("/data"),
-            Optional.empty());
+                Node.ANY));
 
     assertEquals(file, readAgain(file));
   }

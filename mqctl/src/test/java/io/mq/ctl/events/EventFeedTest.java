@@ -73,19 +73,7 @@ class EventFeedTest {
   }
 
   private static ClusterState cluster(NodeRecord... nodes) {
-    return new ClusterState(
-        "demo",
-        "id",
-        "secret",
-        "token",
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        List.of(),
-        Optional.empty(),
-        0,
-        List.of(nodes),
-        0);
+    return new ClusterState("demo", "id", "secret", "token", 0, List.of(nodes));
   }
 
   @Test

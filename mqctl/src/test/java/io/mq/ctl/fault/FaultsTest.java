@@ -54,18 +54,6 @@ class FaultsTest {
   }
 
   private static ClusterState cluster(NodeRecord node) {
-    return new ClusterState(
-        "demo",
-        "id",
-        "secret",
-        "token",
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        List.of(),
-        Optional.empty(),
-        0,
-        List.of(node),
-        0);
+    return new ClusterState("demo", "id", "secret", "token", 0, List.of(node));
   }
 }

@@ -154,6 +154,11 @@ public record JsonObject(Map<String, Object> fields, String path) {
     }
   }
 
+  /** Returns a field as a record, unless it is missing or null; see {@link #as}. */
+  public <R extends Record> Optional<R> optional(String name, Class<R> type) throws JsonException {
+    return has(name) ? Optional.of(object(name).as(type)) : Optional.empty();
+  }
+
   private Object value(String name, Type type) throws JsonException {
     if (type instanceof ParameterizedType generic) {
       List<Object> records = new ArrayList<>();

@@ -6,6 +6,7 @@ import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.backup.Backup;
 import io.mq.ctl.cluster.state.ServerFiles;
 import io.mq.ctl.cluster.state.ServerFiles.Rotation;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.ServersFile;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
@@ -76,7 +77,7 @@ final class ClusterConfigureCommand extends BaseCommand {
                 each.joins(),
                 each.folder().toString()));
     printer().rows(table);
-    if (!servers.cluster().clients().topics().isEmpty()) {
+    if (!servers.cluster().description().get(Fields.TOPICS).isEmpty()) {
       warn("topics is ignored for servers; create them with mqctl topic create.");
     }
     if (servers.servers().stream()

@@ -18,9 +18,9 @@ import io.mq.ctl.cluster.change.PodRestore;
 import io.mq.ctl.cluster.kube.Pods;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.HelmRelease;
-import io.mq.ctl.config.ClientSetup;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.backup.BackupSummary;
 import io.mq.shared.config.ConfigException;
@@ -79,7 +79,7 @@ final class ClusterUpCommand extends BaseCommand {
       names = "--users",
       paramLabel = "FILE",
       arity = "0..1",
-      fallbackValue = ClientSetup.OWN_USERS,
+      fallbackValue = ClusterFile.OWN_USERS,
       description = "Serve only users: those in FILE, or those that mqctl user adds")
   String users;
 
@@ -160,7 +160,7 @@ final class ClusterUpCommand extends BaseCommand {
           "-f, --temporary and --dry-run are for clusters on this machine, not in %s."
               .formatted(release.place()));
     }
-    if (users != null && !users.equals(ClientSetup.OWN_USERS)) {
+    if (users != null && !users.equals(ClusterFile.OWN_USERS)) {
       throw ClusterException.usage(
           "on Kubernetes, the users are in a Secret, not in %s; name it with --set existingSecrets.users=NAME."
               .formatted(users));
@@ -200,20 +200,20 @@ final class ClusterUpCommand extends BaseCommand {
    * Gives an existing cluster the users that the options or the file name, or else the settings.
    */
   private Optional<ClusterFile> withUsers(String cluster, Optional<ClusterFile> settings) {
-    ClientSetup clients = settings.map(ClusterFile::clients).orElse(ClientSetup.NONE);
-    ClientSetup wanted =
+    Optional<String> wanted =
         users == null
-            ? clients
-            : clients.withUsers(Optional.of(users)).at(Path.of("").toAbsolutePath());
-    if (wanted.users().isEmpty()) {
+            ? settings.flatMap(read -> read.description().get(Fields.USERS))
+            : Optional.of(ClusterFile.usersAt(users, Path.of("")));
+    if (wanted.isEmpty()) {
       return settings;
     }
     ClusterFolder folder = context().clusters().home().folder(cluster);
     if (!folder.exists()) {
-      return Optional.of(settings.orElse(ClusterFile.ofSize(Clusters.DEFAULT_SIZE)).with(wanted));
+      return Optional.of(
+          settings.orElse(ClusterFile.ofSize(Clusters.DEFAULT_SIZE)).with(Fields.USERS, wanted));
     }
     if (!dryRun && !temporary && backup == null) {
-      ClusterUsers.add(folder, wanted.users().get());
+      ClusterUsers.add(folder, wanted.get());
     }
     return settings;
   }

@@ -10,6 +10,8 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.config.Description;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeAddress;
@@ -147,32 +149,29 @@ public final class Adoption {
             config.clusterId(),
             secret(first, "MQ_CLUSTER_SECRET"),
             secret(first, "MQ_ADMIN_TOKEN").strip(),
-            Optional.of(config.timing()),
-            Optional.of(config.snapshots()),
-            Optional.empty(),
-            List.of(),
-            Optional.empty(),
             config.sharedPort().orElse(0),
-            records,
-            0);
-    state = folder.tls().with(state.with(setup(nodes)), tls(nodes, byHand));
+            records);
+    state = folder.tls().with(state.with(setup(config, nodes)), tls(nodes, byHand));
     requireAllMembers(state, nodes);
     return state;
   }
 
   /** Returns what the clients of a node rely on, so that it is still there after a restart. */
-  private static NodeSetup setup(List<RunningNode> nodes) throws IOException, ConfigException {
+  private static NodeSetup setup(NodeConfig config, List<RunningNode> nodes)
+      throws IOException, ConfigException {
     Optional<Path> users = Optional.empty();
     for (RunningNode each : nodes) { // During a move to users, only some nodes have them.
       users = users.isPresent() ? users : each.users();
     }
     RunningNode node = nodes.getFirst();
     return new NodeSetup(
-        false,
-        node.config().hostNames().stream().sorted().toList(),
-        node.variable(NodeSetup.SQS_VARIABLE),
-        Map.of(),
-        users.map(Path::toString));
+        Description.DEFAULT
+            .with(Fields.TIMING, config.timing())
+            .with(Fields.SNAPSHOTS, config.snapshots())
+            .with(Fields.HOST_NAMES, node.config().hostNames().stream().sorted().toList())
+            .withOptional(Fields.SQS_CREDENTIALS, node.variable(NodeSetup.SQS_VARIABLE))
+            .with(Fields.USERS, users.map(Path::toString)),
+        Map.of());
   }
 
   /** Returns the strictest mode of the nodes, or the step before it if some have no TLS yet. */

@@ -1,7 +1,9 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.ClientSetup;
 import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.Description;
+import io.mq.ctl.config.Field;
+import io.mq.ctl.config.Fields;
 import io.mq.shared.json.Json;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +32,17 @@ public final class ClusterExport {
 
   /** Returns the settings of an existing cluster. */
   static ClusterFile file(ClusterState state) {
+    ClusterFile.Tls tls =
+        switch (state.access().tls()) {
+          case OFF -> ClusterFile.Tls.OFF;
+          case STARTING, OPTIONAL, REQUIRED -> ClusterFile.Tls.ON;
+          case MUTUAL -> ClusterFile.Tls.MUTUAL;
+        };
+    // Each node names its own data folder.
+    Description description =
+        state.description().without(field -> field.is(Field.Trait.SECRET) || field == Fields.DATA);
     return new ClusterFile(
-        Optional.of(state.name()),
+        description.with(Fields.NAME, state.name()).with(Fields.TLS, tls),
         state.nodes().stream()
             .map(
                 node ->
@@ -41,24 +52,7 @@ public final class ClusterExport {
                         Optional.of(node.internalPort()),
                         node.overrides(),
                         Optional.empty()))
-            .toList(),
-        state.timing(),
-        state.snapshots(),
-        state.heap(),
-        state.jvmOptions(),
-        Optional.empty(),
-        state.program().map(ProgramState::program),
-        new ClientSetup(
-            Optional.of(state.sharedPort()).filter(_ -> state.setup().hasFixedPort()),
-            state.setup().hostNames(),
-            Optional.empty(),
-            Map.of(),
-            switch (state.access().tls()) {
-              case OFF -> ClientSetup.Tls.OFF;
-              case STARTING, OPTIONAL, REQUIRED -> ClientSetup.Tls.ON;
-              case MUTUAL -> ClientSetup.Tls.MUTUAL;
-            },
-            state.setup().users()));
+            .toList());
   }
 
   /** Returns the addresses of all nodes, in the format of the RRMQ course. */

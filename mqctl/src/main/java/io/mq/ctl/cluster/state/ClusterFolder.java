@@ -1,6 +1,5 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.ClientSetup;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
@@ -106,7 +105,7 @@ public final class ClusterFolder {
     return state
         .setup()
         .users()
-        .map(file -> folder.resolve(file.equals(ClientSetup.OWN_USERS) ? "users.yaml" : file));
+        .map(file -> folder.resolve(file.equals(ClusterFile.OWN_USERS) ? "users.yaml" : file));
   }
 
   public Path backupFile() {

@@ -1,13 +1,13 @@
 package io.mq.ctl.cluster.state;
 
+import io.mq.ctl.config.Description;
 import io.mq.ctl.config.DiskSettings;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.Credentials;
-import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
 import io.mq.shared.id.NodeId;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  *
  * @param secret with which nodes authenticate to each other
  * @param adminToken with which mqctl authenticates to nodes
- * @param timing empty for the defaults of mqnode, like {@code snapshots} and {@code heap}
- * @param program runs instead of mqnode
+ * @param setup the description of the cluster, from its file
+ * @param program the proxies of a program that runs instead of mqnode
  * @param sharedPort a second client port, the same for all nodes; 0 for none
  * @param lastNumber the highest number of a node so far; numbers are never reused (lesson 26)
  */
@@ -31,16 +31,12 @@ public record ClusterState(
     String clusterId,
     String secret,
     String adminToken,
-    Optional<NodeTiming> timing,
-    Optional<NodeSnapshots> snapshots,
-    Optional<String> heap,
-    List<String> jvmOptions,
+    NodeSetup setup,
     Optional<ProgramState> program,
     int sharedPort,
     List<NodeRecord> nodes,
     int lastNumber,
-    ClusterAccess access,
-    NodeSetup setup) {
+    ClusterAccess access) {
 
   /** Raises {@code lastNumber} to that of the nodes, and gives their URLs the cluster's scheme. */
   public ClusterState {
@@ -50,35 +46,25 @@ public record ClusterState(
     }
   }
 
-  /** Creates the state of a cluster in plain text, without a set-up of its nodes. */
+  /** Creates the state of mqnodes in plain text, with default settings. */
   public ClusterState(
       String name,
       String clusterId,
       String secret,
       String adminToken,
-      Optional<NodeTiming> timing,
-      Optional<NodeSnapshots> snapshots,
-      Optional<String> heap,
-      List<String> jvmOptions,
-      Optional<ProgramState> program,
       int sharedPort,
-      List<NodeRecord> nodes,
-      int lastNumber) {
+      List<NodeRecord> nodes) {
     this(
         name,
         clusterId,
         secret,
         adminToken,
-        timing,
-        snapshots,
-        heap,
-        jvmOptions,
-        program,
+        NodeSetup.NONE,
+        Optional.empty(),
         sharedPort,
         nodes,
-        lastNumber,
-        ClusterAccess.PLAIN,
-        NodeSetup.NONE);
+        0,
+        ClusterAccess.PLAIN);
   }
 
   /** Returns the state of a cluster that runs elsewhere, whose settings only its nodes know. */
@@ -88,20 +74,12 @@ public record ClusterState(
       String adminToken,
       List<NodeRecord> nodes,
       ClusterAccess access) {
-    return new ClusterState(
-            name,
-            clusterId,
-            "",
-            adminToken,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            List.of(),
-            Optional.empty(),
-            0,
-            nodes,
-            0)
-        .with(access);
+    return new ClusterState(name, clusterId, "", adminToken, 0, nodes).with(access);
+  }
+
+  /** Returns what the cluster file said. */
+  public Description description() {
+    return setup.description();
   }
 
   /** Returns empty if the nodes are processes that mqctl starts on this machine. */
@@ -123,16 +101,12 @@ public record ClusterState(
         clusterId,
         secret,
         adminToken,
-        timing,
-        snapshots,
-        heap,
-        jvmOptions,
+        otherSetup,
         program,
         sharedPort,
         nodes,
         lastNumber,
-        otherAccess,
-        otherSetup);
+        otherAccess);
   }
 
   /**
@@ -210,28 +184,29 @@ public record ClusterState(
 
   private ClusterState with(Optional<ProgramState> program, List<NodeRecord> nodes) {
     return new ClusterState(
-        name,
-        clusterId,
-        secret,
-        adminToken,
-        timing,
-        snapshots,
-        heap,
-        jvmOptions,
-        program,
-        sharedPort,
-        nodes,
-        lastNumber,
-        access,
-        setup);
+        name, clusterId, secret, adminToken, setup, program, sharedPort, nodes, lastNumber, access);
+  }
+
+  /** Returns the timing of a node; empty for the defaults of mqnode. */
+  public Optional<NodeTiming> timing(NodeRecord node) {
+    return node.overrides().timing().or(() -> description().find(Fields.TIMING));
+  }
+
+  public Optional<String> heap(NodeRecord node) {
+    return node.overrides().heap().or(() -> description().find(Fields.HEAP));
+  }
+
+  public List<String> jvmOptions(NodeRecord node) {
+    return Stream.concat(
+            description().get(Fields.JVM_OPTIONS).stream(), node.overrides().jvmOptions().stream())
+        .toList();
   }
 
   /** Returns the variables that give the JVM of an mqnode its heap and its flags. */
   public Map<String, String> jvmVariables(NodeRecord node) {
     Map<String, String> variables = new LinkedHashMap<>();
-    node.overrides().heap().or(this::heap).ifPresent(size -> variables.put("MQ_HEAP", size));
-    List<String> options = new ArrayList<>(jvmOptions);
-    options.addAll(node.overrides().jvmOptions());
+    heap(node).ifPresent(size -> variables.put("MQ_HEAP", size));
+    List<String> options = jvmOptions(node);
     if (!options.isEmpty()) {
       variables.put("MQ_JAVA_OPTS", String.join(" ", options));
     }

@@ -1,12 +1,8 @@
 package io.mq.ctl.cluster.state;
 
 import io.mq.ctl.config.ClusterFile.NodeOverrides;
-import io.mq.ctl.config.ClusterFileReader;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherProgram.PeerPort;
-import io.mq.shared.config.ConfigException;
-import io.mq.shared.config.NodeSnapshots;
-import io.mq.shared.config.NodeTiming;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -36,17 +32,15 @@ final class ClusterStateJson {
     json.put("clusterId", state.clusterId());
     json.put("secret", state.secret());
     json.put("adminToken", state.adminToken());
-    state.timing().ifPresent(timing -> json.put("timing", timing.fields()));
-    state.snapshots().ifPresent(snapshots -> json.put("snapshots", snapshots.fields()));
-    state.heap().ifPresent(heap -> json.put("heap", heap));
-    json.put("jvmOptions", state.jvmOptions());
-    state.program().ifPresent(program -> json.put("program", program(program)));
+    Map<String, Object> described = SavedDescription.write(state.setup(), json);
+    if (state.program().isPresent()) {
+      json.put("program", program(state.program().get(), described));
+    } else if (!described.isEmpty()) {
+      json.put("description", described);
+    }
     json.put("sharedPort", state.sharedPort());
     if (!state.access().equals(ClusterAccess.PLAIN)) {
       json.put("access", state.access().fields());
-    }
-    if (!state.setup().equals(NodeSetup.NONE)) {
-      json.put("setup", state.setup().fields());
     }
     json.put("lastNumber", state.lastNumber());
     json.put("nodes", state.nodes().stream().map(ClusterStateJson::node).toList());
@@ -59,8 +53,11 @@ final class ClusterStateJson {
     if (version != VERSION && version != SECURED_VERSION) {
       throw new IOException("expected version 1 or 2, got " + version);
     }
+    NodeSetup setup = SavedDescription.read(json, json.has("program") ? "program" : "description");
     Optional<ProgramState> program =
-        json.has("program") ? Optional.of(program(json.object("program"))) : Optional.empty();
+        json.has("program")
+            ? Optional.of(program(json.object("program"), setup))
+            : Optional.empty();
     List<NodeRecord> nodes = new ArrayList<>();
     for (JsonObject each : json.objects("nodes")) {
       nodes.add(node(each, program));
@@ -73,21 +70,12 @@ final class ClusterStateJson {
         json.text("clusterId"),
         json.text("secret"),
         json.text("adminToken"),
-        record(json, "timing", NodeTiming.class),
-        record(json, "snapshots", NodeSnapshots.class),
-        Optional.ofNullable(json.text("heap", null)),
-        json.texts("jvmOptions"),
+        setup,
         program,
         (int) json.number("sharedPort", 0),
         nodes,
         (int) json.number("lastNumber", 0),
-        json.has("access") ? ClusterAccess.read(json.object("access")) : ClusterAccess.PLAIN,
-        json.has("setup") ? NodeSetup.read(json.object("setup")) : NodeSetup.NONE);
-  }
-
-  private static <R extends Record> Optional<R> record(JsonObject json, String field, Class<R> type)
-      throws IOException {
-    return json.has(field) ? Optional.of(json.object(field).as(type)) : Optional.empty();
+        json.has("access") ? ClusterAccess.read(json.object("access")) : ClusterAccess.PLAIN);
   }
 
   private static Map<String, Object> node(NodeRecord node) {
@@ -114,7 +102,7 @@ final class ClusterStateJson {
         (int) json.number("port"),
         (int) json.number("internalPort"),
         program.map(each -> each.adminUrl(id)),
-        record(json, "overrides", NodeOverrides.class).orElse(NodeOverrides.NONE),
+        json.optional("overrides", NodeOverrides.class).orElse(NodeOverrides.NONE),
         json.truth("joins", false),
         json.truth("hasData", false),
         process(json),
@@ -146,8 +134,8 @@ final class ClusterStateJson {
         : Optional.empty();
   }
 
-  private static Map<String, Object> program(ProgramState state) {
-    Map<String, Object> json = new LinkedHashMap<>(state.program().fields());
+  private static Map<String, Object> program(ProgramState state, Map<String, Object> described) {
+    Map<String, Object> json = new LinkedHashMap<>(described);
     json.put("controlPort", state.controlPort());
     List<Map<String, Object>> proxies = new ArrayList<>();
     for (ProgramState.Proxy proxy : state.proxies()) {
@@ -163,17 +151,9 @@ final class ClusterStateJson {
     return json;
   }
 
-  /** The program has the same fields as in a cluster file. */
-  private static ProgramState program(JsonObject json) throws IOException {
-    Map<String, Object> file = new LinkedHashMap<>(json.fields());
-    file.put("nodes", 1);
-    OtherProgram program;
-    try {
-      program =
-          new ClusterFileReader(_ -> {}).parse(Json.write(file), true).program().orElseThrow();
-    } catch (ConfigException e) {
-      throw new IOException(e.getMessage(), e);
-    }
+  private static ProgramState program(JsonObject json, NodeSetup setup) throws IOException {
+    OtherProgram program =
+        setup.description().program().orElseThrow(() -> json.wrong("command", "a list"));
     List<ProgramState.Proxy> proxies = new ArrayList<>();
     for (JsonObject each : json.objects("proxies")) {
       PeerPort reaches = PeerPort.parse(each.text("reaches")).orElse(PeerPort.INTERNAL_PORT);

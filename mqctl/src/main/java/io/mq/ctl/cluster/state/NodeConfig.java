@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.state;
 
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram.PeerPort;
 import io.mq.shared.config.NodeTiming;
 import io.mq.shared.json.Json;
@@ -16,13 +17,13 @@ public final class NodeConfig {
 
   /** Returns the configuration that suits every mqnode of the cluster. */
   static String write(ClusterState state) {
-    return mqnode(state, state.timing());
+    return mqnode(state, state.description().find(Fields.TIMING));
   }
 
   /** Returns the configuration of one node. */
   public static String write(ClusterState state, NodeRecord node) {
     return switch (state.kind()) {
-      case NodeKind.Mqnode _ -> mqnode(state, node.overrides().timing().or(state::timing));
+      case NodeKind.Mqnode _ -> mqnode(state, state.timing(node));
       case NodeKind.Other _ -> otherProgram(state, node);
     };
   }
@@ -30,11 +31,8 @@ public final class NodeConfig {
   private static String mqnode(ClusterState state, Optional<NodeTiming> timing) {
     List<Map<String, Object>> addresses = new ArrayList<>();
     for (NodeRecord node : state.nodes()) {
-      Map<String, Object> address = new LinkedHashMap<>();
-      address.put("node", node.id().toString());
-      address.put("ip", node.ip());
-      address.put("port", node.port());
-      address.put("internal_port", node.internalPort());
+      Map<String, Object> address = Json.object("node", node.id().toString());
+      address.putAll(address(node.ip(), node.port(), node.internalPort()));
       addresses.add(address);
     }
     Map<String, Object> json = new LinkedHashMap<>();
@@ -47,7 +45,10 @@ public final class NodeConfig {
       json.put("host_names", state.setup().hostNames());
     }
     timing.ifPresent(known -> json.put("timing", known.fields()));
-    state.snapshots().ifPresent(snapshots -> json.put("snapshots", snapshots.fields()));
+    state
+        .description()
+        .find(Fields.SNAPSHOTS)
+        .ifPresent(snapshots -> json.put("snapshots", snapshots.fields()));
     return Json.writePretty(json) + "\n";
   }
 
@@ -67,10 +68,6 @@ public final class NodeConfig {
   }
 
   static Map<String, Object> address(String ip, int port, int internalPort) {
-    Map<String, Object> address = new LinkedHashMap<>();
-    address.put("ip", ip);
-    address.put("port", port);
-    address.put("internal_port", internalPort);
-    return address;
+    return Json.object("ip", ip, "port", port, "internal_port", internalPort);
   }
 }

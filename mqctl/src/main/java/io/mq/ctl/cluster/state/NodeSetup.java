@@ -1,35 +1,32 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.ClientSetup;
 import io.mq.ctl.config.ClusterFile;
-import io.mq.shared.json.Json;
-import io.mq.shared.json.JsonException;
-import io.mq.shared.json.JsonObject;
+import io.mq.ctl.config.Description;
+import io.mq.ctl.config.Field;
+import io.mq.ctl.config.Fields;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the mqnodes of a cluster had at their first start, and get again at each later one.
+ * What the nodes of a cluster had at their first start, and get again at each later one.
  *
- * @param hasFixedPort whether the cluster file chose the shared port
- * @param sqsCredentials those of the cluster file
  * @param environment the variables of the first {@code cluster up}; a later command may set others
- * @param users see {@link ClientSetup#users}
  */
-public record NodeSetup(
-    boolean hasFixedPort,
-    List<String> hostNames,
-    Optional<String> sqsCredentials,
-    Map<String, String> environment,
-    Optional<String> users) {
+public record NodeSetup(Description description, Map<String, String> environment) {
+
   /** That of a cluster which has nothing to remember. */
-  public static final NodeSetup NONE =
-      new NodeSetup(false, List.of(), Optional.empty(), Map.of(), Optional.empty());
+  public static final NodeSetup NONE = new NodeSetup(Description.DEFAULT, Map.of());
 
   public static final String SQS_VARIABLE = "MQ_SQS_CREDENTIALS";
   private static final List<String> REMEMBERED = List.of("MQ_HEAP", "MQ_JAVA_OPTS", SQS_VARIABLE);
+
+  /**
+   * The fields that only matter while a cluster is created. Its name and TLS are saved elsewhere,
+   * because options and later commands change them, and the nodes keep the topics.
+   */
+  private static final List<Field<?>> NOT_KEPT = List.of(Fields.NAME, Fields.TLS, Fields.TOPICS);
 
   public static NodeSetup of(ClusterFile file, Map<String, String> toolEnvironment) {
     Map<String, String> environment = new TreeMap<>();
@@ -38,17 +35,29 @@ public record NodeSetup(
         environment.put(name, toolEnvironment.get(name));
       }
     }
-    ClientSetup clients = file.clients();
-    return new NodeSetup(
-        clients.sharedPort().isPresent(),
-        clients.hostNames(),
-        clients.sqsCredentials(),
-        environment,
-        clients.users());
+    return new NodeSetup(file.description().without(NOT_KEPT::contains), environment);
+  }
+
+  /** Returns true if the cluster file chose the shared port. */
+  public boolean hasFixedPort() {
+    return description.find(Fields.SHARED_PORT).isPresent();
+  }
+
+  public List<String> hostNames() {
+    return description.get(Fields.HOST_NAMES);
+  }
+
+  public Optional<String> sqsCredentials() {
+    return description.find(Fields.SQS_CREDENTIALS);
+  }
+
+  /** See {@link Fields#USERS}. */
+  public Optional<String> users() {
+    return description.get(Fields.USERS);
   }
 
   public NodeSetup withUsers(String file) {
-    return new NodeSetup(hasFixedPort, hostNames, sqsCredentials, environment, Optional.of(file));
+    return new NodeSetup(description.with(Fields.USERS, Optional.of(file)), environment);
   }
 
   /** Returns a remembered variable, unless the running command has a value of its own. */
@@ -57,32 +66,9 @@ public record NodeSetup(
         .filter(_ -> toolEnvironment.getOrDefault(name, "").isEmpty());
   }
 
-  Map<String, Object> fields() {
-    Map<String, Object> fields =
-        Json.object(
-            "hasFixedPort", hasFixedPort, "hostNames", hostNames, "environment", environment);
-    sqsCredentials.ifPresent(pair -> fields.put("sqsCredentials", pair));
-    users.ifPresent(file -> fields.put("users", file));
-    return fields;
-  }
-
-  static NodeSetup read(JsonObject json) throws JsonException {
-    Map<String, String> environment = new TreeMap<>();
-    JsonObject variables = json.object("environment");
-    for (String name : variables.fields().keySet()) {
-      environment.put(name, variables.text(name));
-    }
-    return new NodeSetup(
-        json.truth("hasFixedPort", false),
-        json.texts("hostNames"),
-        Optional.ofNullable(json.text("sqsCredentials", null)),
-        environment,
-        Optional.ofNullable(json.text("users", null)));
-  }
-
   /** Omits the secrets. */
   @Override
   public String toString() {
-    return hostNames + " " + environment.keySet();
+    return description + " " + environment.keySet();
   }
 }

@@ -1,8 +1,8 @@
 package io.mq.ctl.cluster.state;
 
 import io.mq.ctl.cluster.state.ClusterAccess.Tls;
-import io.mq.ctl.config.ClientSetup;
 import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.ServersFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Credentials;
@@ -114,7 +114,7 @@ public final class ServerFiles {
     ClusterFolder.writePrivately(folder.resolve("secrets.json"), saved.json());
     ClusterFolder.writePrivately(
         folder.resolve("admin-token"), saved.secrets().current().adminToken() + "\n");
-    if (file.users().equals(Optional.of(ClientSetup.OWN_USERS))
+    if (file.users().equals(Optional.of(ClusterFile.OWN_USERS))
         && !Files.exists(folder.resolve(USERS))) {
       ClusterFolder.writePrivately(folder.resolve(USERS), users.orElseThrow());
     }
@@ -287,7 +287,7 @@ public final class ServerFiles {
     if (file.users().isEmpty()) {
       return Optional.empty();
     }
-    boolean isOwn = file.users().get().equals(ClientSetup.OWN_USERS);
+    boolean isOwn = file.users().get().equals(ClusterFile.OWN_USERS);
     Path source = isOwn ? folder.resolve(USERS) : Path.of(file.users().get());
     return Optional.of(
         UsersFile.write(isOwn && !Files.exists(source) ? List.of() : UsersFile.read(source)));
@@ -314,14 +314,8 @@ public final class ServerFiles {
                 saved.clusterId(),
                 saved.secrets().current().secret(),
                 saved.secrets().current().adminToken(),
-                cluster.timing(),
-                cluster.snapshots(),
-                cluster.heap(),
-                cluster.jvmOptions(),
-                Optional.empty(),
-                cluster.clients().sharedPort().orElse(0),
-                nodes,
-                0)
+                cluster.description().find(Fields.SHARED_PORT).orElse(0),
+                nodes)
             .with(NodeSetup.of(cluster, Map.of()));
     return certificates.with(
         state, !file.hasTls() ? Tls.OFF : file.isMutual() ? Tls.MUTUAL : Tls.REQUIRED);

@@ -35,19 +35,7 @@ class NodeSelectorTest {
                         5000 + number,
                         Optional.empty()))
             .toList();
-    return new ClusterState(
-        "demo",
-        "id",
-        "s",
-        "t",
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        List.of(),
-        Optional.empty(),
-        0,
-        nodes,
-        0);
+    return new ClusterState("demo", "id", "s", "t", 0, nodes);
   }
 
   /** Returns nodes that are up. Those in {@code leaders} claim to lead, each in a higher term. */

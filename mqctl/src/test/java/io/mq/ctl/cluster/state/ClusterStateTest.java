@@ -9,6 +9,8 @@ import io.mq.ctl.cluster.NewCluster;
 import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.config.Description;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
@@ -43,27 +45,28 @@ class ClusterStateTest {
 
   @Test
   void loads_what_was_saved() {
+    Description description =
+        Description.DEFAULT
+            .with(Fields.TIMING, NodeTiming.DEFAULT)
+            .with(Fields.SNAPSHOTS, new NodeSnapshots(1 << 20, 1_000))
+            .with(Fields.HEAP, "256m")
+            .with(Fields.JVM_OPTIONS, List.of("-Xint"));
     ClusterState state =
         new ClusterState(
-            "demo",
-            "demo-1",
-            "secret",
-            "token",
-            Optional.of(NodeTiming.DEFAULT),
-            Optional.of(new NodeSnapshots(1 << 20, 1_000)),
-            Optional.of("256m"),
-            List.of("-Xint"),
-            Optional.empty(),
-            27_040,
-            List.of(
-                new NodeRecord(
-                    new NodeId(1),
-                    "127.0.0.1",
-                    4001,
-                    5001,
-                    Optional.of(new ProcessIdentity(42, 1_000))),
-                new NodeRecord(new NodeId(2), "127.0.0.1", 4002, 5002, Optional.empty())),
-            0);
+                "demo",
+                "demo-1",
+                "secret",
+                "token",
+                27_040,
+                List.of(
+                    new NodeRecord(
+                        new NodeId(1),
+                        "127.0.0.1",
+                        4001,
+                        5001,
+                        Optional.of(new ProcessIdentity(42, 1_000))),
+                    new NodeRecord(new NodeId(2), "127.0.0.1", 4002, 5002, Optional.empty())))
+            .with(new NodeSetup(description, Map.of()));
     ClusterFolder folder = home().folder("demo");
     folder.prepare(state);
 
