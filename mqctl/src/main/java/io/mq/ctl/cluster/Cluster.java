@@ -3,9 +3,9 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
-import io.mq.ctl.cluster.host.DetachedServer;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
+import io.mq.ctl.cluster.host.Host.Scaling;
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** An existing cluster. Not thread-safe. */
@@ -44,6 +45,7 @@ public final class Cluster {
 
   private final ClusterFolder folder;
   private final Map<String, String> environment;
+  private Consumer<Cluster> confirmation = _ -> {};
   private AdminClient admin;
   private Credentials adminCredentials;
   private boolean hasFollowedMembers;
@@ -51,6 +53,14 @@ public final class Cluster {
   Cluster(ClusterFolder folder, Map<String, String> environment) {
     this.folder = folder;
     this.environment = environment;
+  }
+
+  /**
+   * Sets what runs before nodes are stopped, killed or paused, so that no command can forget to ask
+   * for consent. It throws to prevent the action.
+   */
+  public void confirmSignalsWith(Consumer<Cluster> confirmation) {
+    this.confirmation = confirmation;
   }
 
   /** Returns the cluster's files. */
@@ -95,7 +105,7 @@ public final class Cluster {
   public ClusterHealth health() {
     ClusterState state = state();
     ClusterHealth health = ClusterHealth.of(state, admin(state));
-    if (!Host.of(state).followsMembers()) {
+    if (Host.of(state).scaling() == Scaling.BY_MQCTL) {
       return health;
     }
     hasFollowedMembers = true;
@@ -116,7 +126,7 @@ public final class Cluster {
 
   /** Returns the state, after asking for the members once if others may have changed them. */
   public ClusterState currentState() {
-    if (!hasFollowedMembers && host().followsMembers()) {
+    if (!hasFollowedMembers && host().scaling() != Scaling.BY_MQCTL) {
       var _ = health();
     }
     return state();
@@ -231,19 +241,19 @@ public final class Cluster {
    * @return the nodes that ran
    */
   public List<NodeId> stop(Collection<NodeId> nodes, long graceMillis, Progress progress) {
-    host().require(Ability.PROCESSES, "stop nodes");
+    permit(Ability.PROCESSES, "stop nodes");
     return locked(progress, each -> each.stop(nodes, graceMillis));
   }
 
   /** Kills nodes (SIGKILL), waits until they are gone, and returns those that ran. */
   public List<NodeId> kill(Collection<NodeId> nodes) {
-    host().require(Ability.PROCESSES, "kill nodes");
+    permit(Ability.PROCESSES, "kill nodes");
     return locked(Progress.NONE, each -> each.signal(nodes, Signal.KILL));
   }
 
   /** Pauses nodes (SIGSTOP) and returns those that ran. */
   public List<NodeId> pause(Collection<NodeId> nodes) {
-    host().require(Ability.PAUSE, "pause nodes");
+    permit(Ability.PAUSE, "pause nodes");
     return locked(Progress.NONE, each -> each.pause(nodes, admin()));
   }
 
@@ -300,19 +310,13 @@ public final class Cluster {
    * @return the nodes that ran
    */
   public List<NodeId> down(boolean purge, long graceMillis, Progress progress) {
-    host().require(Ability.PROCESSES, "stop nodes");
+    permit(Ability.PROCESSES, "stop nodes");
     try (ClusterLock _ = ClusterLock.take(folder)) {
       List<NodeId> all = state().nodeIds();
       List<NodeId> stopped = new NodeProcesses(this, progress).stop(all, graceMillis);
-      for (NodeRecord node : state().nodes()) {
-        if (DetachedServer.stop(folder, node, graceMillis)) {
-          progress.node(node.id(), "had a server that had detached from its command; stopped it");
-        }
-      }
-      host().stopProxies(folder, state());
-      host().shutDown();
+      host().runner().shutDown(folder, state(), graceMillis, progress);
       if (purge) {
-        host().purge(folder, state(), progress);
+        host().runner().purge(folder, state(), progress);
         folder.delete(progress);
       }
       return stopped;
@@ -337,7 +341,13 @@ public final class Cluster {
 
   /** Deletes the data of stopped nodes. Callers hold the cluster's lock. */
   public void deleteData(Collection<NodeId> nodes, Progress progress) {
-    host().deleteData(folder, state(), nodes, progress);
+    host().runner().deleteData(folder, state(), nodes, progress);
+  }
+
+  /** Asks for consent only if the host can do the action at all. */
+  private void permit(Ability ability, String action) {
+    host().require(ability, action);
+    confirmation.accept(this);
   }
 
   private <T> T locked(Progress progress, Function<NodeProcesses, T> action) {

@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
@@ -56,7 +57,7 @@ public final class FileCommands {
       if (!Threads.await(
           POLL_MILLIS,
           timeoutMillis,
-          () -> !Host.of(state).isAlive(node) || Host.of(state).mayListen(node, node.port()))) {
+          () -> !Host.of(state).isAlive(node) || ThisMachine.mayListen(state, node, node.port()))) {
         throw ClusterException.unreachable(
             "setup cannot run: %s did not listen on {port}, %s, within %s ms.%s"
                 .formatted(node.id(), node.port(), timeoutMillis, tail(cluster.log(node.id()))));

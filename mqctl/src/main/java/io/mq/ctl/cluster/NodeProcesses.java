@@ -6,6 +6,8 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.Host.Signal;
+import io.mq.ctl.cluster.host.ProxyProcess;
+import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -45,7 +47,7 @@ public final class NodeProcesses {
 
   /** Starts nodes and waits until they answer and a leader has committed an entry of its term. */
   void startWithLeader(List<NodeRecord> nodes, long timeoutMillis) {
-    host.startProxies(cluster.folder(), cluster.state(), progress, timeoutMillis);
+    new ProxyProcess(cluster.folder(), cluster.state()).start(progress, timeoutMillis);
     List<NodeRecord> running = new ArrayList<>();
     for (List<NodeRecord> next :
         startsOneByOne() ? nodes.stream().map(List::of).toList() : List.of(nodes)) {
@@ -66,7 +68,7 @@ public final class NodeProcesses {
 
   /** Starts nodes, waits until they answer, and returns those that run now. */
   public List<NodeRecord> start(List<NodeRecord> nodes, long timeoutMillis) {
-    host.startProxies(cluster.folder(), cluster.state(), progress, timeoutMillis);
+    new ProxyProcess(cluster.folder(), cluster.state()).start(progress, timeoutMillis);
     List<NodeRecord> running = launch(nodes);
     await(running, false, timeoutMillis);
     return running;
@@ -97,7 +99,8 @@ public final class NodeProcesses {
       }
       logOffsets.put(node.id(), cluster.log(node.id()).size());
       NodeRecord started =
-          host.start(cluster.folder(), state, state.node(node.id()), cluster.environment());
+          host.runner()
+              .start(cluster.folder(), state, state.node(node.id()), cluster.environment());
       state = state.with(started);
       cluster.folder().save(state);
       running.add(started);
@@ -118,7 +121,7 @@ public final class NodeProcesses {
     if (state.setup().hasFixedPort()
         && !Host.isRunning(state)
         && state.nodes().stream()
-            .anyMatch(node -> Host.of(state).mayListen(node, state.sharedPort()))) {
+            .anyMatch(node -> ThisMachine.mayListen(state, node, state.sharedPort()))) {
       throw ClusterException.failed(
           "shared_port "
               + state.sharedPort()
@@ -133,7 +136,7 @@ public final class NodeProcesses {
     try (AdminClient admin = new AdminClient(state)) {
       while (true) {
         for (NodeRecord node : nodes) {
-          if (!ready.contains(node.id()) && answers(admin, node)) {
+          if (!ready.contains(node.id()) && answers(state, admin, node)) {
             ready.add(node.id());
             recordData(node.id());
             progress.node(node.id(), "is ready");
@@ -158,11 +161,11 @@ public final class NodeProcesses {
     }
   }
 
-  private boolean answers(AdminClient admin, NodeRecord node) {
+  private boolean answers(ClusterState state, AdminClient admin, NodeRecord node) {
     if (!host.isAlive(node)) {
       throw ClusterException.failed(node.id() + " exited during startup." + output(node.id()));
     }
-    if (node.servesAdminApi() && !host.mayListen(node, node.internalPort())) {
+    if (node.servesAdminApi() && !ThisMachine.mayListen(state, node, node.internalPort())) {
       return false; // Cheaper than a failing request while nodes need the CPU to start.
     }
     return admin.answers(node);
@@ -212,17 +215,17 @@ public final class NodeProcesses {
   public List<NodeId> stop(Collection<NodeId> nodes, long graceMillis) {
     List<NodeRecord> running = running(nodes);
     for (NodeRecord node : running) {
-      host.signal(node, Signal.TERM);
+      host.runner().signal(node, Signal.TERM);
       if (host.state(node) == RunState.PAUSED) {
-        host.signal(node, Signal.CONT); // Only then does it receive SIGTERM.
+        host.runner().signal(node, Signal.CONT); // Only then does it receive SIGTERM.
       }
     }
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMillis);
     for (NodeRecord node : running) {
-      if (host.awaitEnd(node, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()))) {
+      if (host.runner().awaitEnd(node, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()))) {
         progress.node(node.id(), "stopped");
       } else {
-        host.signal(node, Signal.KILL);
+        host.runner().signal(node, Signal.KILL);
         awaitKilled(node);
         progress.node(node.id(), "did not stop in time and was killed");
       }
@@ -242,7 +245,7 @@ public final class NodeProcesses {
    */
   List<NodeId> signal(Collection<NodeId> nodes, Signal signal) {
     List<NodeRecord> reached =
-        running(nodes).stream().filter(node -> host.signal(node, signal)).toList();
+        running(nodes).stream().filter(node -> host.runner().signal(node, signal)).toList();
     if (signal == Signal.KILL) {
       reached.forEach(this::awaitKilled);
     }
@@ -264,7 +267,7 @@ public final class NodeProcesses {
           // It hangs already, or is of an older version.
         }
       }
-      if (host.signal(node, Signal.STOP)) {
+      if (host.runner().signal(node, Signal.STOP)) {
         paused.add(node);
       }
     }
@@ -272,7 +275,7 @@ public final class NodeProcesses {
   }
 
   private void awaitKilled(NodeRecord node) {
-    if (!host.awaitEnd(node, KILL_TIMEOUT_MILLIS)) {
+    if (!host.runner().awaitEnd(node, KILL_TIMEOUT_MILLIS)) {
       throw ClusterException.failed(node.id() + " is still alive after SIGKILL.");
     }
   }
@@ -293,7 +296,7 @@ public final class NodeProcesses {
       }
     }
     for (NodeRecord node : running) {
-      if (seesProcesses && !host.awaitEnd(node, KILL_TIMEOUT_MILLIS)) {
+      if (seesProcesses && !host.runner().awaitEnd(node, KILL_TIMEOUT_MILLIS)) {
         throw ClusterException.failed(
             node.id() + " still runs after a simulated power loss; is it paused?");
       }

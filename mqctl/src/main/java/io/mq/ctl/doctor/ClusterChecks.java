@@ -4,6 +4,8 @@ import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.PortOwners.Owner;
+import io.mq.ctl.cluster.host.ProxyProcess;
+import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -105,8 +107,7 @@ final class ClusterChecks {
     for (ClusterState cluster : clusters) {
       for (Pinned port : pinned(cluster)) {
         pinned.add(port);
-        Host.of(cluster)
-            .busyPort(port.ip(), port.port())
+        ThisMachine.busyPort(cluster, port.ip(), port.port())
             .ifPresent(busy -> failures.add(portInUse(port, busy.owner())));
       }
     }
@@ -129,7 +130,7 @@ final class ClusterChecks {
     }
     cluster
         .program()
-        .filter(program -> !Host.of(cluster).runsProxies(program))
+        .filter(program -> !ProxyProcess.isRunning(program))
         .ifPresent(
             program -> {
               pinned.add(
@@ -189,7 +190,7 @@ final class ClusterChecks {
     }
     state
         .program()
-        .filter(program -> !host.runsProxies(program))
+        .filter(program -> !ProxyProcess.isRunning(program))
         .flatMap(ProgramState::process)
         .ifPresent(gone -> failures.add(crashed(state.name(), "the proxies", gone.pid())));
   }
@@ -220,7 +221,7 @@ final class ClusterChecks {
     List<CheckResult> failures = new ArrayList<>();
     for (ClusterFolder folder : home.entries()) {
       List<ProcessIdentity> processes =
-          folder.isBeingChanged() ? List.of() : Host.local().leftovers(folder);
+          folder.isBeingChanged() ? List.of() : ThisMachine.leftovers(folder);
       if (!processes.isEmpty()) {
         failures.add(
             CheckResult.problem(

@@ -1,6 +1,7 @@
 package io.mq.ctl.events;
 
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Route;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
@@ -75,11 +76,11 @@ public final class EventFeed implements AutoCloseable {
   public EventFeed(Supplier<ClusterState> cluster, Consumer<Checkpoint> checkpoints) {
     this.cluster = cluster;
     this.checkpoints = checkpoints;
-    Host host = Host.of(cluster.get());
+    Route route = Host.of(cluster.get()).route();
     this.http =
-        NoDelaySocketFactory.install(new OkHttpClient.Builder(), host.dialer())
+        NoDelaySocketFactory.install(new OkHttpClient.Builder(), route.dialer())
             .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
-            .connectTimeout(CONNECT_MILLIS + host.extraMillis(), TimeUnit.MILLISECONDS)
+            .connectTimeout(CONNECT_MILLIS + route.extraMillis(), TimeUnit.MILLISECONDS)
             .readTimeout(SILENCE_MILLIS, TimeUnit.MILLISECONDS)
             .build();
   }

@@ -187,6 +187,11 @@ class KubernetesIT {
     assertRefused("--yes cluster down --purge", "may be in production");
     assertRefused("--yes wipe n1", "may be in production");
     assertRefused("cluster down", "confirm with --yes");
+    for (String signal :
+        List.of(
+            "kill n1", "stop n1", "pause n1", "restart n1", "crash-loop n1", "cluster restart")) {
+      assertRefused(signal, "confirm with --yes");
+    }
     helm("uninstall q");
     assertRefused("--yes cluster down --purge", "may be in production");
     upWithoutPods("cluster up");

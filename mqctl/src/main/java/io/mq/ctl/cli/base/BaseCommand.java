@@ -5,7 +5,6 @@ import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.admin.SystemStatus;
-import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.script.Interpreter.CapturedOutput;
@@ -33,6 +32,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   @Spec protected CommandSpec spec;
 
   private Printer printer;
+  private boolean hasConfirmedFaults;
 
   /** Runs the command. {@link ErrorHandler} reports the exceptions. */
   protected abstract ExitCode run() throws Exception;
@@ -41,6 +41,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   public final Integer call() throws Exception {
     // A shell runs the same object many times, with different options.
     printer = null;
+    hasConfirmedFaults = false;
     boolean outerConsent = context().consents();
     context().setConsent(outerConsent || root().yes);
     try {
@@ -134,14 +135,19 @@ public abstract class BaseCommand implements Callable<Integer> {
   }
 
   /**
-   * Asks the user before a cluster that may be in production is disturbed.
+   * Asks the user before a cluster that may be in production is disturbed, once for each run of
+   * this command. {@link #cluster} does so by itself before it signals nodes.
    *
    * @throws ClusterException if the user declines, or cannot be asked
    */
   public void confirmFaults(Cluster cluster) {
-    if (context().consents() || !cluster.host().mayBeInProduction()) {
-      return;
+    if (!hasConfirmedFaults && !context().consents() && cluster.host().mayBeInProduction()) {
+      askToDisturb(cluster);
     }
+    hasConfirmedFaults = true;
+  }
+
+  private void askToDisturb(Cluster cluster) {
     String name = cluster.folder().name();
     if (root().noInput || !context().canAsk()) {
       boolean isRelease = cluster.state().attachment().flatMap(Attachment::release).isPresent();
@@ -150,13 +156,6 @@ public abstract class BaseCommand implements Callable<Integer> {
               .formatted(name, isRelease ? "" : ", or attach it with --testing"));
     }
     confirm("Cluster " + name + " is attached and may be in production. Disturb it on purpose?");
-  }
-
-  /** Like {@link #confirmFaults}, but leaves it to a host without processes to say so. */
-  protected void confirmSignals(Cluster cluster) {
-    if (cluster.host().can(Ability.PROCESSES)) {
-      confirmFaults(cluster);
-    }
   }
 
   /** Prints a message on stderr, unless {@code --quiet} is given. */
@@ -208,7 +207,9 @@ public abstract class BaseCommand implements Callable<Integer> {
     if (clusterName().isEmpty()) {
       forgetMissingCluster();
     }
-    return context().clusters().open(context().clusters().home().choose(clusterName()));
+    Cluster cluster = context().clusters().open(context().clusters().home().choose(clusterName()));
+    cluster.confirmSignalsWith(this::confirmFaults);
+    return cluster;
   }
 
   /** Returns the nodes that match the given ids and selectors. */

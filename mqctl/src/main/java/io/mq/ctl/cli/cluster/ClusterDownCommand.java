@@ -44,7 +44,6 @@ final class ClusterDownCommand extends BaseCommand {
                   : ", including its files in " + String.join(", ", elsewhere))
               + "?");
     }
-    confirmSignals(cluster);
     List<NodeId> stopped = cluster.down(purge, STOP_MILLIS, progress());
     note(
         (stopped.isEmpty() ? "No node of " + name + " was running" : "Stopped " + names(stopped))

@@ -34,7 +34,6 @@ final class ClusterRestartCommand extends BaseCommand {
           RollingRestart.run(cluster, STOP_MILLIS, timeout.millis(), progress());
       note("Restarted " + names(restarted) + ", one at a time.");
     } else {
-      confirmSignals(cluster);
       List<NodeId> all = cluster.state().nodeIds();
       cluster.stop(all, STOP_MILLIS, progress());
       cluster.start(all, timeout.millis(), progress());

@@ -30,7 +30,6 @@ public final class CrashLoopCommand extends NodesCommand {
 
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
-    confirmSignals(cluster);
     requireRange("--times", times, 1, Integer.MAX_VALUE);
     for (int round = 0; round < times; round++) {
       if (round > 0) {

@@ -16,7 +16,6 @@ public final class KillLeaderCommand extends BaseCommand {
   @Override
   protected ExitCode run() {
     Cluster cluster = cluster();
-    confirmSignals(cluster);
     NodeHealth leader = cluster.leader();
     cluster.kill(List.of(leader.id()));
     note("Killed " + leader.id() + ", leader of term " + leader.term() + ".");

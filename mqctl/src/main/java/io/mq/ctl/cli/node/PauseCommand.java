@@ -15,7 +15,6 @@ import picocli.CommandLine.Command;
 public final class PauseCommand extends NodesCommand {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
-    confirmSignals(cluster);
     return report("Paused", selected, cluster.pause(selected));
   }
 }

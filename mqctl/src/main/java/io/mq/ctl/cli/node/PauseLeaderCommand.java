@@ -16,7 +16,6 @@ public final class PauseLeaderCommand extends BaseCommand {
   @Override
   protected ExitCode run() {
     Cluster cluster = cluster();
-    confirmSignals(cluster);
     NodeHealth leader = cluster.leader();
     cluster.pause(List.of(leader.id()));
     note("Paused " + leader.id() + ", leader of term " + leader.term() + ".");

@@ -24,7 +24,6 @@ public final class RestartCommand extends NodesCommand {
 
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
-    confirmSignals(cluster);
     cluster.stop(selected, STOP_MILLIS, progress());
     cluster.start(selected, timeout.millis(), progress());
     note("Restarted " + names(selected) + ".");

@@ -15,7 +15,6 @@ import picocli.CommandLine.Command;
 public final class StopCommand extends NodesCommand {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
-    confirmSignals(cluster);
     return report("Stopped", selected, cluster.stop(selected, STOP_MILLIS, progress()));
   }
 }

@@ -8,7 +8,7 @@ import io.mq.ctl.cluster.admin.AccessFindings;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.TlsWarnings;
-import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.ProxyProcess;
 import io.mq.ctl.cluster.state.ClusterAccess;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.ProcessIdentity;
@@ -35,7 +35,7 @@ public final class StatusCommand extends BaseCommand {
     ClusterHealth health = cluster.health();
     printer().rows(table(health));
     ClusterState saved = cluster.state();
-    saved.program().ifPresent(program -> noteProxies(Host.of(saved), program));
+    saved.program().ifPresent(this::noteProxies);
     health.pendingUpgrade().ifPresent(this::note);
     health.nodes().forEach(node -> node.diskFindings().forEach(this::note));
     if (saved.access().tls() != ClusterAccess.Tls.OFF) {
@@ -50,11 +50,11 @@ public final class StatusCommand extends BaseCommand {
     return ExitCode.OK;
   }
 
-  private void noteProxies(Host host, ProgramState program) {
+  private void noteProxies(ProgramState program) {
     note(
         program
             .process()
-            .filter(_ -> host.runsProxies(program))
+            .filter(_ -> ProxyProcess.isRunning(program))
             .map(process -> "The proxies between the nodes are running, pid " + process.pid())
             .orElse("The proxies between the nodes are down; mqctl cluster up starts them")
             .concat("."));

@@ -106,10 +106,10 @@ public final class AdminClient implements AutoCloseable {
   private AdminClient(String token, Host host, Credentials credentials) {
     this.http =
         new Http(
-            CONNECT_TIMEOUT_MILLIS + host.extraMillis(),
+            CONNECT_TIMEOUT_MILLIS + host.route().extraMillis(),
             MAX_IDLE_CONNECTIONS,
             credentials,
-            host.dialer());
+            host.route().dialer());
     this.token = token;
     this.host = host;
   }
@@ -332,9 +332,9 @@ public final class AdminClient implements AutoCloseable {
 
   private JsonObject exchange(NodeRecord node, HttpRequest call, int timeoutMillis)
       throws IOException {
-    host.connect(node);
+    host.route().tunnel().open(node);
     int extraMillis =
-        host.extraMillis() + (node.secure() && !hasHadAnswer ? FIRST_HANDSHAKE_MILLIS : 0);
+        host.route().extraMillis() + (node.secure() && !hasHadAnswer ? FIRST_HANDSHAKE_MILLIS : 0);
     HttpResponse answer =
         http.send(
             node.adminUrl(),

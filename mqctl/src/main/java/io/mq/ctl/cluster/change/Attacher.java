@@ -5,7 +5,6 @@ import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.change.NodeFinder.Found;
-import io.mq.ctl.cluster.host.AttachedHost;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.AddressMapping.Address;
 import io.mq.ctl.cluster.state.ClusterAccess;
@@ -137,7 +136,7 @@ public final class Attacher {
     Optional<ClusterState> existing = folder.read();
     boolean isUsable =
         existing.isPresent()
-            ? Host.of(existing.get()).getClass() == AttachedHost.class
+            ? Host.of(existing.get()).scaling() == Host.Scaling.BY_OPERATOR
                 && clusterId.orElse(existing.get().clusterId()).equals(existing.get().clusterId())
             : folder.isEmpty();
     if (!isUsable) {

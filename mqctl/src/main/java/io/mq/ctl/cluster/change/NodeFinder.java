@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster.change;
 
 import io.mq.ctl.cluster.AttachedMembers;
-import io.mq.ctl.cluster.host.AttachedHost;
+import io.mq.ctl.cluster.host.Route;
 import io.mq.ctl.cluster.state.AddressMapping;
 import io.mq.ctl.cluster.state.AddressMapping.Address;
 import io.mq.ctl.cluster.state.Attachment;
@@ -159,7 +159,7 @@ final class NodeFinder {
   }
 
   private HttpResponse ask(Address address) throws IOException {
-    Dialer dialer = AttachedHost.dialer(attachment().mappings());
+    Dialer dialer = Route.remote(attachment().mappings()).dialer();
     try (Http http = new Http(CONNECT_MILLIS, 1, access.credentials().withToken(token), dialer)) {
       return http.send(scheme() + address, HttpRequest.of("GET", "/admin/state"), ANSWER_MILLIS);
     } catch (NoResponseException e) {

@@ -4,9 +4,9 @@ import io.mq.ctl.cluster.AttachedMembers;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.change.Membership.Scaled;
-import io.mq.ctl.cluster.host.PodHost;
 import io.mq.ctl.cluster.kube.Pods;
 import io.mq.ctl.cluster.kube.ReleaseStatus.Pod;
+import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.config.ClusterFile;
@@ -40,7 +40,7 @@ import java.util.stream.IntStream;
  * <p>A volume is deleted only after a committed change has left its node out, and an empty one only
  * gets a name that no member has ever had. For one change; callers hold the cluster's lock.
  */
-final class PodMembership {
+final class PodMembership implements MemberChanges {
 
   private static final long POLL_MILLIS = 200;
 
@@ -69,9 +69,9 @@ final class PodMembership {
   /** The state of a leader whose members are committed. */
   private AdminState leader;
 
-  PodMembership(Cluster cluster, PodHost host, long timeoutMillis, Progress progress) {
+  PodMembership(Cluster cluster, long timeoutMillis, Progress progress) {
     this.cluster = cluster;
-    this.pods = host.pods();
+    this.pods = Pods.of(cluster.state().attachment().flatMap(Attachment::release).orElseThrow());
     this.client = cluster.admin().pods(Pods.INTERNAL_PORT);
     this.change = new MembershipChange(cluster, cluster.admin(), timeoutMillis, progress);
     this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
@@ -85,7 +85,7 @@ final class PodMembership {
     // A rollback of the release may have reset the recorded size.
     int size =
         cluster.state().nodes().stream()
-            .map(node -> PodHost.ordinal(node) + 1)
+            .map(node -> Pods.ordinal(node) + 1)
             .reduce(pods.refresh().size(), Math::max);
     int replicas = pods.set().replicas();
     if (replicas == 0) {
@@ -115,17 +115,33 @@ final class PodMembership {
 
   private SortedMap<Integer, NodeId> members() {
     SortedMap<Integer, NodeId> members = new TreeMap<>();
-    AttachedMembers.of(leader).forEach(node -> members.put(PodHost.ordinal(node), node.id()));
+    AttachedMembers.of(leader).forEach(node -> members.put(Pods.ordinal(node), node.id()));
     return members;
   }
 
   /** Returns the number of pods that the cluster is meant to have. */
-  int size() {
+  private int size() {
     return Math.max(pods.status().size(), members().lastKey() + 1);
   }
 
+  @Override
+  public List<NodeId> add(int count) {
+    return scale(size() + count).added();
+  }
+
+  @Override
+  public Scaled scale(int size) {
+    return resize(size, List.of());
+  }
+
+  @Override
+  public List<NodeId> resume() {
+    return add(0);
+  }
+
   /** Removes the nodes of the last pods. */
-  void remove(List<NodeId> nodes) {
+  @Override
+  public void remove(List<NodeId> nodes) {
     int size = size() - nodes.size();
     if (size < 1 || !Set.copyOf(members().tailMap(size).values()).equals(Set.copyOf(nodes))) {
       throw ClusterException.usage(
@@ -136,7 +152,8 @@ final class PodMembership {
   }
 
   /** Replaces a node by a new one in the same pod, and returns that. */
-  NodeId rejoin(NodeId node) {
+  @Override
+  public NodeId rejoin(NodeId node) {
     NodeRecord record = cluster.state().node(node);
     var _ = resize(size(), List.of(node));
     return cluster.state().nodes().stream()
@@ -147,7 +164,7 @@ final class PodMembership {
   }
 
   /** Makes the cluster one of so many voters, without the replaced nodes. */
-  Scaled resize(int size, List<NodeId> replaced) {
+  private Scaled resize(int size, List<NodeId> replaced) {
     if (size > ClusterFile.MAX_NODES) {
       throw ClusterException.usage(
           "a cluster has at most %s nodes; this one would have %s."
@@ -321,7 +338,7 @@ final class PodMembership {
   private Occupant occupant(int ordinal) {
     NodeRecord any = record(new NodeId(1), ordinal).withSecure(true);
     try {
-      cluster.host().connect(any);
+      cluster.host().route().tunnel().open(any);
       Optional<String> volume = client.emptyVolume(address(ordinal));
       if (volume.isPresent()) {
         return new Occupant.Empty(volume.get());

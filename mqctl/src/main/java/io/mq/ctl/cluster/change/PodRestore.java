@@ -57,7 +57,7 @@ public final class PodRestore {
     List<String> volumes = new ArrayList<>();
     for (int ordinal = 0; ordinal < nodes.size(); ordinal++) {
       try {
-        cluster.host().connect(nodes.get(ordinal));
+        cluster.host().route().tunnel().open(nodes.get(ordinal));
         Optional<String> volume = client.emptyVolume(address(ordinal));
         if (volume.isEmpty()) {
           break;

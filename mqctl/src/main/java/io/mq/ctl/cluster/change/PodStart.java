@@ -4,7 +4,6 @@ import io.mq.ctl.cluster.AttachedMembers;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
-import io.mq.ctl.cluster.host.PodHost;
 import io.mq.ctl.cluster.kube.Pods;
 import io.mq.ctl.cluster.kube.ReleaseStatus.Pod;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -97,7 +96,7 @@ final class PodStart {
     for (NodeRecord probe : probes) {
       try {
         AdminState said = admin.state(probe);
-        troubles.remove(PodHost.ordinal(probe));
+        troubles.remove(Pods.ordinal(probe));
         boolean leads = said.role().equals("LEADER") && admin.servesReads(probe);
         if (leads || cluster.state().clusterId().isEmpty()) {
           learn(said);
@@ -106,7 +105,7 @@ final class PodStart {
           return true;
         }
       } catch (IOException e) {
-        troubles.put(PodHost.ordinal(probe), e.getMessage());
+        troubles.put(Pods.ordinal(probe), e.getMessage());
       }
     }
     if (troubles.size() == probes.size()

@@ -2,12 +2,14 @@ package io.mq.ctl.cluster.change;
 
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.MqnodeCommands;
+import io.mq.ctl.cluster.NodeProcesses;
 import io.mq.ctl.cluster.OldData;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.host.Host.Ability;
+import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
@@ -143,7 +145,10 @@ public final class RollingRestart {
       progress.node(next.id(), "is the new leader instead of " + node);
     }
     List<NodeId> alone = List.of(node);
-    cluster.stop(alone, graceMillis, progress);
+    // The cluster keeps serving, so this stop needs no consent, unlike Cluster.stop.
+    try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
+      new NodeProcesses(cluster, progress).stop(alone, graceMillis);
+    }
     cluster.start(alone, timeoutMillis, progress);
     awaitCaughtUp(node);
   }

@@ -8,23 +8,20 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.support.Progress;
 import io.mq.shared.client.ClientSettings;
-import io.mq.shared.client.Dialer;
 import io.mq.shared.id.NodeId;
-import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * Where the nodes of a cluster run. Only a host knows whether a node runs, and can start or signal
- * it; all other code sees saved state and HTTP endpoints. {@link #of} returns it.
+ * Where the nodes of a cluster run; {@link #of} returns it. Only a host knows whether a node runs.
+ * All other code sees saved state and HTTP endpoints, and asks a host what it can do instead of
+ * what class it has.
  *
- * <p>A host that cannot do something, such as one that only knows endpoints, throws a {@code
- * ClusterException} that names the action. Callers hold the cluster's lock for all changes.
+ * <p>{@link NodeRunner} starts and stops nodes. Ports and processes that only this machine has are
+ * in {@link ThisMachine}.
  */
 public interface Host {
 
@@ -59,14 +56,24 @@ public interface Host {
     CONT
   }
 
-  /** Returns this machine, where new clusters run and where processes without a state are found. */
+  /** Who provides the nodes when the members change. */
+  enum Scaling {
+    /** mqctl starts and removes any node, and no one else does. */
+    BY_MQCTL,
+    /** A StatefulSet, which adds and removes only its last pods. */
+    BY_STATEFUL_SET,
+    /** The operator starts and stops nodes, and mqctl only tells the leader. */
+    BY_OPERATOR
+  }
+
+  /** Returns this machine, where new clusters run. */
   static Host local() {
     return LocalHost.INSTANCE;
   }
 
   /** Returns where the nodes of a cluster run. */
   static Host of(ClusterState cluster) {
-    if (cluster.attachment().isEmpty()) {
+    if (ThisMachine.runs(cluster)) {
       return local();
     }
     Optional<HelmRelease> release = cluster.attachment().get().release();
@@ -79,7 +86,9 @@ public interface Host {
    * @throws ClusterException if the file is damaged
    */
   static Optional<ClusterState> load(ClusterFolder folder) {
-    return folder.read().map(saved -> of(saved).recover(folder, saved));
+    return folder
+        .read()
+        .map(saved -> ThisMachine.runs(saved) ? ThisMachine.recover(folder, saved) : saved);
   }
 
   /** Returns true if any node of a cluster is known to run or to be paused. */
@@ -95,8 +104,8 @@ public interface Host {
 
   /** Returns the settings with which clients on this machine reach a cluster. */
   static ClientSettings clientSettings(ClusterState cluster) {
-    Host host = of(cluster);
-    return cluster.clientSettings().withDialer(host.dialer()).withExtraMillis(host.extraMillis());
+    Route route = of(cluster).route();
+    return cluster.clientSettings().withDialer(route.dialer()).withExtraMillis(route.extraMillis());
   }
 
   /** Returns a word for lists of clusters, such as {@code local}. */
@@ -122,31 +131,20 @@ public interface Host {
   }
 
   /** Returns true unless the cluster is known to be for testing, so that faults need consent. */
-  default boolean mayBeInProduction() {
-    return false;
-  }
+  boolean mayBeInProduction();
 
-  /** Returns how this machine connects to the addresses of the nodes. */
-  default Dialer dialer() {
-    return Dialer.DIRECT;
-  }
-
-  /** Returns how much longer a connection or an answer may take than on this machine. */
-  default int extraMillis() {
-    return 0;
-  }
+  /** Returns how this machine connects to the nodes. */
+  Route route();
 
   /**
-   * Opens what a connection to a node's internal port needs, which may take longer than a request.
+   * Returns what starts and stops the nodes.
    *
-   * @throws IOException with the reason why the node cannot be reached
+   * @throws ClusterException if the host lacks {@link Ability#PROCESSES}
    */
-  default void connect(NodeRecord node) throws IOException {}
+  NodeRunner runner();
 
-  /** Returns true if others change the members, so that the saved ones must follow the leader's. */
-  default boolean followsMembers() {
-    return false;
-  }
+  /** Returns who provides the nodes when the members change. */
+  Scaling scaling();
 
   /** Returns the output of a node, which is empty without {@link Ability#LOGS}. */
   default NodeLog log(ClusterFolder folder, NodeId node) {
@@ -172,87 +170,27 @@ public interface Host {
     return nodes.stream().filter(node -> states.get(node.id()) != RunState.DOWN).toList();
   }
 
-  /** Completes a saved state with what was started, but not saved because mqctl was killed. */
-  ClusterState recover(ClusterFolder folder, ClusterState saved);
+  // What follows only forwards, until its last callers use the classes that it forwards to.
 
-  /**
-   * Starts a node that outlives mqctl, without waiting until it answers.
-   *
-   * @param environment that of mqctl, which may name the program
-   * @return its record, which the caller saves
-   */
-  NodeRecord start(
-      ClusterFolder folder, ClusterState state, NodeRecord node, Map<String, String> environment);
-
-  /** Sends a signal to a node. Returns false if it was down. */
-  boolean signal(NodeRecord node, Signal signal);
-
-  /** Waits until a node is down, and ends what it has left running. Returns false on timeout. */
-  boolean awaitEnd(NodeRecord node, long timeoutMillis);
-
-  /** Deletes the data of stopped nodes, and nothing else. */
-  void deleteData(
-      ClusterFolder folder, ClusterState state, Collection<NodeId> nodes, Progress progress);
-
-  /** Frees what a cluster holds although all its nodes are stopped, except for its data. */
-  default void shutDown() {}
-
-  /** Deletes the data of a cluster that is shut down, and what else the host has of it. */
-  default void purge(ClusterFolder folder, ClusterState state, Progress progress) {
-    deleteData(folder, state, state.nodeIds(), progress);
+  default Optional<ThisMachine.BusyPort> busyPort(String ip, int port) {
+    return scaling() != Scaling.BY_MQCTL || FreePorts.isFree(ip, port)
+        ? Optional.empty()
+        : Optional.of(new ThisMachine.BusyPort(port, PortOwners.find(port)));
   }
 
-  /**
-   * Returns the records of nodes that are about to join a running cluster.
-   *
-   * @param takenPorts those of all clusters on this machine
-   */
-  List<NodeRecord> place(ClusterState state, List<NodeId> ids, Set<Integer> takenPorts);
-
-  /** Returns false if a node certainly does not listen on one of its ports yet. */
-  default boolean mayListen(NodeRecord node, int port) {
-    return true;
+  default void guardPause(PauseGuard guard, NodeRecord node) {
+    guard.watch(node);
   }
 
-  /** A port at which a stopped node or proxy could not listen again. */
-  record BusyPort(int port, Optional<PortOwners.Owner> owner) {
-
-    /** Returns the error of a node that needs this port. */
-    public ClusterException error(NodeId node) {
-      return ClusterException.failed(
-          "port %s of %s is used by %s; stop that process first, because a node's ports do not change."
-              .formatted(
-                  port, node, owner.map(PortOwners.Owner::describe).orElse("another program")));
-    }
-  }
-
-  /** Returns who uses a port; empty if it is free, or if nodes share no ports with others here. */
-  default Optional<BusyPort> busyPort(String ip, int port) {
-    return Optional.empty();
-  }
-
-  /** Has a guard resume a node if mqctl ends. Must be called before the node is paused. */
-  default void guardPause(PauseGuard guard, NodeRecord node) {}
-
-  /** Returns the running processes that were started for a cluster but are not in its state. */
   default List<ProcessIdentity> leftovers(ClusterFolder folder) {
-    return List.of();
+    return ThisMachine.leftovers(folder);
   }
 
-  /** Returns the mqnodes with these pids, whoever started them; all if there are no pids. */
   default List<RunningNode> findNodes(List<Long> pids) {
-    return List.of();
+    return ThisMachine.findNodes(pids);
   }
 
-  /** Returns true if the proxies between the nodes of another program run. */
   default boolean runsProxies(ProgramState program) {
-    return false;
+    return ProxyProcess.isRunning(program);
   }
-
-  /** Starts the proxies if the cluster has any and they are down, and waits until they listen. */
-  default void startProxies(
-      ClusterFolder folder, ClusterState state, Progress progress, long timeoutMillis) {}
-
-  /** Stops the proxies, if any. */
-  default void stopProxies(ClusterFolder folder, ClusterState state) {}
 }

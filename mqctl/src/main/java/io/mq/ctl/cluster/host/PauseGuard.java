@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -20,6 +21,11 @@ public final class PauseGuard implements AutoCloseable {
           + " for pid in $pids; do kill -CONT \"$pid\" 2>/dev/null; done";
 
   private Process process;
+
+  /** Registers a node if it is a process of this machine. Must be called before it is paused. */
+  public void watch(NodeRecord node) {
+    node.process().ifPresent(running -> watch(node.id(), new LocalProcess(running)));
+  }
 
   /** Registers a node and its child processes. Must be called before they are paused. */
   void watch(NodeId node, LocalProcess running) {

@@ -13,22 +13,18 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
-import io.mq.shared.client.Dialer;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.wire.PodAddress;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * Nodes as pods of the Helm chart. A signal goes to the node's process in its pod, and a node that
  * was stopped or killed stays down until it is started, as on this machine.
  */
-public final class PodHost implements Host {
+public final class PodHost implements Host, NodeRunner {
 
   private static final long POLL_MILLIS = 100;
 
@@ -43,21 +39,6 @@ public final class PodHost implements Host {
     this.cluster = cluster;
     this.release = release;
     this.pods = Pods.of(release);
-  }
-
-  /** Returns the pods and their volumes. */
-  public Pods pods() {
-    return pods;
-  }
-
-  /** Returns the ordinal of a node's pod. */
-  public static int ordinal(NodeRecord node) {
-    return PodAddress.parse(node.ip())
-        .orElseThrow(
-            () ->
-                ClusterException.failed(
-                    node.id() + " has the address " + node.ip() + ", which is not that of a pod."))
-        .ordinal();
   }
 
   @Override
@@ -89,17 +70,11 @@ public final class PodHost implements Host {
   }
 
   @Override
-  public Dialer dialer() {
-    return pods::route;
+  public Route route() {
+    return new Route(pods::route, TUNNEL_MILLIS, this::openTunnel);
   }
 
-  @Override
-  public int extraMillis() {
-    return TUNNEL_MILLIS;
-  }
-
-  @Override
-  public void connect(NodeRecord node) throws IOException {
+  private void openTunnel(NodeRecord node) throws IOException {
     try {
       var _ = pods.status();
     } catch (ClusterException e) {
@@ -109,13 +84,18 @@ public final class PodHost implements Host {
   }
 
   @Override
-  public boolean followsMembers() {
-    return true;
+  public NodeRunner runner() {
+    return this;
+  }
+
+  @Override
+  public Scaling scaling() {
+    return Scaling.BY_STATEFUL_SET;
   }
 
   @Override
   public NodeLog log(ClusterFolder folder, NodeId node) {
-    int ordinal = ordinal(cluster.node(node));
+    int ordinal = Pods.ordinal(cluster.node(node));
     PodLog copy = new PodLog(new Kubectl(release), pods.name(ordinal), folder.logFile(node));
     return new NodeLog(
         folder.logFile(node),
@@ -136,7 +116,7 @@ public final class PodHost implements Host {
     try {
       ReleaseStatus status = pods.status();
       return nodes.stream()
-          .collect(Collectors.toMap(NodeRecord::id, node -> state(status.pod(ordinal(node)))));
+          .collect(Collectors.toMap(NodeRecord::id, node -> state(status.pod(Pods.ordinal(node)))));
     } catch (ClusterException e) {
       // Requests to the nodes fail with the reason.
       return nodes.stream().collect(Collectors.toMap(NodeRecord::id, _ -> RunState.UNKNOWN));
@@ -150,28 +130,23 @@ public final class PodHost implements Host {
   }
 
   @Override
-  public ClusterState recover(ClusterFolder folder, ClusterState saved) {
-    return saved;
-  }
-
-  @Override
   public NodeRecord start(
       ClusterFolder folder, ClusterState state, NodeRecord node, Map<String, String> environment) {
-    pods.start(ordinal(node));
+    pods.start(Pods.ordinal(node));
     return node;
   }
 
   @Override
   public boolean signal(NodeRecord node, Signal signal) {
     return switch (signal) {
-      case TERM, KILL -> pods.end(ordinal(node), signal.name());
-      case STOP, CONT -> pods.pause(ordinal(node), signal == Signal.STOP);
+      case TERM, KILL -> pods.end(Pods.ordinal(node), signal.name());
+      case STOP, CONT -> pods.pause(Pods.ordinal(node), signal == Signal.STOP);
     };
   }
 
   @Override
   public boolean awaitEnd(NodeRecord node, long timeoutMillis) {
-    return Threads.await(POLL_MILLIS, timeoutMillis, () -> pods.hasEnded(ordinal(node)));
+    return Threads.await(POLL_MILLIS, timeoutMillis, () -> pods.hasEnded(Pods.ordinal(node)));
   }
 
   @Override
@@ -180,12 +155,13 @@ public final class PodHost implements Host {
     for (NodeId node : nodes) {
       var _ = pods.refresh();
       require(Ability.DELETE_DATA, "delete data");
-      pods.deleteVolume(ordinal(state.node(node)), progress);
+      pods.deleteVolume(Pods.ordinal(state.node(node)), progress);
     }
   }
 
   @Override
-  public void shutDown() {
+  public void shutDown(
+      ClusterFolder folder, ClusterState state, long graceMillis, Progress progress) {
     pods.removeAll();
   }
 
@@ -193,10 +169,5 @@ public final class PodHost implements Host {
   public void purge(ClusterFolder folder, ClusterState state, Progress progress) {
     require(Ability.DELETE_DATA, "delete data");
     pods.purge(progress);
-  }
-
-  @Override
-  public List<NodeRecord> place(ClusterState state, List<NodeId> ids, Set<Integer> takenPorts) {
-    throw new UnsupportedOperationException("PodMembership names the nodes of new pods");
   }
 }

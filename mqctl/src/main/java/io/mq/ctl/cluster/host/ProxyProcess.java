@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -19,10 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The process with the proxies between nodes that run another program: {@code mqctl proxies FILE}.
+ * Starts and stops the sidecar of nodes that run another program: {@code mqctl proxies FILE}.
  * Callers hold the cluster's lock.
  */
-final class ProxyProcess {
+public final class ProxyProcess {
 
   private static final long POLL_MILLIS = 20;
   private static final long STOP_TIMEOUT_MILLIS = 5_000;
@@ -37,14 +38,19 @@ final class ProxyProcess {
   private final ClusterFolder folder;
   private final ClusterState state;
 
-  ProxyProcess(ClusterFolder folder, ClusterState state) {
+  public ProxyProcess(ClusterFolder folder, ClusterState state) {
     this.folder = folder;
     this.state = state;
   }
 
+  /** Returns true if the process runs or is paused. */
+  public static boolean isRunning(ProgramState program) {
+    return LocalHost.stateOf(program.process()) != RunState.DOWN;
+  }
+
   /** Starts the process if the cluster needs it and it is down, and waits until it listens. */
-  void start(Progress progress, long timeoutMillis) {
-    if (state.kind().isMqnode() || Host.of(state).runsProxies(state.program().get())) {
+  public void start(Progress progress, long timeoutMillis) {
+    if (state.kind().isMqnode() || isRunning(state.program().get())) {
       return;
     }
     ClusterFolder.writePrivately(folder.proxyConfigFile(), config().write());

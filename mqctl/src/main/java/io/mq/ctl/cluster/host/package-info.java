@@ -1,8 +1,8 @@
 /**
- * Job: where nodes run. {@code Host} starts and signals them and tells their states; {@code
- * LocalHost} does so for processes of this machine, {@code PodHost} for pods. Code outside this
- * package, {@code ctl.proxy} and {@code ctl.power} does not ask the operating system about
- * processes.
+ * Job: where nodes run. A {@code Host} reports their states, and its {@code NodeRunner} starts and
+ * signals them. The implementations are private to this package. {@code ThisMachine} has the ports
+ * and processes that other hosts lack. Code outside this package, {@code ctl.proxy} and {@code
+ * ctl.power} does not ask the operating system about processes.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code cluster.kube} and what it uses, {@code ctl.proxy}
  * and {@code ctl.power}.

@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.kube;
 import io.mq.ctl.cluster.kube.ReleaseStatus.Pod;
 import io.mq.ctl.cluster.kube.ReleaseStatus.StatefulSet;
 import io.mq.ctl.cluster.state.HelmRelease;
+import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
@@ -62,6 +63,16 @@ public final class Pods {
   /** Returns the pods of a release. */
   public static Pods of(HelmRelease release) {
     return OPEN.computeIfAbsent(release, Pods::new);
+  }
+
+  /** Returns the ordinal of a node's pod. */
+  public static int ordinal(NodeRecord node) {
+    return PodAddress.parse(node.ip())
+        .orElseThrow(
+            () ->
+                ClusterException.failed(
+                    node.id() + " has the address " + node.ip() + ", which is not that of a pod."))
+        .ordinal();
   }
 
   /** Returns what Kubernetes has under the name of a release, whatever its uid. */

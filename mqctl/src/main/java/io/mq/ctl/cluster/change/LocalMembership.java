@@ -1,0 +1,68 @@
+package io.mq.ctl.cluster.change;
+
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.NewCluster;
+import io.mq.ctl.cluster.NodeProcesses;
+import io.mq.ctl.cluster.host.ThisMachine;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.DataFolder;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.support.Progress;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/** Changes the members of a cluster whose nodes mqctl runs on this machine. */
+final class LocalMembership extends NodeByNodeMembership {
+
+  private final long graceMillis;
+
+  LocalMembership(Cluster cluster, long graceMillis, long timeoutMillis, Progress progress) {
+    super(cluster, timeoutMillis, progress);
+    this.graceMillis = graceMillis;
+  }
+
+  @Override
+  List<NodeRecord> place(ClusterState state, List<NodeId> ids) {
+    return ThisMachine.place(state, ids, NewCluster.pinned(cluster.home()));
+  }
+
+  @Override
+  void start(List<NodeRecord> nodes) {
+    new NodeProcesses(cluster, progress).start(nodes, timeoutMillis);
+  }
+
+  @Override
+  void discard(List<NodeId> nodes) {
+    new NodeProcesses(cluster, progress).stop(nodes, graceMillis);
+    cluster.deleteData(nodes, progress);
+  }
+
+  @Override
+  public NodeId rejoin(NodeId node) {
+    NodeRecord record = cluster.state().node(node);
+    change().removeMembers(List.of(node));
+    discard(List.of(node));
+    NodeId replacement = planReplacement(record);
+    resume();
+    return replacement;
+  }
+
+  /** Saves a new node in place of a removed one, with its ports and settings. */
+  private NodeId planReplacement(NodeRecord removed) {
+    ClusterState state = cluster.state();
+    NodeId id = new NodeId(state.lastNumber() + 1);
+    NodeOverrides own = removed.overrides();
+    Optional<String> data = own.data().map(folder -> DataFolder.forReplacement(folder, id));
+    NodeRecord added =
+        NodeRecord.joining(
+            id,
+            removed.ip(),
+            removed.port(),
+            removed.internalPort(),
+            new NodeOverrides(own.timing(), own.heap(), own.jvmOptions(), data));
+    cluster.folder().write(state.without(List.of(removed.id())).plus(List.of(added)));
+    return id;
+  }
+}
