@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Needs;
 import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterAccess.Tls;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
@@ -211,7 +212,7 @@ public final class Clusters {
   }
 
   private static void requireNoLeftovers(ClusterFolder folder) {
-    List<ProcessIdentity> running = Host.local().leftovers(folder);
+    List<ProcessIdentity> running = ThisMachine.leftovers(folder);
     if (!running.isEmpty()) {
       throw ClusterException.failed(
           "%s has no cluster.json, but its processes are still running; stop them first: %s."

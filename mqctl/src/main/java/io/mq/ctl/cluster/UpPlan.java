@@ -3,6 +3,8 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.cluster.host.ProxyProcess;
+import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -87,7 +89,7 @@ public record UpPlan(
               .flatMap(node -> portInUse(state.node(node.id())).stream())
               .findFirst();
       boolean needsProxies =
-          state.program().filter(other -> !Host.of(state).runsProxies(other)).isPresent();
+          state.program().filter(other -> !ProxyProcess.isRunning(other)).isPresent();
       return new UpPlan(state.name(), settings.isPresent(), needsProxies, nodes, trouble);
     }
 
@@ -171,7 +173,7 @@ public record UpPlan(
     private Optional<ClusterException> portInUse(NodeRecord node) {
       return Stream.of(node.chosenPort(), node.chosenInternalPort())
           .flatMap(Optional::stream)
-          .flatMap(port -> Host.of(state).busyPort(node.ip(), port).stream())
+          .flatMap(port -> ThisMachine.busyPort(state, node.ip(), port).stream())
           .findFirst()
           .map(busy -> busy.error(node.id()));
     }

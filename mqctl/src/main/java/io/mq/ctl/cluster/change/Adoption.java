@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.change;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.RunningNode;
+import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterAccess.Tls;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
@@ -48,7 +49,7 @@ public final class Adoption {
    */
   public static List<Adopted> adopt(ClusterFolder folder, List<Long> pids, boolean byHand) {
     List<RunningNode> nodes =
-        Host.local().findNodes(pids).stream()
+        ThisMachine.findNodes(pids).stream()
             .filter(node -> byHand || node.belongsTo(folder))
             .toList();
     if (nodes.isEmpty()) {

@@ -5,8 +5,6 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.HelmRelease;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.cluster.state.ProcessIdentity;
-import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.id.NodeId;
@@ -172,25 +170,7 @@ public interface Host {
 
   // What follows only forwards, until its last callers use the classes that it forwards to.
 
-  default Optional<ThisMachine.BusyPort> busyPort(String ip, int port) {
-    return scaling() != Scaling.BY_MQCTL || FreePorts.isFree(ip, port)
-        ? Optional.empty()
-        : Optional.of(new ThisMachine.BusyPort(port, PortOwners.find(port)));
-  }
-
   default void guardPause(PauseGuard guard, NodeRecord node) {
     guard.watch(node);
-  }
-
-  default List<ProcessIdentity> leftovers(ClusterFolder folder) {
-    return ThisMachine.leftovers(folder);
-  }
-
-  default List<RunningNode> findNodes(List<Long> pids) {
-    return ThisMachine.findNodes(pids);
-  }
-
-  default boolean runsProxies(ProgramState program) {
-    return ProxyProcess.isRunning(program);
   }
 }
