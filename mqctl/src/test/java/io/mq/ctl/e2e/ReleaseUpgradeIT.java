@@ -2,9 +2,15 @@ package io.mq.ctl.e2e;
 
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.ProxyProcess;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
@@ -68,6 +74,27 @@ class ReleaseUpgradeIT {
         System.out.println(
             producers.acknowledgedCount() + " puts acknowledged, none lost or repeated");
       }
+    }
+  }
+
+  @Test
+  void the_sidecar_of_712cce9b_still_answers_and_ends_with_its_cluster() throws Exception {
+    Path old = mqctlOf("712cce9b");
+    try (Tool mqctl = new Tool()) {
+      run(mqctl, old, "cluster up -f " + Tool.naiveProgram());
+      ClusterFolder folder = new ClusterFolder(mqctl.folder("naive"));
+      ProgramState program = Host.load(folder).flatMap(ClusterState::program).orElseThrow();
+      assertTrue(ProxyProcess.isRunning(program));
+
+      mqctl.run("isolate n1").done();
+      assertTrue(mqctl.run("fault list").done().contains("block"));
+      mqctl.run("heal").done();
+      String status = mqctl.run("status").done();
+      assertTrue(status.contains("leader") && !status.contains("-1"), status);
+      mqctl.run("--yes cluster down --purge").done();
+
+      assertFalse(ProxyProcess.isRunning(program));
+      assertFalse(Files.exists(folder.path()));
     }
   }
 
