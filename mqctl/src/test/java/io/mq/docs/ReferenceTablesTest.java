@@ -3,30 +3,21 @@ package io.mq.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.nemesis.DiskFaults;
-import io.mq.ctl.chaos.nemesis.FaultKind;
-import io.mq.ctl.chaos.nemesis.FaultKinds;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.ClusterFileReader;
-import io.mq.ctl.fault.Shape;
-import io.mq.ctl.systems.Systems;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
-import io.mq.shared.fault.Effect;
-import io.mq.shared.fault.MessageType;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.ErrorCode.RetryRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The tables in {@code docs/} match the code. */
@@ -59,51 +50,6 @@ class ReferenceTablesTest {
     assertEquals(
         expected,
         page("start/mqctl").stream().filter(line -> line.matches("\\| \\d+ \\| .*")).toList());
-  }
-
-  @Test
-  void the_table_of_faults_lists_every_effect_and_the_text_every_shape_and_kind_of_message()
-      throws IOException {
-    List<String> listed =
-        page("testing/faults").stream()
-            .filter(line -> line.matches("\\| `[a-z-]+` \\| .* \\| (links|nodes)\\b.*"))
-            .map(line -> line.split("`", 3)[1])
-            .toList();
-    assertEquals(Arrays.stream(Effect.Type.values()).map(Effect.Type::toString).toList(), listed);
-
-    String text = String.join("\n", page("testing/faults"));
-    for (Shape shape : Shape.values()) {
-      assertTrue(text.contains("`" + shape + "`"), shape.toString());
-    }
-    for (MessageType type : MessageType.OF_MQNODE) {
-      assertTrue(text.contains("`" + type + "`"), type.toString());
-    }
-  }
-
-  @Test
-  void the_table_of_chaos_lists_every_kind_of_fault_and_stars_those_for_other_programs()
-      throws IOException {
-    List<String> cells =
-        page("testing/faults").stream()
-            .filter(line -> line.matches("\\| [a-z, ]+ \\| (`[a-z-]+`\\*? ?)+\\|"))
-            .map(line -> line.split("\\|", 4)[2])
-            .toList();
-    List<String> listed = List.of(String.join(" ", cells).strip().split(" +"));
-
-    assertEquals(
-        Systems.faults().stream().sorted().toList(),
-        listed.stream().map(cell -> cell.replaceAll("[`*]", "")).sorted().toList());
-    assertEquals(
-        Stream.of(FaultKinds.ALL, DiskFaults.SUPERVISED, DiskFaults.DAMAGE)
-            .flatMap(List::stream)
-            .map(FaultKind::name)
-            .sorted()
-            .toList(),
-        listed.stream()
-            .filter(cell -> cell.endsWith("*"))
-            .map(cell -> cell.replaceAll("[`*]", ""))
-            .sorted()
-            .toList());
   }
 
   /** Each row of the tables of fields, and the fields of fields that are named in them. */

@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos;
 
+import io.mq.ctl.chaos.faults.Need;
+import io.mq.ctl.chaos.faults.SystemUnderTest;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.nemesis.DiskFaults;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.chaos.workload.Workload;
@@ -108,7 +108,7 @@ public final class ChaosLauncher {
       Cluster cluster =
           clusters.up(
               name,
-              DiskFaults.needSupervisor(schedule) ? supervised : temporary,
+              schedule.needs(Need.DISKS) ? supervised : temporary,
               Optional.empty(),
               START_MILLIS,
               Progress.NONE);
@@ -142,7 +142,7 @@ public final class ChaosLauncher {
             settings.workload().workload(),
             schedule.seed().orElse(seed),
             Latency.of(settings.workload().optionsByName()),
-            DiskFaults.needSupervisor(schedule))) {
+            schedule.needs(Need.DISKS))) {
       return run(system, schedule, program);
     }
   }
@@ -178,7 +178,7 @@ public final class ChaosLauncher {
 
   private static Schedule plan(Planner planner, Traits system) throws ConfigException {
     Schedule schedule = planner.plan(system);
-    system.require(schedule);
+    system.require(schedule.faults());
     return schedule;
   }
 

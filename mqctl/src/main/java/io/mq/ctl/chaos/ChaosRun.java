@@ -1,15 +1,14 @@
 package io.mq.ctl.chaos;
 
+import io.mq.ctl.chaos.faults.SystemUnderTest;
+import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.load.Load;
 import io.mq.ctl.chaos.load.RecordedClient;
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.nemesis.Disks;
 import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.ctl.chaos.nemesis.Recovery;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest;
-import io.mq.ctl.chaos.nemesis.Target;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.chaos.verdict.DiskFindings;
@@ -22,6 +21,7 @@ import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.chaos.workload.Generator.Drained;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.config.Durations;
+import io.mq.ctl.fault.Disks;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.config.ConfigException;

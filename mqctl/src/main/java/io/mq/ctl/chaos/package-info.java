@@ -12,22 +12,22 @@
  *
  * <h2>Plugging in</h2>
  *
- * <p><b>A system.</b> Implement {@link io.mq.ctl.chaos.nemesis.SystemUnderTest}, and choose it in
+ * <p><b>A system.</b> Implement {@link io.mq.ctl.chaos.faults.SystemUnderTest}, and choose it in
  * {@code ctl.systems.Systems}:
  *
  * <ol>
- *   <li>{@link io.mq.ctl.chaos.nemesis.SystemUnderTest#traits} says which faults it supports.
- *       {@link io.mq.ctl.chaos.nemesis.FaultKinds} has those that need nothing but the port; a
- *       system can add a {@link io.mq.ctl.chaos.nemesis.FaultKind} of its own.
- *   <li>{@link io.mq.ctl.chaos.nemesis.SystemUnderTest#status} tells which nodes are up and who
+ *   <li>{@link io.mq.ctl.chaos.faults.SystemUnderTest#traits} says what it offers to faults.
+ *   <li>{@link io.mq.ctl.chaos.faults.SystemUnderTest#status} tells which nodes are up and who
  *       leads.
- *   <li>{@link io.mq.ctl.chaos.nemesis.Connector#connect} connects a client, which performs one
+ *   <li>{@link io.mq.ctl.chaos.load.Connector#connect} connects a client, which performs one
  *       operation at a time and answers {@code OK}, {@code FAIL} (it certainly had no effect) or
  *       {@code UNKNOWN}.
  *   <li>{@code start}, {@code stop}, {@code pause}, {@code resume}, {@code inject} and {@code heal}
  *       carry out the faults. A system of processes extends {@code ctl.systems.base.ClusterSystem},
  *       which has all of them.
  * </ol>
+ *
+ * <p><b>A fault.</b> See {@link io.mq.ctl.chaos.faults}.
  *
  * <p><b>A workload.</b> See {@link io.mq.ctl.chaos.workload}.
  */

@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.wire.Formats;
@@ -77,7 +78,8 @@ public final class MqnodeCommands {
     ProcessBuilder builder = new ProcessBuilder(command);
     cluster
         .state()
-        .heap()
+        .description()
+        .find(Fields.HEAP)
         .filter(MqnodeCommands::isLarge)
         .ifPresent(heap -> builder.environment().put("MQ_HEAP", heap));
     try {

@@ -1,7 +1,8 @@
 /**
- * Job: network faults and partitions as users request them, and their injection into nodes. Nodes
- * clear faults themselves when the lease expires (lesson 37).
+ * Job: injects faults into the network and the disks of nodes. Nodes clear faults themselves when
+ * the lease expires (lesson 37).
  *
- * <p>Import rule: the JDK, {@code shared} and {@code ctl.cluster}; nothing of the command line.
+ * <p>Import rule: the JDK, {@code shared}, {@code ctl.cluster}, {@code ctl.power} and {@code
+ * ctl.support}; nothing of the command line.
  */
 package io.mq.ctl.fault;

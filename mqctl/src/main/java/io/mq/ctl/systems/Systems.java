@@ -1,9 +1,7 @@
 package io.mq.ctl.systems;
 
-import io.mq.ctl.chaos.nemesis.DiskFaults;
-import io.mq.ctl.chaos.nemesis.FaultKind;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.faults.SystemUnderTest;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.chaos.workload.Workloads;
@@ -12,13 +10,12 @@ import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.systems.base.ClusterSystem;
 import io.mq.ctl.systems.mqnode.Mqnode;
 import io.mq.ctl.systems.mqnode.MqnodeSqs;
 import io.mq.ctl.systems.program.AnySystem;
 import io.mq.ctl.systems.program.RrmqProgram;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Chooses the system under test by the program that the nodes of a cluster run. */
 public final class Systems {
@@ -37,9 +34,9 @@ public final class Systems {
   private static Traits traits(int nodes, NodeKind kind, Workload workload) {
     boolean isSqs = workload.equals(QueueWorkload.SQS);
     return switch (kind) {
-      case NodeKind.WithClient other -> AnySystem.traits(nodes, other.program());
+      case NodeKind.WithClient other -> ClusterSystem.traitsOf(nodes, other.program());
       case NodeKind.Rrmq other when workload.isOfQueues() && !isSqs ->
-          RrmqProgram.traits(nodes, other.program());
+          ClusterSystem.traitsOf(nodes, other.program());
       case NodeKind.Mqnode _ when workload.isOfQueues() ->
           isSqs ? MqnodeSqs.traits(nodes) : Mqnode.traits(nodes);
       case NodeKind.Rrmq _, NodeKind.Mqnode _ ->
@@ -77,16 +74,8 @@ public final class Systems {
     return switch (kind) {
       case NodeKind.Mqnode _ ->
           workload.equals(QueueWorkload.SQS) ? MqnodeSqs.open(cluster) : Mqnode.open(cluster);
-      case NodeKind.Rrmq _ -> new RrmqProgram(cluster);
+      case NodeKind.Rrmq _ -> new RrmqProgram(cluster, traits);
       case NodeKind.WithClient other -> new AnySystem(cluster, other.system(), traits);
     };
-  }
-
-  /** Returns the names of all faults that some system supports. */
-  public static List<String> faults() {
-    return Stream.concat(Mqnode.traits(1).faults().stream(), DiskFaults.DAMAGE.stream())
-        .map(FaultKind::name)
-        .distinct()
-        .toList();
   }
 }

@@ -1,8 +1,9 @@
 package io.mq.ctl.chaos;
 
+import io.mq.ctl.chaos.faults.Need;
+import io.mq.ctl.chaos.faults.Offers;
+import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.load.RunClock;
-import io.mq.ctl.chaos.nemesis.FaultKinds;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
@@ -37,6 +38,8 @@ import java.util.stream.IntStream;
  * refusal alike, it never says that a topic is empty.
  */
 public final class FakeSystem implements SystemUnderTest {
+
+  public static final Offers OFFERS = Offers.of(Need.PROCESSES, Need.PAUSE, Need.NETWORK);
 
   /** What it does wrong. */
   public enum Bug {
@@ -87,7 +90,7 @@ public final class FakeSystem implements SystemUnderTest {
 
   @Override
   public Traits traits() {
-    return new Traits(NODES, FaultKinds.ALL, keepsData);
+    return new Traits(NODES, OFFERS, keepsData);
   }
 
   @Override

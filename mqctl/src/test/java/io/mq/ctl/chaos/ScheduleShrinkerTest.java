@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.schedule.PlannedFault;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleShrinker;
 import io.mq.ctl.chaos.schedule.ScheduleShrinker.Result;

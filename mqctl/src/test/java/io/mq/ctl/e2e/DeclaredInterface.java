@@ -1,7 +1,8 @@
 package io.mq.ctl.e2e;
 
 import io.javalin.Javalin;
-import io.mq.ctl.systems.Systems;
+import io.mq.ctl.chaos.faults.FaultCatalog;
+import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.AdminState;
@@ -171,7 +172,8 @@ final class DeclaredInterface implements AutoCloseable {
     names("schedule faults", "ctl.chaos.schedule.ScheduleFile", "KNOWN_OF_FAULT");
     names("node configuration", "shared.config.NodeConfigReader", "FIELDS");
     names("node configuration addresses", "shared.config.NodeConfigReader", "ADDRESS_FIELDS");
-    List<String> kinds = new ArrayList<>(Systems.faults());
+    List<String> kinds =
+        new ArrayList<>(FaultCatalog.scheduled().stream().map(FaultKind::name).toList());
     Stream.of(Effect.Type.values()).forEach(effect -> kinds.addAll(effect.aliases()));
     kinds.forEach(kind -> entries.add("input schedule kind: " + kind));
     names("topic settings", "node.api.SettingsJson", "NAMES");

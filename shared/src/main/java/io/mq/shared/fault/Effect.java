@@ -207,11 +207,6 @@ public sealed interface Effect {
       };
     }
 
-    /** Returns true for effects on the messages between nodes, not on the nodes themselves. */
-    public boolean affectsLinks() {
-      return NetworkEffect.class.isAssignableFrom(implementation);
-    }
-
     static Effect read(String name, FaultFields parameters) {
       for (Type type : values()) {
         if (type.toString().equals(name)

@@ -1,8 +1,10 @@
 package io.mq.ctl.chaos.nemesis;
 
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.Injected;
+import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.load.RunClock;
-import io.mq.ctl.chaos.nemesis.FaultKind.Injected;
-import io.mq.ctl.chaos.schedule.PlannedFault;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.trigger.Condition;
@@ -76,13 +78,12 @@ public final class Nemesis {
 
     /** Returns a text such as {@code isolate of n1 at 7012.00 ms}. */
     public String name() {
-      return plan.kind() + " of " + names(victims) + " at " + Operation.millis(nanos);
+      return plan.name() + " of " + names(victims) + " at " + Operation.millis(nanos);
     }
 
     /** Returns a text such as {@code held back 12 messages}, for network faults. */
     public Optional<String> traffic() {
-      String verb = plan.kind().equals("duplicate") ? "doubled " : "held back ";
-      return evidence.map(known -> verb + known.describe());
+      return evidence.map(known -> plan.kind().evidence().verb() + " " + known.describe());
     }
   }
 
@@ -208,7 +209,7 @@ public final class Nemesis {
         recordEnd(each, "");
       } catch (ClusterException e) {
         if (!each.isRetry()) {
-          log.accept("cannot clear " + each.plan().kind() + " yet: " + e.getMessage());
+          log.accept("cannot clear " + each.plan().name() + " yet: " + e.getMessage());
         }
         long retryMillis = clock.millis() + RETRY_MILLIS;
         active.add(
@@ -230,7 +231,7 @@ public final class Nemesis {
           scheduleClock.millis() >= plan.atMillis()
               && plan.trigger().map(trigger -> conditions.test(trigger.condition())).orElse(true)
               && (plan.trigger().isEmpty() || scheduleClock.millis() < schedule.durationMillis())
-              && (target.mayStopNodes() || !FaultKinds.stopsNodes(plan));
+              && (target.mayStopNodes() || !plan.kind().has(Impact.RESTARTS));
       if (due) {
         waiting.remove(plan);
         inject(plan);
@@ -245,19 +246,19 @@ public final class Nemesis {
 
   private void inject(PlannedFault plan) {
     long beganNanos = clock.nanos();
-    List<NodeId> behind = FaultKinds.stopsNodes(plan) ? target.catchUp().unconfirmed() : List.of();
+    List<NodeId> behind =
+        plan.kind().has(Impact.RESTARTS) ? target.catchUp().unconfirmed() : List.of();
     try {
-      Injected injected =
-          target.system().traits().fault(plan.kind()).reader().apply(plan).inject(target);
+      Injected injected = plan.inject(target);
       String nodes = names(injected.victims());
       if (injected.victims().isEmpty()) {
         log.accept(plan.describe() + " had no effect");
         results.add(new Result(plan, List.of(), ""));
         return;
       }
-      long op = recorder.beginFault(beganNanos, plan.kind(), injected.detail(), nodes);
+      long op = recorder.beginFault(beganNanos, plan.name(), injected.detail(), nodes);
       target.takeEscape().ifPresent(escape -> escapes.put(op, escape));
-      log.accept(plan.kind() + ": " + nodes + " " + injected.detail());
+      log.accept(plan.name() + ": " + nodes + " " + injected.detail());
       // Counts from now: on a busy machine, injecting can take as long as the fault should last.
       active.add(
           new Active(
@@ -283,9 +284,9 @@ public final class Nemesis {
             ended.op(),
             escapes.getOrDefault(ended.op(), ""));
     String end = "ended" + problem + result.traffic().map(text -> "; it " + text).orElse("");
-    recorder.endFault(clock.nanos(), ended.op(), plan.kind(), end, nodes);
+    recorder.endFault(clock.nanos(), ended.op(), plan.name(), end, nodes);
     if (plan.forMillis() > 0 || !problem.isEmpty()) {
-      log.accept(plan.kind() + " of " + nodes + " " + end);
+      log.accept(plan.name() + " of " + nodes + " " + end);
     }
     results.add(result);
   }

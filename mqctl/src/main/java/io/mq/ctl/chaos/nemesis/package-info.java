@@ -1,9 +1,7 @@
 /**
- * Job: the kinds of faults and the {@code SystemUnderTest} that they act on. Chooses faults at
- * random, injects them on schedule, and waits for the system to recover.
+ * Job: injects the faults of a schedule on time, and waits for the system to recover.
  *
- * <p>Import rule: the JDK, {@code shared}, the schedule, load and workload of {@code chaos}, the
- * status of nodes, {@code ctl.fault}, {@code ctl.trigger}, {@code ctl.power} and {@code
- * ctl.support}; no particular system.
+ * <p>Import rule: the JDK, {@code shared}, the faults, schedule, load and workload of {@code
+ * chaos}, the status of nodes, {@code ctl.trigger} and {@code ctl.support}; no particular system.
  */
 package io.mq.ctl.chaos.nemesis;

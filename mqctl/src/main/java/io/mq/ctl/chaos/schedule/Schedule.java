@@ -1,5 +1,7 @@
 package io.mq.ctl.chaos.schedule;
 
+import io.mq.ctl.chaos.faults.Need;
+import io.mq.ctl.chaos.faults.PlannedFault;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -14,6 +16,11 @@ public record Schedule(OptionalLong seed, long durationMillis, List<PlannedFault
   /** Copies the list. */
   public Schedule {
     faults = List.copyOf(faults);
+  }
+
+  /** Returns true if one of the faults has that need. */
+  public boolean needs(Need need) {
+    return faults.stream().anyMatch(fault -> fault.kind().needs().contains(need));
   }
 
   /** Returns the same schedule with another seed of the clients. */

@@ -1,6 +1,10 @@
 package io.mq.ctl.chaos.schedule;
 
-import io.mq.ctl.chaos.schedule.PlannedFault.Trigger;
+import io.mq.ctl.chaos.faults.FaultCatalog;
+import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
+import io.mq.ctl.chaos.faults.Settings;
 import io.mq.ctl.config.Durations;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
@@ -15,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Reads and writes schedules as YAML:
@@ -95,8 +100,9 @@ public final class ScheduleFile {
   }
 
   private static PlannedFault fault(ConfigValue fault) throws ConfigException {
-    ConfigValue kind =
+    ConfigValue name =
         fault.field("kind").orElseThrow(() -> fault.wrong("the field kind is required"));
+    FaultKind kind = kind(name);
     Optional<ConfigValue> nodes = fault.field("nodes");
     Optional<ConfigValue> when = fault.field("when");
     Map<String, String> settings = new LinkedHashMap<>();
@@ -108,10 +114,31 @@ public final class ScheduleFile {
     return new PlannedFault(
         millis(fault, "at"),
         when.isPresent() ? Optional.of(trigger(when.get())) : Optional.empty(),
-        kind.text(),
+        kind,
+        name.text(),
         nodes.isPresent() ? nodes.get().text() : "random",
-        settings,
+        settings(fault, kind, settings),
         millis(fault, "for"));
+  }
+
+  private static FaultKind kind(ConfigValue name) throws ConfigException {
+    String text = name.text();
+    String known =
+        FaultCatalog.scheduled().stream().map(FaultKind::name).collect(Collectors.joining(", "));
+    return FaultCatalog.find(text)
+        .orElseThrow(
+            () ->
+                new ConfigException(
+                    name.place() + "expected one of " + known + "; got \"" + text + "\""));
+  }
+
+  private static Settings settings(ConfigValue fault, FaultKind kind, Map<String, String> written)
+      throws ConfigException {
+    try {
+      return kind.read(written);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(fault.place() + e.getMessage());
+    }
   }
 
   /** Joins lists with spaces: {@code [append, vote]} is the same as {@code append vote}. */
@@ -160,9 +187,9 @@ public final class ScheduleFile {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("at", time(fault.atMillis()));
     fault.trigger().ifPresent(trigger -> fields.put("when", trigger.text()));
-    fields.put("kind", fault.kind());
+    fields.put("kind", fault.name());
     fields.put("nodes", fault.nodes());
-    fields.putAll(fault.settings());
+    fields.putAll(fault.settings().written());
     fields.put("for", time(fault.forMillis()));
     return fields;
   }

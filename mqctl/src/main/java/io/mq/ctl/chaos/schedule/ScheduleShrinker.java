@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.schedule;
 
+import io.mq.ctl.chaos.faults.PlannedFault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

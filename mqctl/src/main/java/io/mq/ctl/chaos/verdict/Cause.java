@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.verdict;
 
-import io.mq.ctl.chaos.nemesis.FaultKinds;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
 import java.util.Collections;
 import java.util.List;
@@ -24,9 +24,6 @@ record Cause(String phrase, String explanation, List<String> details) {
   static final long AFTERMATH_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private static final int MAX_LISTED = 5;
-
-  /** These faults cut links between all nodes, whichever nodes they are named after. */
-  private static final Set<String> OF_ALL_LINKS = Set.of("partition", "bridge");
 
   private static Cause of(String phrase) {
     return new Cause(phrase, "", List.of());
@@ -54,10 +51,10 @@ record Cause(String phrase, String explanation, List<String> details) {
     if (stale.isPresent()) {
       return of("The old leader " + stale.get().node() + " never stepped down");
     }
-    List<FaultSpan> suspects = suspects(scene, timeline, earlier);
+    List<FaultSpan> suspects = suspects(scene, timeline, earlier, disks);
     return disks
         .blame(scene, suspects, timeline.nodes().size())
-        .orElseGet(() -> among(suspects, scene, timeline, earlier));
+        .orElseGet(() -> among(suspects, scene, timeline, earlier, disks));
   }
 
   /** Returns true if an old leader answered part of the evidence after the fault that ousted it. */
@@ -82,11 +79,12 @@ record Cause(String phrase, String explanation, List<String> details) {
                 Scene.endNanos(operation) >= ousted && operation.callNanos() <= old.toNanos());
   }
 
-  private static List<FaultSpan> suspects(Scene scene, Timeline timeline, List<FaultSpan> earlier) {
+  private static List<FaultSpan> suspects(
+      Scene scene, Timeline timeline, List<FaultSpan> earlier, DiskFindings disks) {
     List<FaultSpan> near =
         earlier.stream()
             .filter(fault -> concerns(fault, scene, timeline))
-            .filter(fault -> !scene.isLoss() || !hasSurvived(fault, scene))
+            .filter(fault -> !scene.isLoss() || !hasSurvived(fault, scene, disks))
             .toList();
     List<FaultSpan> active =
         near.stream().filter(fault -> fault.toNanos() >= scene.fromNanos()).toList();
@@ -99,23 +97,27 @@ record Cause(String phrase, String explanation, List<String> details) {
 
   /** A fault concerns the nodes that answered, and a leader, which answers through the others. */
   private static boolean concerns(FaultSpan fault, Scene scene, Timeline timeline) {
-    return OF_ALL_LINKS.contains(fault.kind())
+    return fault.has(Impact.ALL_LINKS)
         || fault.victims().containsAll(timeline.nodes())
         || !Collections.disjoint(fault.victims(), scene.nodes())
         || !Collections.disjoint(fault.victims(), timeline.leadingBefore(fault.fromNanos()));
   }
 
   /** A restart has not destroyed a value that was still there after it. */
-  private static boolean hasSurvived(FaultSpan fault, Scene scene) {
-    return FaultKinds.restarts(fault.kind()) && fault.toNanos() < scene.lastSeen().callNanos();
+  private static boolean hasSurvived(FaultSpan fault, Scene scene, DiskFindings disks) {
+    return disks.hasRestarted(fault) && fault.toNanos() < scene.lastSeen().callNanos();
   }
 
   private static Cause among(
-      List<FaultSpan> suspects, Scene scene, Timeline timeline, List<FaultSpan> earlier) {
+      List<FaultSpan> suspects,
+      Scene scene,
+      Timeline timeline,
+      List<FaultSpan> earlier,
+      DiskFindings disks) {
     if (scene.isLoss()) {
       Set<String> restarted =
           earlier.stream()
-              .filter(fault -> FaultKinds.restarts(fault.kind()))
+              .filter(disks::hasRestarted)
               .filter(fault -> fault.fromNanos() >= scene.fromNanos())
               .flatMap(fault -> fault.victims().stream())
               .collect(Collectors.toSet());
@@ -125,7 +127,7 @@ record Cause(String phrase, String explanation, List<String> details) {
       }
       List<FaultSpan> cuts =
           suspects.stream()
-              .filter(fault -> FaultKinds.isNetwork(fault.kind()))
+              .filter(fault -> fault.has(Impact.LINKS))
               .filter(fault -> fault.overlaps(scene.fromNanos(), Scene.endNanos(scene.first())))
               .toList();
       if (cuts.size() == 1 && restarted.isEmpty()) {

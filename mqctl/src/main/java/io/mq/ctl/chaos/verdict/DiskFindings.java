@@ -1,9 +1,11 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.ctl.chaos.faults.FaultCatalog;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.Need;
+import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.load.RunClock;
-import io.mq.ctl.chaos.nemesis.DiskFaults;
 import io.mq.ctl.chaos.nemesis.Nemesis;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
@@ -38,8 +40,6 @@ public record DiskFindings(
 
   static final DiskFindings NONE = new DiskFindings(0, Map.of(), Map.of(), "");
 
-  private static final List<String> POWER_LOSSES = List.of("power-loss", "torn-tail");
-
   /** Losses are timed in whole milliseconds of the wall clock, operations by another clock. */
   private static final long ROUNDING_MILLIS = 2;
 
@@ -66,7 +66,9 @@ public record DiskFindings(
     Map<NodeId, String> refusing = new TreeMap<>();
     List<NodeId> suspects =
         faults.stream()
-            .filter(fault -> DiskFaults.changesFiles(fault.plan().kind()))
+            .filter(
+                fault ->
+                    FaultCatalog.has(fault.plan().name(), Impact.DROPS_UNSYNCED, Impact.DAMAGES))
             .flatMap(fault -> fault.victims().stream())
             .toList();
     if (!suspects.isEmpty() && system.disks().isPresent()) {
@@ -77,6 +79,12 @@ public record DiskFindings(
       }
     }
     return refusing;
+  }
+
+  /** Returns true if a fault has restarted its victims. Only mqnode has no findings at all. */
+  boolean hasRestarted(FaultSpan fault) {
+    return fault.has(Impact.RESTARTS)
+        || (fault.has(Impact.RESTARTS_OTHER_PROGRAMS) && !equals(NONE));
   }
 
   private long nanos(PowerLoss loss) {
@@ -172,7 +180,7 @@ public record DiskFindings(
     records.forEach(
         (node, record) ->
             record.losses().stream()
-                .filter(_ -> DiskFaults.dropsData(fault.kind()))
+                .filter(_ -> fault.has(Impact.DROPS_UNSYNCED))
                 .filter(_ -> fault.victims().contains(node.toString()))
                 .filter(
                     loss ->
@@ -194,8 +202,7 @@ public record DiskFindings(
         && records.values().stream().allMatch(record -> record.unmodelled().isEmpty())
         && faults.stream()
             .filter(Nemesis.Result::hasActed)
-            .map(fault -> fault.plan().kind())
-            .allMatch(kind -> !DiskFaults.changesFiles(kind) || POWER_LOSSES.contains(kind));
+            .noneMatch(fault -> fault.plan().kind().has(Impact.DAMAGES));
   }
 
   /** Returns the finding that no node starts, if {@link #isUnrecoverable}. */
@@ -252,7 +259,7 @@ public record DiskFindings(
 
   /** Returns why the faults of the disks prove less than they should, if so. */
   Optional<String> doubt(Schedule schedule) {
-    if (!DiskFaults.needSupervisor(schedule)) {
+    if (!schedule.needs(Need.DISKS)) {
       return Optional.empty();
     }
     return records.entrySet().stream()

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.verdict;
 
-import io.mq.ctl.chaos.nemesis.FaultKinds;
+import io.mq.ctl.chaos.faults.FaultCatalog;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
@@ -30,13 +31,17 @@ record FaultSpan(String kind, List<String> victims, long fromNanos, long toNanos
     return List.copyOf(spans.values());
   }
 
+  boolean has(Impact impact) {
+    return FaultCatalog.has(kind, impact);
+  }
+
   boolean overlaps(long from, long to) {
     return fromNanos <= to && toNanos >= from;
   }
 
   /** Returns a text such as {@code kill of n1 n2}. */
   String name() {
-    return FaultKinds.isOfClients(kind) || victims.isEmpty()
+    return has(Impact.CLIENTS) || victims.isEmpty()
         ? kind
         : kind + " of " + String.join(" ", victims);
   }

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.verdict;
 
-import io.mq.ctl.chaos.nemesis.FaultKinds;
+import io.mq.ctl.chaos.faults.FaultCatalog;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -75,7 +76,10 @@ public record NodeReport(
   /** A quick restart may fall between two polls, so that the node is never seen down. */
   private boolean wasRestarted(long untilNanos, List<FaultEvent> faults) {
     return faults.stream()
-        .filter(fault -> FaultKinds.restarts(fault.action()) && affects(fault))
+        .filter(
+            fault ->
+                FaultCatalog.has(fault.action(), Impact.RESTARTS, Impact.RESTARTS_OTHER_PROGRAMS))
+        .filter(this::affects)
         .anyMatch(fault -> fault.timeNanos() > nanos && fault.timeNanos() <= untilNanos);
   }
 

@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.files.SentMessages;
-import io.mq.ctl.chaos.nemesis.FaultKinds;
 import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.schedule.Schedule;
@@ -99,9 +99,9 @@ public record RunVerdict(
     /** Counts the faults that had an effect, by kind. */
     public Map<String, Integer> effectiveFaults() {
       Map<String, Integer> counts = new LinkedHashMap<>();
-      schedule.faults().forEach(plan -> counts.putIfAbsent(plan.kind(), 0));
+      schedule.faults().forEach(plan -> counts.putIfAbsent(plan.name(), 0));
       faults.forEach(
-          fault -> counts.merge(fault.plan().kind(), fault.hadEffect() ? 1 : 0, Integer::sum));
+          fault -> counts.merge(fault.plan().name(), fault.hadEffect() ? 1 : 0, Integer::sum));
       return counts;
     }
 
@@ -110,8 +110,7 @@ public record RunVerdict(
       List<Nemesis.Result> network =
           faults.stream()
               .filter(
-                  fault ->
-                      fault.evidence().isPresent() || FaultKinds.isNetwork(fault.plan().kind()))
+                  fault -> fault.evidence().isPresent() || fault.plan().kind().has(Impact.LINKS))
               .toList();
       return network.stream().anyMatch(Nemesis.Result::hadEffect)
           ? Optional.empty()
@@ -216,12 +215,7 @@ public record RunVerdict(
               .strip();
       hints.addAll(cause.details());
       reason = (headline.sentence() + " " + caveat).strip();
-      summary =
-          new Summary(
-              headline.title() + ".",
-              Stream.of(headline.counts(), caveat)
-                  .filter(part -> !part.isEmpty())
-                  .collect(Collectors.joining(". ")));
+      summary = summary(headline, caveat);
       evidence.add(new Verdict.Violated(worst).reason());
       evidence.addAll(history.evidence());
       evidence.addAll(
@@ -245,6 +239,14 @@ public record RunVerdict(
     }
     breaches.forEach(more -> evidence.add("also " + more.describe()));
     return new RunVerdict(Status.VIOLATION, reason, summary, evidence, hints, history, facts);
+  }
+
+  private static Summary summary(Headline headline, String caveat) {
+    return new Summary(
+        headline.title() + ".",
+        Stream.of(headline.counts(), caveat)
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining(". ")));
   }
 
   private static RunVerdict withoutViolation(
@@ -283,7 +285,7 @@ public record RunVerdict(
     if (!Files.exists(folder.messages())
         || facts.counted().isEmpty()
         || facts.faults().stream()
-            .anyMatch(fault -> fault.hadEffect() || !fault.plan().kind().equals("partition"))) {
+            .anyMatch(fault -> fault.hadEffect() || !fault.plan().name().equals("partition"))) {
       return false;
     }
     List<Long> beginnings = facts.faults().stream().map(Nemesis.Result::nanos).toList();
@@ -451,7 +453,7 @@ public record RunVerdict(
     Map<String, Object> map =
         Json.object(
             "kind",
-            fault.plan().kind(),
+            fault.plan().name(),
             "nodes",
             Nemesis.names(fault.victims()),
             "time",

@@ -5,7 +5,7 @@ import io.mq.ctl.chaos.ChaosRun.Patience;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.nemesis.ScheduleGenerator;
+import io.mq.ctl.chaos.schedule.ScheduleGenerator;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.cli.base.BaseCommand;

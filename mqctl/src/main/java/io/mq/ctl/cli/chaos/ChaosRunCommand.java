@@ -3,12 +3,13 @@ package io.mq.ctl.cli.chaos;
 import io.mq.ctl.chaos.ChaosLauncher;
 import io.mq.ctl.chaos.ChaosRun;
 import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.chaos.faults.FaultCatalog;
+import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.nemesis.FaultKind;
-import io.mq.ctl.chaos.nemesis.ScheduleGenerator;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
+import io.mq.ctl.chaos.schedule.ScheduleGenerator;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.chaos.workload.QueueWorkload;
@@ -190,7 +191,7 @@ final class ChaosRunCommand extends BaseCommand {
   /** The values of --faults, for help and completion. */
   static final class Kinds extends ArrayList<String> {
     Kinds() {
-      super(Systems.faults());
+      super(FaultCatalog.scheduled().stream().map(FaultKind::name).toList());
     }
   }
 
@@ -389,8 +390,7 @@ final class ChaosRunCommand extends BaseCommand {
     }
     List<String> kinds = faults.equals(List.of("none")) ? List.of() : faults;
     if (!isGiven("--faults") && isAttached()) {
-      List<String> possible =
-          system.faults().stream().map(FaultKind::name).filter(kinds::contains).toList();
+      List<String> possible = system.faults().stream().filter(kinds::contains).toList();
       kinds =
           possible.isEmpty() ? List.of("partition") : possible; // Its error says what is missing.
     }

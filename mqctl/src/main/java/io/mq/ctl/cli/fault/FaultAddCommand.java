@@ -1,26 +1,30 @@
 package io.mq.ctl.cli.fault;
 
+import io.mq.ctl.chaos.faults.FaultCatalog;
+import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.Setting;
+import io.mq.ctl.chaos.faults.Setting.Unit;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.CommandGroup;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.cluster.ProgramDisks;
 import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.config.Durations;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Link;
+import io.mq.ctl.fault.ProgramDisks;
 import io.mq.ctl.fault.Shape;
 import io.mq.ctl.power.FileDamage;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.NetworkEffect;
-import io.mq.shared.fault.FaultJson;
 import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.json.JsonObject;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +41,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code mqctl fault add KIND}. The subcommands are built from the table of {@link #KINDS}. */
+/** {@code mqctl fault add KIND}. The subcommands are built from the {@link FaultCatalog}. */
 @Command(
     name = "add",
     description = "Inject a fault into nodes or links",
@@ -50,183 +54,83 @@ import picocli.CommandLine.Parameters;
     })
 final class FaultAddCommand extends CommandGroup {
 
-  /**
-   * A kind of fault.
-   *
-   * @param example arguments for the example in the help
-   */
-  private record Kind(
-      Effect.Type type, String description, String example, List<Parameter> parameters) {
-
-    Kind(Effect.Type type, String description, String example, Parameter... parameters) {
-      this(type, description, example, List.of(parameters));
-    }
-  }
-
-  /**
-   * An option of one kind of fault.
-   *
-   * @param field the parameter of the effect that it sets
-   * @param defaultValue null if the option is required
-   */
-  private record Parameter(
-      String name, String field, Unit unit, String defaultValue, String description) {
-
-    OptionSpec toOption() {
-      return OptionSpec.builder(name)
-          .type(String.class)
-          .paramLabel(unit.name())
-          .required(defaultValue == null)
-          .defaultValue(defaultValue)
-          .description(description + (defaultValue == null ? "" : " (default: ${DEFAULT-VALUE})"))
-          .build();
-    }
-  }
-
-  /** How the value of an option is written. */
-  private enum Unit {
-    TIME,
-    RATE,
-    BYTES,
-    N;
-
-    /** Returns the value as in the JSON of an effect. */
-    Object parse(String option, String text) throws ConfigException {
-      try {
-        return switch (this) {
-          case TIME ->
-              text.startsWith("-")
-                  ? -Durations.parseMillis(text.substring(1))
-                  : Durations.parseMillis(text);
-          case BYTES, N -> Long.parseLong(text);
-          case RATE ->
-              text.endsWith("%")
-                  ? Double.parseDouble(text.substring(0, text.length() - 1)) / 100
-                  : Double.parseDouble(text);
-        };
-      } catch (NumberFormatException e) {
-        String expected = this == RATE ? "a rate such as 10% or 0.1" : "a whole number";
-        throw new ConfigException(option + " must be " + expected + "; got \"" + text + "\"");
-      } catch (ConfigException e) {
-        throw new ConfigException(option + ": " + e.getMessage());
-      }
-    }
-  }
-
   /** The deprecated way to give a clock jump a negative distance. */
   private static final String BACK = "--back";
 
-  private static final Parameter DELAY =
-      new Parameter("--delay", "delayMillis", Unit.TIME, null, "Delay, such as 200ms");
-  private static final Parameter JITTER =
-      new Parameter(
-          "--jitter", "jitterMillis", Unit.TIME, "0ms", "Maximum deviation from the delay");
-
-  private static final List<Kind> KINDS =
-      List.of(
-          new Kind(
-              Effect.Type.BLOCK, "Drop every message, like a cut cable", "--from n1 --to n2,n3"),
-          new Kind(
-              Effect.Type.DELAY,
-              "Delay messages without reordering them",
-              "--delay 200ms --from leader --types append",
-              DELAY,
-              JITTER),
-          new Kind(
-              Effect.Type.DROP,
-              "Drop some messages",
-              "--rate 20%% --shape bridge",
-              rate("10%", "Share of messages to drop")),
-          new Kind(
-              Effect.Type.DUPLICATE,
-              "Deliver some messages twice",
-              "--rate 10%%",
-              rate("10%", "Share of messages to duplicate")),
-          new Kind(
-              Effect.Type.REORDER,
-              "Delay some messages so that later ones overtake them",
-              "--rate 10%% --delay 20ms",
-              rate("10%", "Share of messages to delay"),
-              new Parameter("--delay", "delayMillis", Unit.TIME, "20ms", "Delay")),
-          new Kind(
-              Effect.Type.BANDWIDTH,
-              "Limit the bytes per second on each link",
-              "--bytes-per-second 20000 --from leader",
-              new Parameter(
-                  "--bytes-per-second", "bytesPerSecond", Unit.BYTES, null, "Limit of each link")),
-          new Kind(
-              Effect.Type.RESET,
-              "Close connections and lose what is in flight",
-              "--rate 1%% --from n1 --to n2",
-              rate("1%", "Share of messages that close the connection")),
-          new Kind(
-              Effect.Type.SLOW_FORCE, "Delay every fsync", "leader --delay 500ms", DELAY, JITTER),
-          new Kind(
-              Effect.Type.FAIL_FORCE,
-              "Make an fsync fail, which stops the node",
-              "leader --rate 100%%",
-              rate("100%", "Share of fsyncs that fail")),
-          new Kind(
-              Effect.Type.FULL_DISK, "Make the disk appear full, so that no file can grow", "n3"),
-          new Kind(
-              Effect.Type.BIT_FLIP,
-              "Flip bits in some writes, which the next start detects",
-              "n2 --rate 1%%",
-              rate("1%", "Share of writes to damage")),
-          new Kind(
-              Effect.Type.TORN_TAIL,
-              "Cut the power in the middle of the next write",
-              "n2",
-              new Parameter(
-                  "--at-fsync",
-                  "atFsync",
-                  Unit.N,
-                  "0",
-                  "Cut it at the Nth fsync instead, if not 0")),
-          new Kind(
-              Effect.Type.CLOCK_DRIFT,
-              "Make timers run too fast or too slow",
-              "n2 --speed 2",
-              new Parameter(
-                  "--speed", "speed", Unit.RATE, null, "200%% is twice as fast, 50%% is half")),
-          new Kind(
-              Effect.Type.CLOCK_JUMP,
-              "Move timers once, forward or back",
-              "n2 --by 5s",
-              new Parameter(
-                  "--by",
-                  "jumpMillis",
-                  Unit.TIME,
-                  null,
-                  "Distance, such as 2s; with -2s, timers stand still that long")));
-
-  private static Parameter rate(String defaultValue, String description) {
-    return new Parameter("--rate", "rate", Unit.RATE, defaultValue, description);
-  }
-
-  /** Creates the command with one subcommand for each kind of fault. */
+  /** Creates the command with a subcommand for each fault that has an effect or damages files. */
   static CommandLine create() {
     CommandLine add = new CommandLine(new FaultAddCommand());
-    for (Kind kind : KINDS) {
-      Object command = kind.type().affectsLinks() ? new OnLinks(kind) : new OnNodes(kind);
-      CommandSpec spec = CommandSpec.forAnnotatedObject(command).name(kind.type().toString());
-      spec.usageMessage()
-          .description(kind.description())
-          .footer("  mqctl fault add " + kind.type() + " " + kind.example());
-      spec.aliases(kind.type().aliases().toArray(String[]::new));
-      kind.parameters().forEach(parameter -> spec.addOption(parameter.toOption()));
-      if (kind.type() == Effect.Type.CLOCK_JUMP) {
-        spec.addOption(OptionSpec.builder(BACK).hidden(true).description("Deprecated").build());
+    for (FaultKind kind : FaultCatalog.all()) {
+      if (kind.effect().isPresent()) {
+        boolean isOnLinks = kind.has(Impact.LINKS);
+        add.addSubcommand(
+            kind.name(), spec(kind, isOnLinks ? new OnLinks(kind) : new OnNodes(kind)));
+      } else if (kind.damage().isPresent()) {
+        add.addSubcommand(kind.name(), spec(kind, new OnFiles(kind)));
       }
-      add.addSubcommand(kind.type().toString(), spec);
     }
-    return add.addSubcommand(new Truncate());
+    return add;
+  }
+
+  private static CommandSpec spec(FaultKind kind, Object command) {
+    CommandSpec spec = CommandSpec.forAnnotatedObject(command).name(kind.name());
+    List<String> description = new ArrayList<>(List.of(spec.usageMessage().description()));
+    description.addFirst(escaped(kind.summary()));
+    spec.usageMessage()
+        .description(description.toArray(String[]::new))
+        .footer("  mqctl fault add " + kind + " " + escaped(kind.example()));
+    spec.aliases(kind.aliases().toArray(String[]::new));
+    kind.settings()
+        .forEach(setting -> setting.option().ifPresent(own -> spec.addOption(option(own))));
+    if (kind.name().equals(Effect.Type.CLOCK_JUMP.toString())) {
+      spec.addOption(OptionSpec.builder(BACK).hidden(true).description("Deprecated").build());
+    }
+    return spec;
+  }
+
+  private static OptionSpec option(Setting.Option option) {
+    boolean isRequired = option.defaultValue() == null;
+    return OptionSpec.builder(option.name())
+        .type(String.class)
+        .paramLabel(option.unit().name())
+        .required(isRequired)
+        .defaultValue(option.defaultValue())
+        .description(
+            escaped(option.description()) + (isRequired ? "" : " (default: ${DEFAULT-VALUE})"))
+        .build();
+  }
+
+  /** Help texts are format strings for picocli. */
+  private static String escaped(String text) {
+    return text.replace("%", "%%");
+  }
+
+  /** Returns the value of an option in the unit of its setting. */
+  private static Object parse(Setting.Option option, String text) throws ConfigException {
+    try {
+      return switch (option.unit()) {
+        case TIME ->
+            text.startsWith("-")
+                ? -Durations.parseMillis(text.substring(1))
+                : Durations.parseMillis(text);
+        case BYTES, N -> Long.parseLong(text);
+        case RATE ->
+            text.endsWith("%")
+                ? Double.parseDouble(text.substring(0, text.length() - 1)) / 100
+                : Double.parseDouble(text);
+      };
+    } catch (NumberFormatException e) {
+      String expected = option.unit() == Unit.RATE ? "a rate such as 10% or 0.1" : "a whole number";
+      throw new ConfigException(option.name() + " must be " + expected + "; got \"" + text + "\"");
+    } catch (ConfigException e) {
+      throw new ConfigException(option.name() + ": " + e.getMessage());
+    }
   }
 
   /** The options that all kinds of faults have. */
   private abstract static class Add extends InjectingCommand {
 
-    final Kind kind;
+    final FaultKind kind;
 
     @Option(
         names = "--seed",
@@ -234,23 +138,25 @@ final class FaultAddCommand extends CommandGroup {
         description = "Seed of random choices (default: chosen by the nodes)")
     Long seed;
 
-    Add(Kind kind) {
+    Add(FaultKind kind) {
       this.kind = kind;
     }
 
     final Effect effect() throws ConfigException {
-      Map<String, Object> fields = new LinkedHashMap<>();
-      fields.put("effect", kind.type().toString());
-      for (Parameter each : kind.parameters()) {
-        String text = spec.findOption(each.name()).getValue();
-        if (spec.commandLine().getParseResult().hasMatchedOption(BACK) && !text.startsWith("-")) {
-          text = "-" + text;
-          note(BACK + " is deprecated; use " + each.name() + " " + text + ".");
+      Map<String, String> written = new LinkedHashMap<>();
+      for (Setting<?> setting : kind.settings()) {
+        if (setting.option().isPresent()) {
+          Setting.Option option = setting.option().get();
+          String text = spec.findOption(option.name()).getValue();
+          if (spec.commandLine().getParseResult().hasMatchedOption(BACK) && !text.startsWith("-")) {
+            text = "-" + text;
+            note(BACK + " is deprecated; use " + option.name() + " " + text + ".");
+          }
+          written.put(setting.name(), parse(option, text).toString());
         }
-        fields.put(each.field(), each.unit().parse(each.name(), text));
       }
       try {
-        return FaultJson.spec(new JsonObject(fields)).effect();
+        return kind.effect().orElseThrow().apply(kind.read(written));
       } catch (IllegalArgumentException e) {
         throw new ConfigException(e.getMessage());
       }
@@ -269,7 +175,7 @@ final class FaultAddCommand extends CommandGroup {
     @Parameters(arity = "1..*", paramLabel = "NODE", description = NodesCommand.SELECTORS)
     List<String> nodes;
 
-    OnNodes(Kind kind) {
+    OnNodes(FaultKind kind) {
       super(kind);
     }
 
@@ -279,8 +185,8 @@ final class FaultAddCommand extends CommandGroup {
       Cluster cluster = cluster();
       List<NodeId> selected = select(cluster, nodes);
       return switch (cluster.state().kind()) {
-        case NodeKind.Other _ when kind.type() == Effect.Type.BIT_FLIP ->
-            damage(this, cluster, selected, FileDamage.BIT_FLIP, seed);
+        case NodeKind.Other _ when kind.damage().isPresent() ->
+            damage(this, cluster, selected, kind.damage().get(), seed);
         case NodeKind.Mqnode _, NodeKind.Other _ ->
             inject(
                 cluster,
@@ -290,16 +196,16 @@ final class FaultAddCommand extends CommandGroup {
     }
   }
 
+  /** A fault of the files of stopped nodes. */
   @Command(
-      name = "truncate",
       description = {
-        "Cut off the end of a file of a stopped node",
         "",
         "For other programs than mqnode. The field damage of the cluster file says",
         "which files it may choose."
-      },
-      footer = "  mqctl fault add truncate n2 --seed 1")
-  private static final class Truncate extends NodesCommand {
+      })
+  private static final class OnFiles extends NodesCommand {
+
+    private final FileDamage damage;
 
     @Option(
         names = "--seed",
@@ -307,9 +213,13 @@ final class FaultAddCommand extends CommandGroup {
         description = "Seed of random choices (default: random)")
     Long seed;
 
+    OnFiles(FaultKind kind) {
+      damage = kind.damage().orElseThrow();
+    }
+
     @Override
     protected ExitCode run(Cluster cluster, List<NodeId> selected) {
-      return damage(this, cluster, selected, FileDamage.TRUNCATE, seed);
+      return damage(this, cluster, selected, damage, seed);
     }
   }
 
@@ -360,7 +270,7 @@ final class FaultAddCommand extends CommandGroup {
                 + " pre-vote-reply, timeout-now, repaired, snapshot, snapshot-reply")
     List<String> types = List.of();
 
-    OnLinks(Kind kind) {
+    OnLinks(FaultKind kind) {
       super(kind);
     }
 

@@ -1,8 +1,9 @@
 package io.mq.ctl.systems.base;
 
-import io.mq.ctl.chaos.nemesis.Disks;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Injection;
+import io.mq.ctl.chaos.faults.Need;
+import io.mq.ctl.chaos.faults.Offers;
+import io.mq.ctl.chaos.faults.SystemUnderTest;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Injection;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.FileCommands;
 import io.mq.ctl.cluster.admin.AdminClient;
@@ -13,9 +14,13 @@ import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.PauseGuard;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.events.EventFeed;
+import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Faults;
+import io.mq.ctl.fault.ProgramDisks;
 import io.mq.ctl.proxy.ClientProgram;
 import io.mq.ctl.proxy.ProxyConfig;
 import io.mq.ctl.support.Progress;
@@ -53,6 +58,22 @@ public abstract class ClusterSystem implements SystemUnderTest {
     this.leasedFaults = new LeasedFaults(faults);
     nodes().forEach(node -> logSizes.put(node, cluster.log(node).size()));
     proxyLogSize = new NodeLog(cluster.folder().proxyLogFile()).size();
+  }
+
+  /** Returns the traits of a cluster that runs another program. */
+  public static Traits traitsOf(int nodes, OtherProgram program) {
+    Offers offers = Offers.of(Need.PROCESSES, Need.PAUSE, Need.NETWORK);
+    Optional<String> noNetworkFaults = program.system().flatMap(OtherSystem::noNetworkFaults);
+    if (noNetworkFaults.isPresent()) {
+      offers = offers.without(noNetworkFaults.get(), Need.NETWORK);
+    }
+    if (program.keepsData() && program.disks().isSupervised()) {
+      offers = offers.with(Need.DISKS);
+    }
+    if (program.keepsData() && program.disks().damage().isPresent()) {
+      offers = offers.with(Need.DAMAGE, Need.FILES);
+    }
+    return new Traits(nodes, offers, program.keepsData());
   }
 
   /** Starts a client program whose standard error is kept with the logs of the nodes. */
@@ -110,7 +131,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final List<NodeId> pause(List<NodeId> nodes) {
-    nodes.forEach(node -> cluster.host().guardPause(pauseGuard, cluster.state().node(node)));
+    nodes.forEach(node -> pauseGuard.watch(cluster.state().node(node)));
     return cluster.pause(nodes);
   }
 
@@ -141,7 +162,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
   public final Optional<Disks> disks() {
     return switch (cluster.state().kind()) {
       case NodeKind.Mqnode _ -> Optional.empty();
-      case NodeKind.Other _ -> Optional.of(new ClusterDisks(cluster));
+      case NodeKind.Other _ -> Optional.of(new ProgramDisks(cluster));
     };
   }
 

@@ -1,13 +1,12 @@
 package io.mq.ctl.systems.maelstrom;
 
-import io.mq.ctl.chaos.nemesis.Disks;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Injection;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Injection;
+import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.power.DiskRecord;
 import io.mq.ctl.power.FileDamage;
 import io.mq.ctl.power.PowerLoss;
 import io.mq.ctl.power.Supervisor;
-import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.Effect.SlowForce;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultTable;
@@ -29,12 +28,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 
 /** The folders in which nodes for Maelstrom may keep data, and their supervisors if asked for. */
-final class MaelstromDisks implements Disks, AutoCloseable {
+final class MaelstromDisks extends Disks implements AutoCloseable {
 
   /** The environment variable that tells a node its folder. */
   static final String FOLDER_VARIABLE = "MQ_DATA";
 
   private final Path root;
+  private final List<NodeId> nodes;
   private final SystemTimers timers = new SystemTimers();
   private final Map<NodeId, FaultTable> faults = new TreeMap<>();
   private final Map<NodeId, Supervisor> supervisors = new TreeMap<>();
@@ -43,6 +43,7 @@ final class MaelstromDisks implements Disks, AutoCloseable {
 
   MaelstromDisks(Path root, List<NodeId> nodes, boolean isSupervised) throws IOException {
     this.root = root;
+    this.nodes = nodes;
     for (NodeId node : nodes) {
       Files.createDirectory(folder(node));
       if (isSupervised) {
@@ -93,51 +94,51 @@ final class MaelstromDisks implements Disks, AutoCloseable {
   }
 
   @Override
-  public Map<NodeId, PowerLoss> losePower(List<NodeId> nodes, OptionalLong seed) {
-    afflicted.addAll(nodes);
-    Map<NodeId, PowerLoss> losses = new TreeMap<>();
-    for (NodeId node : nodes) {
-      OptionalLong own =
-          seed.isPresent() ? OptionalLong.of(seed.getAsLong() + node.number()) : seed;
-      supervisors.get(node).losePower(own).ifPresent(loss -> losses.put(node, loss));
+  protected List<NodeId> nodes() {
+    return nodes;
+  }
+
+  @Override
+  protected boolean isSupervised() {
+    return !supervisors.isEmpty();
+  }
+
+  @Override
+  protected Optional<PowerLoss> losePowerOf(NodeId node, OptionalLong seed) {
+    afflicted.add(node);
+    OptionalLong own = seed.isPresent() ? OptionalLong.of(seed.getAsLong() + node.number()) : seed;
+    return supervisors.get(node).losePower(own);
+  }
+
+  @Override
+  protected void syncOf(NodeId node) {
+    supervisors.get(node).sync();
+  }
+
+  @Override
+  protected DiskRecord recordOf(NodeId node, long sinceMillis) {
+    return supervisors.get(node).record(sinceMillis);
+  }
+
+  @Override
+  protected Optional<String> damageOf(NodeId node, FileDamage damage, RandomGenerator random)
+      throws IOException {
+    Optional<String> what = damage.apply(folder(node), "**", random);
+    if (what.isPresent()) {
+      damaged.add(node);
+      afflicted.add(node);
     }
-    return losses;
+    return what;
   }
 
   @Override
-  public void sync() {
-    supervisors.values().forEach(Supervisor::sync);
+  protected boolean isDamaged(NodeId node) {
+    return damaged.contains(node);
   }
 
   @Override
-  public Map<NodeId, DiskRecord> records(long sinceMillis) {
-    Map<NodeId, DiskRecord> records = new TreeMap<>();
-    supervisors.forEach((node, each) -> records.put(node, each.record(sinceMillis)));
-    return records;
-  }
-
-  @Override
-  public Map<NodeId, String> damage(List<NodeId> nodes, FileDamage damage, RandomGenerator random) {
-    Map<NodeId, String> done = new TreeMap<>();
-    try {
-      for (NodeId node : nodes) {
-        damage.apply(folder(node), "**", random).ifPresent(what -> done.put(node, what));
-      }
-    } catch (IOException e) {
-      throw ClusterException.failed("cannot damage a file: " + e.getMessage() + ".");
-    } finally {
-      damaged.addAll(done.keySet());
-      afflicted.addAll(done.keySet());
-    }
-    if (done.isEmpty()) {
-      throw ClusterException.failed("the nodes keep no data in $" + FOLDER_VARIABLE + ".");
-    }
-    return done;
-  }
-
-  @Override
-  public List<NodeId> damaged() {
-    return List.copyOf(damaged);
+  protected String noFiles() {
+    return "the nodes keep no data in $" + FOLDER_VARIABLE + ".";
   }
 
   @Override

@@ -1,15 +1,13 @@
 package io.mq.ctl.systems.maelstrom;
 
+import io.mq.ctl.chaos.faults.Need;
+import io.mq.ctl.chaos.faults.Offers;
+import io.mq.ctl.chaos.faults.SystemUnderTest;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Injection;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Selectable;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.load.Connector.Client;
 import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.nemesis.DiskFaults;
-import io.mq.ctl.chaos.nemesis.Disks;
-import io.mq.ctl.chaos.nemesis.FaultKind;
-import io.mq.ctl.chaos.nemesis.FaultKinds;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Injection;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Selectable;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.workload.Call;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
@@ -21,6 +19,7 @@ import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.host.Needs;
 import io.mq.ctl.cluster.host.PauseGuard;
+import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.systems.base.Messages;
@@ -133,16 +132,9 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   /** Returns the traits of a system with this number of nodes. */
   public static Traits traits(int nodes) {
-    List<FaultKind> kinds =
-        Stream.of(
-                FaultKinds.PROCESS,
-                FaultKinds.NETWORK,
-                FaultKinds.CLIENT,
-                DiskFaults.SUPERVISED,
-                DiskFaults.DAMAGE)
-            .flatMap(List::stream)
-            .toList();
-    return new Traits(nodes, kinds, true, Selectable.ANY, "", 0);
+    Offers offers =
+        Offers.of(Need.PROCESSES, Need.PAUSE, Need.NETWORK, Need.DISKS, Need.DAMAGE, Need.FILES);
+    return new Traits(nodes, offers, true, Selectable.ANY, 0);
   }
 
   /**

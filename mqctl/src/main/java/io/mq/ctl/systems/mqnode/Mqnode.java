@@ -1,13 +1,19 @@
 package io.mq.ctl.systems.mqnode;
 
+import io.mq.ctl.chaos.faults.Members;
+import io.mq.ctl.chaos.faults.Need;
+import io.mq.ctl.chaos.faults.Offers;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Admin;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Selectable;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.load.Connector.Client;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Selectable;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.systems.base.ClusterSystem;
 import io.mq.shared.client.MqClient;
@@ -23,14 +29,26 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** A cluster of mqnode, which injects faults into itself and can change its members. */
-public class Mqnode extends ClusterSystem {
+public class Mqnode extends ClusterSystem implements Admin {
 
   private static final int DELETE_TIMEOUT_MILLIS = 10_000;
+  private static final long TRANSFER_MILLIS = 5_000;
 
-  private final Members members;
+  /** What the nodes inject into themselves. */
+  private static final Need[] OWN_FAULTS = {
+    Need.NETWORK, Need.PACKETS, Need.DISKS, Need.DAMAGE, Need.CLOCKS
+  };
+
+  static final Offers OFFERS =
+      Offers.of(OWN_FAULTS)
+          .with(Need.PROCESSES, Need.PAUSE, Need.WIPE, Need.MEMBERS, Need.ELECTIONS);
+
+  private final MqnodeMembers members;
   private final boolean allowsFaults;
   private final Map<String, String> nodesByUrl = new ConcurrentHashMap<>();
 
@@ -44,28 +62,79 @@ public class Mqnode extends ClusterSystem {
 
   Mqnode(Cluster cluster) {
     super(cluster);
-    members = new Members(cluster, this::setNodes);
+    members = new MqnodeMembers(cluster, this::setNodes);
     allowsFaults =
         cluster.state().attachment().isEmpty()
             || cluster.state().nodes().stream().noneMatch(cluster.admin()::refusesFaults);
   }
 
   public static Traits traits(int nodes) {
-    return new Traits(nodes, MqnodeFaults.ALL, true, Selectable.OF_MQNODE, "", 1);
+    return traits(nodes, OFFERS);
+  }
+
+  static Traits traits(int nodes, Offers offers) {
+    return new Traits(nodes, offers, true, Selectable.OF_MQNODE, 1);
   }
 
   @Override
   public Traits traits() {
-    return possible(traits(members.initialSize()));
+    return possible(OFFERS);
   }
 
-  /** Leaves out the faults that this cluster does not allow. */
-  final Traits possible(Traits all) {
-    return MqnodeFaults.possible(all, cluster().host(), allowsFaults);
+  /** Leaves out what the host or the nodes of this cluster rule out. */
+  final Traits possible(Offers all) {
+    Host host = cluster().host();
+    String noProcesses = "mqctl cannot do that to the processes of this cluster";
+    Offers offers = all;
+    if (!host.can(Ability.PROCESSES)) {
+      offers = offers.without(noProcesses, Need.PROCESSES);
+    }
+    if (!host.can(Ability.PAUSE)) {
+      offers = offers.without(noProcesses, Need.PAUSE);
+    }
+    if (!host.can(Ability.DELETE_DATA)) {
+      offers = offers.without(noProcesses, Need.WIPE, Need.MEMBERS);
+    } else if (host.scaling() == Host.Scaling.BY_STATEFUL_SET) {
+      offers = offers.without("a StatefulSet can only lose its last pods", Need.MEMBERS);
+    }
+    if (!allowsFaults) {
+      offers = offers.without("they must run with --allow-faults", OWN_FAULTS);
+    }
+    return traits(members.initialSize(), offers);
   }
 
-  Members members() {
-    return members;
+  @Override
+  public Optional<Members> members() {
+    return Optional.of(members);
+  }
+
+  @Override
+  public Set<NodeId> damaged() {
+    return health().nodes().stream()
+        .filter(NodeHealth::isRepairing)
+        .map(NodeHealth::id)
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public Optional<Admin> admin() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public NodeId transferLeader() {
+    return cluster().transferLeader(Optional.empty(), TRANSFER_MILLIS).id();
+  }
+
+  @Override
+  public List<NodeId> startElections(List<NodeId> nodes) {
+    Set<NodeId> refused = cluster().startElections(nodes).keySet();
+    return nodes.stream().filter(node -> !refused.contains(node)).toList();
+  }
+
+  @Override
+  public List<NodeId> losePower(List<NodeId> nodes) {
+    return cluster().losePower(nodes);
   }
 
   private void setNodes(List<NodeRecord> nodes) {

@@ -1,8 +1,9 @@
 package io.mq.ctl.systems.mqnode;
 
+import io.mq.ctl.chaos.faults.Need;
+import io.mq.ctl.chaos.faults.Offers;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.load.Connector.Client;
-import io.mq.ctl.chaos.nemesis.FaultKind;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -67,17 +68,17 @@ public final class MqnodeSqs extends Mqnode {
     return arguments;
   }
 
-  /** Leaves out the faults of clocks: a message may come twice if they run fast. */
   public static Traits traits(int nodes) {
-    Traits all = Mqnode.traits(nodes);
-    List<FaultKind> faults =
-        all.faults().stream().filter(fault -> !fault.name().startsWith("clock-")).toList();
-    return new Traits(nodes, faults, true, all.messages(), "", 1);
+    return traits(nodes, offers());
   }
 
   @Override
   public Traits traits() {
-    return possible(traits(members().initialSize()));
+    return possible(offers());
+  }
+
+  private static Offers offers() {
+    return OFFERS.without("SQS may deliver a message twice if a clock runs fast", Need.CLOCKS);
   }
 
   private static List<ProxyConfig.Node> address(Cluster cluster) {

@@ -1,21 +1,15 @@
 package io.mq.ctl.systems.program;
 
+import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.load.Connector.Client;
-import io.mq.ctl.chaos.nemesis.FaultKind;
-import io.mq.ctl.chaos.nemesis.FaultKinds;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Selectable;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.proxy.ClientProgram;
 import io.mq.ctl.proxy.ProxyConfig;
-import io.mq.ctl.systems.base.ClusterDisks;
 import io.mq.ctl.systems.base.ClusterSystem;
 import io.mq.ctl.systems.base.ProgramClient;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** A cluster of any system, used through the client program that its cluster file names. */
 public final class AnySystem extends ClusterSystem {
@@ -29,21 +23,6 @@ public final class AnySystem extends ClusterSystem {
     this.traits = traits;
 
     this.system = system;
-  }
-
-  public static Traits traits(int nodes, OtherProgram program) {
-    Optional<String> noNetworkFaults = program.system().flatMap(OtherSystem::noNetworkFaults);
-    List<FaultKind> faults =
-        noNetworkFaults.isEmpty()
-            ? FaultKinds.ALL
-            : Stream.of(FaultKinds.PROCESS, FaultKinds.CLIENT).flatMap(List::stream).toList();
-    return new Traits(
-        nodes,
-        ClusterDisks.addTo(faults, program),
-        program.keepsData(),
-        Selectable.NONE,
-        noNetworkFaults.orElse(""),
-        1);
   }
 
   @Override

@@ -1,13 +1,10 @@
 package io.mq.ctl.systems.program;
 
-import io.mq.ctl.chaos.nemesis.FaultKinds;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.config.OtherProgram;
-import io.mq.ctl.systems.base.ClusterDisks;
 import io.mq.ctl.systems.base.ClusterSystem;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
@@ -32,13 +29,9 @@ public final class RrmqProgram extends ClusterSystem {
 
   private final Traits traits;
 
-  public RrmqProgram(Cluster cluster) {
+  public RrmqProgram(Cluster cluster, Traits traits) {
     super(cluster);
-    traits = traits(nodes().size(), cluster.state().program().orElseThrow().program());
-  }
-
-  public static Traits traits(int nodes, OtherProgram program) {
-    return new Traits(nodes, ClusterDisks.addTo(FaultKinds.ALL, program), program.keepsData());
+    this.traits = traits;
   }
 
   @Override

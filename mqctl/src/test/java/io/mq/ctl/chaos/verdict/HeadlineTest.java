@@ -158,6 +158,38 @@ class HeadlineTest {
   }
 
   @Test
+  void every_fault_that_restarts_nodes_counts_as_a_restart() throws IOException {
+    String restarted =
+        "All nodes had been restarted in between: acknowledged values are gone (1 lost).";
+    for (String kind : List.of("fail-force", "disk-fail", "wipe")) {
+      assertEquals(restarted, lossAfterKillAnd(kind), kind);
+    }
+    // mqnode keeps running on a full disk and with flipped bits.
+    for (String kind : List.of("bit-flip", "full-disk")) {
+      assertEquals(
+          "After kill of n1: acknowledged values are gone (1 lost).", lossAfterKillAnd(kind), kind);
+    }
+
+    n1HasLost(List.of());
+
+    for (String kind : List.of("fail-force", "bit-flip", "truncate", "full-disk")) {
+      assertEquals(restarted, lossAfterKillAnd(kind), kind);
+    }
+  }
+
+  private String lossAfterKillAnd(String kind) throws IOException {
+    return headline(
+        "g-set",
+        TWO_NODES,
+        recorder -> {
+          add(recorder, 1, 7);
+          fault(recorder, 2, "kill", "n1");
+          fault(recorder, 3, kind, "n2");
+          read(recorder, 9, "final-read", "n1");
+        });
+  }
+
+  @Test
   void a_fault_of_another_node_or_from_long_before_is_not_blamed() throws IOException {
     String headline =
         headline(

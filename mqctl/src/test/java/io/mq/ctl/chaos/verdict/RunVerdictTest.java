@@ -3,10 +3,10 @@ package io.mq.ctl.chaos.verdict;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.ctl.chaos.nemesis.Recovery;
-import io.mq.ctl.chaos.schedule.PlannedFault;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Kind;

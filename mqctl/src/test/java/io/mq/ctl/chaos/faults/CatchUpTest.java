@@ -1,4 +1,4 @@
-package io.mq.ctl.chaos.nemesis;
+package io.mq.ctl.chaos.faults;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

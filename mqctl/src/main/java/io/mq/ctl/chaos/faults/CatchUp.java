@@ -1,4 +1,4 @@
-package io.mq.ctl.chaos.nemesis;
+package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * the others had when it joined. If the program does not tell how much it has applied, the node
  * gets a fixed time instead, and stays unconfirmed. For one thread.
  */
-final class CatchUp {
+public final class CatchUp {
 
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -47,7 +47,7 @@ final class CatchUp {
   }
 
   /** Asks the nodes if some are behind and the last answers are old. Call it often. */
-  void poll() {
+  public void poll() {
     if (behind.isEmpty() || clock.getAsLong() - polledNanos < POLL_NANOS) {
       return;
     }
@@ -88,7 +88,7 @@ final class CatchUp {
   }
 
   /** Returns the nodes that got their time to catch up, but did not show that they had. */
-  List<NodeId> unconfirmed() {
+  public List<NodeId> unconfirmed() {
     return List.copyOf(unconfirmed);
   }
 }

@@ -1,4 +1,4 @@
-package io.mq.ctl.chaos.nemesis;
+package io.mq.ctl.chaos.faults;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,19 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.FakeSystem;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Selectable;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.schedule.PlannedFault;
-import io.mq.ctl.chaos.schedule.PlannedFault.Trigger;
+import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Selectable;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
+import io.mq.ctl.chaos.schedule.ScheduleGenerator;
 import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.systems.Systems;
 import io.mq.ctl.trigger.Facts;
 import io.mq.shared.config.ConfigException;
-import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.NodeId;
@@ -32,17 +31,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
 
-  private static final FaultKind SLOW_DISK =
-      FaultKind.ofEffect(
-          Effect.Type.SLOW_FORCE, List.of("leader"), _ -> new Effect.SlowForce(5, 0));
-
   private static final Traits FIVE = Systems.traits(5, Optional.empty(), QueueWorkload.QUEUE);
-  private static final List<String> KINDS = FIVE.faults().stream().map(FaultKind::name).toList();
+  private static final List<String> KINDS = FIVE.faults();
 
   @Test
   void same_seed_generates_the_same_schedule() {
@@ -59,7 +53,7 @@ class ScheduleTest {
 
     assertEquals(
         KINDS.stream().sorted().toList(),
-        schedule.faults().stream().map(PlannedFault::kind).distinct().sorted().toList());
+        schedule.faults().stream().map(PlannedFault::name).distinct().sorted().toList());
     assertTrue(
         schedule.faults().stream().allMatch(f -> f.atMillis() >= 2_000 && f.atMillis() < 80_000));
   }
@@ -72,9 +66,9 @@ class ScheduleTest {
         schedule.faults().stream()
             .collect(
                 Collectors.groupingBy(
-                    PlannedFault::kind,
+                    PlannedFault::name,
                     Collectors.mapping(
-                        fault -> fault.settings().containsKey("messages"), Collectors.toList())));
+                        fault -> fault.settings().has(Effects.MESSAGES), Collectors.toList())));
     List<String> network =
         List.of("one-way", "delay", "drop", "duplicate", "reorder", "bandwidth", "reset");
     restricted.forEach(
@@ -113,8 +107,10 @@ class ScheduleTest {
             """);
 
     PlannedFault fault = schedule.faults().getFirst();
-    assertEquals("out", fault.settings().get("direction"));
-    assertEquals(List.of(MessageType.APPEND, MessageType.VOTE_REPLY), LinkFaults.messages(fault));
+    assertEquals("out", fault.settings().written().get("direction"));
+    assertEquals(
+        List.of(MessageType.APPEND, MessageType.VOTE_REPLY),
+        fault.settings().get(Effects.MESSAGES));
     Trigger trigger = fault.trigger().orElseThrow();
     assertTrue(trigger.condition().holds(facts(3, 51, 0)));
     assertFalse(trigger.condition().holds(facts(3, 50, 0)));
@@ -131,22 +127,22 @@ class ScheduleTest {
 
   @Test
   void rejects_faults_that_the_system_does_not_support() throws ConfigException {
-    Traits program = new Traits(3, FaultKinds.ALL, false);
+    Traits program = new Traits(3, FakeSystem.OFFERS, false);
     for (String kind : List.of("duplicate", "reorder", "clock-jump")) {
-      Schedule schedule = ScheduleFile.parse("duration: 9s\nfaults:\n  - kind: " + kind + "\n");
+      Schedule schedule = ScheduleGenerator.generate(1, List.of(kind), FIVE, 1_000, 9_000);
 
       ClusterException refused =
-          assertThrows(ClusterException.class, () -> program.require(schedule), kind);
+          assertThrows(ClusterException.class, () -> program.require(schedule.faults()), kind);
       assertTrue(refused.getMessage().endsWith("got \"" + kind + "\"."), refused.getMessage());
     }
     Schedule restricted =
         ScheduleFile.parse(
             "duration: 9s\nfaults:\n  - kind: drop\n    rate: 0.5\n    messages: vote\n");
     ClusterException refused =
-        assertThrows(ClusterException.class, () -> program.require(restricted));
+        assertThrows(ClusterException.class, () -> program.require(restricted.faults()));
     assertTrue(refused.getMessage().contains("the system does not support the setting messages"));
-    List<String> kinds = FaultKinds.ALL.stream().map(FaultKind::name).toList();
-    program.require(ScheduleGenerator.generate(1, kinds, program, 1_000, 60_000));
+    List<String> kinds = program.faults();
+    program.require(ScheduleGenerator.generate(1, kinds, program, 1_000, 60_000).faults());
   }
 
   @Test
@@ -155,13 +151,13 @@ class ScheduleTest {
     Schedule schedule =
         ScheduleFile.parse(
             page.substring(page.lastIndexOf("```yaml") + 7, page.lastIndexOf("```")));
-    new Traits(3, FaultKinds.ALL, false, Selectable.ANY, "", 0).require(schedule);
+    new Traits(3, FakeSystem.OFFERS, false, Selectable.ANY, 0).require(schedule.faults());
     List<FaultPlan> active = new ArrayList<>();
     Target target =
         new Target(new FakeSystem(false), null, new Random(1), plans -> active.addAll(plans));
 
     PlannedFault fault = schedule.faults().getFirst();
-    target.system().traits().fault(fault.kind()).reader().apply(fault).inject(target);
+    fault.inject(target);
 
     List<FaultSpec> specs = active.getFirst().specs().get(new NodeId(1));
     assertTrue(
@@ -171,7 +167,7 @@ class ScheduleTest {
 
   @Test
   void nodes_that_forget_are_never_stopped_by_more_than_a_minority() {
-    Traits program = new Traits(5, FaultKinds.ALL, false);
+    Traits program = new Traits(5, FakeSystem.OFFERS, false);
 
     Schedule schedule =
         ScheduleGenerator.generate(1, List.of("kill", "restart"), program, 1_000, 200_000);
@@ -183,35 +179,48 @@ class ScheduleTest {
 
   @Test
   void invalid_settings_are_refused_before_a_run_begins() throws Exception {
-    Traits mqnode =
-        new Traits(3, Stream.concat(FaultKinds.ALL.stream(), Stream.of(SLOW_DISK)).toList(), true);
     for (String fault :
         List.of(
             "one-way, direction: up",
             "load, clients: 0",
             "delay, delayMillis: soon",
             "disk-slow, rate: 1")) {
-      Schedule schedule = ScheduleFile.parse("duration: 9s\nfaults: [{kind: " + fault + "}]");
+      String refusal = error("duration: 9s\nfaults: [{kind: " + fault + "}]");
 
-      ClusterException refused =
-          assertThrows(ClusterException.class, () -> mqnode.require(schedule), fault);
-      assertTrue(
-          refused.getMessage().matches(".*(direction|clients|delayMillis).*"),
-          refused.getMessage());
+      assertTrue(refusal.matches("line 2, .*(direction|clients|delayMillis).*"), refusal);
     }
   }
 
   @Test
   void both_names_of_a_fault_give_the_same_schedule_under_the_name_that_was_asked_for() {
-    Traits disks = new Traits(3, List.of(SLOW_DISK), true);
+    Traits disks = new Traits(3, Offers.of(Need.DISKS), true);
 
     Schedule old = ScheduleGenerator.generate(1, List.of("disk-slow"), disks, 1_000, 9_000);
     Schedule same = ScheduleGenerator.generate(1, List.of("slow-force"), disks, 1_000, 9_000);
 
-    disks.require(old);
-    assertEquals("disk-slow", old.faults().getFirst().kind());
+    disks.require(old.faults());
+    assertEquals("disk-slow", old.faults().getFirst().name());
     assertEquals(
         ScheduleFile.write(same), ScheduleFile.write(old).replace("disk-slow", "slow-force"));
+  }
+
+  @Test
+  void a_refusal_says_what_the_cluster_lacks_for_that_fault() {
+    Traits attached =
+        new Traits(
+            3,
+            FIVE.offers().without("no processes", Need.PROCESSES).without("no disks", Need.DISKS),
+            true);
+
+    assertTrue(attached.faults().contains("partition"));
+    assertTrue(refusal(attached, "kill").endsWith("got \"kill\" (no processes)."));
+    assertTrue(refusal(attached, "disk-slow").endsWith("got \"disk-slow\" (no disks)."));
+    assertTrue(refusal(attached, "power-loss").endsWith("(no processes; no disks)."));
+    assertTrue(refusal(FIVE, "truncate").endsWith("command, keeps_data: true and damage)."));
+  }
+
+  private static String refusal(Traits system, String kind) {
+    return assertThrows(ClusterException.class, () -> system.fault(kind)).getMessage();
   }
 
   @Test

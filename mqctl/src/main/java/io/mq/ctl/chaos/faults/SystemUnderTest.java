@@ -1,9 +1,8 @@
-package io.mq.ctl.chaos.nemesis;
+package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.load.Connector;
-import io.mq.ctl.chaos.schedule.PlannedFault;
-import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.FaultEvidence;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -42,24 +42,30 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
    * What a schedule depends on. Known before the nodes are started.
    *
    * @param nodes the initial number of nodes
-   * @param faults the kinds of faults that the system supports
+   * @param offers decides which faults the system supports
    * @param keepsData whether a killed node still has its data when it starts again. If not, never
    *     more than a minority is down, and nodes get time to catch up
    * @param messages which messages network faults can select by type
-   * @param noNetworkFaults why it does not support faults of the network, or an empty string
    * @param firstNumber of the first node: 1 for n1
    */
-  record Traits(
-      int nodes,
-      List<FaultKind> faults,
-      boolean keepsData,
-      Selectable messages,
-      String noNetworkFaults,
-      int firstNumber) {
+  record Traits(int nodes, Offers offers, boolean keepsData, Selectable messages, int firstNumber) {
 
     /** Creates the traits of a system whose network faults affect all messages. */
-    public Traits(int nodes, List<FaultKind> faults, boolean keepsData) {
-      this(nodes, faults, keepsData, Selectable.NONE, "", 1);
+    public Traits(int nodes, Offers offers, boolean keepsData) {
+      this(nodes, offers, keepsData, Selectable.NONE, 1);
+    }
+
+    /** Returns true for mqnode, which injects faults into itself. */
+    boolean isMqnode() {
+      return messages == Selectable.OF_MQNODE;
+    }
+
+    /** Returns the names of the faults that the system supports. */
+    public List<String> faults() {
+      return FaultCatalog.scheduled().stream()
+          .filter(kind -> offers.refusal(kind).isEmpty())
+          .map(FaultKind::name)
+          .toList();
     }
 
     /**
@@ -67,34 +73,31 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
      *
      * @throws ClusterException if the system does not support it
      */
-    FaultKind fault(String name) {
-      String why =
-          DiskFaults.requirement(name).isEmpty() ? noNetworkFaults : DiskFaults.requirement(name);
-      return faults.stream()
-          .flatMap(kind -> kind.named(name).stream())
-          .findFirst()
-          .orElseThrow(
-              () ->
-                  ClusterException.usage(
-                      "the nodes support the faults %s; got \"%s\"%s."
-                          .formatted(
-                              String.join(", ", faults.stream().map(FaultKind::name).toList()),
-                              name,
-                              why.isEmpty() ? "" : " (" + why + ")")));
+    public FaultKind fault(String name) {
+      Optional<FaultKind> kind = FaultCatalog.find(name);
+      Optional<String> refusal = kind.isPresent() ? offers.refusal(kind.get()) : Optional.of("");
+      if (refusal.isPresent()) {
+        throw ClusterException.usage(
+            "the nodes support the faults %s; got \"%s\"%s."
+                .formatted(
+                    String.join(", ", faults()),
+                    name,
+                    refusal.get().isEmpty() ? "" : " (" + refusal.get() + ")"));
+      }
+      return kind.orElseThrow();
     }
 
     /**
-     * Checks that the system supports all faults of a schedule, and that their settings are valid.
+     * Checks that the system supports these faults, and the messages that they select.
      *
      * @throws ClusterException if it does not
      */
-    public void require(Schedule schedule) {
-      for (PlannedFault fault : schedule.faults()) {
-        FaultKind kind = fault(fault.kind());
-        if (fault.settings().containsKey(LinkFaults.MESSAGES)) {
+    public void require(List<PlannedFault> faults) {
+      for (PlannedFault fault : faults) {
+        var _ = fault(fault.name());
+        if (fault.settings().has(Effects.MESSAGES)) {
           requireSelectable(fault);
         }
-        var _ = kind.reader().apply(fault);
       }
     }
 
@@ -107,7 +110,10 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
                     + " fault.");
         case OF_MQNODE -> {
           try {
-            LinkFaults.messages(fault).forEach(type -> MessageType.ofMqnode(type.name()));
+            fault
+                .settings()
+                .get(Effects.MESSAGES)
+                .forEach(type -> MessageType.ofMqnode(type.name()));
           } catch (IllegalArgumentException e) {
             throw ClusterException.usage(fault.describe() + ": " + e.getMessage() + ".");
           }
@@ -115,6 +121,19 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
         case ANY -> {}
       }
     }
+  }
+
+  /** What the nodes of mqnode do on request. */
+  interface Admin {
+
+    /** Transfers the leadership, and returns the new leader. */
+    NodeId transferLeader();
+
+    /** Makes nodes start an election at the same time, and returns those that did. */
+    List<NodeId> startElections(List<NodeId> nodes);
+
+    /** Makes nodes drop what they have not synced and exit, and returns those that ran. */
+    List<NodeId> losePower(List<NodeId> nodes);
   }
 
   /** Returns the traits. */
@@ -164,6 +183,21 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
 
   /** Returns the disks, unless the nodes inject faults into them on their own. */
   default Optional<Disks> disks() {
+    return Optional.empty();
+  }
+
+  /** Returns the nodes that are known to have damaged data. */
+  default Set<NodeId> damaged() {
+    return disks().map(Disks::damaged).orElse(Set.of());
+  }
+
+  /** Returns the way to change the members, if the system has one. */
+  default Optional<Members> members() {
+    return Optional.empty();
+  }
+
+  /** Returns the admin API, if the system is mqnode. */
+  default Optional<Admin> admin() {
     return Optional.empty();
   }
 

@@ -1,10 +1,9 @@
-package io.mq.ctl.chaos.nemesis;
+package io.mq.ctl.chaos.faults;
 
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Selectable;
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.schedule.PlannedFault;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.shared.fault.MessageType;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -44,8 +43,30 @@ public record RandomFault(
     return lasting(processes());
   }
 
-  PlannedFault onLeaderOrNode() {
+  /** Returns a fault of the leader or any node. */
+  public PlannedFault onLeaderOrNode() {
     return lasting(leaderOrNode());
+  }
+
+  /** Returns a fault of one of these selectors; an empty one stands for the leader or any node. */
+  PlannedFault onOneOf(List<String> victims) {
+    String chosen = oneOf(victims);
+    return chosen.isEmpty() ? onLeaderOrNode() : lasting(chosen);
+  }
+
+  /** Returns a fault of one node, mostly the leader. */
+  public PlannedFault onOneNode() {
+    return onOneOf(List.of("leader", ""));
+  }
+
+  /** Returns a fault of one node or a minority. */
+  public PlannedFault onNodes() {
+    return onOneOf(List.of("leader", "", "minority"));
+  }
+
+  /** Returns a fault of the links of one node or all, with the settings that a function adds. */
+  public PlannedFault onLinks(UnaryOperator<PlannedFault> settings) {
+    return maybeRestricted(settings.apply(onOneOf(List.of("leader", "leader", "", "all"))));
   }
 
   /**
@@ -78,16 +99,21 @@ public record RandomFault(
 
   /** Restricts one in three faults to some types of messages. */
   PlannedFault maybeRestricted(PlannedFault fault) {
-    if (system.messages() != Selectable.OF_MQNODE || generator.nextInt(3) != 0) {
+    if (!system.isMqnode() || generator.nextInt(3) != 0) {
       return fault;
     }
-    List<String> types = oneOf(MESSAGES).stream().map(MessageType::toString).toList();
-    return fault.with(LinkFaults.MESSAGES, String.join(" ", types));
+    return fault.with(Effects.MESSAGES, oneOf(MESSAGES));
   }
 
-  /** Returns a random rate. */
-  public double rate(int minPercent, int maxPercent) {
-    return generator.nextInt(minPercent, maxPercent + 1) / 100.0;
+  /** Gives a fault a random rate. */
+  PlannedFault atRate(PlannedFault fault, int minPercent, int maxPercent) {
+    return fault.with(Effects.RATE, generator.nextInt(minPercent, maxPercent + 1) / 100.0);
+  }
+
+  /** Gives a fault a random delay, and a jitter below it. */
+  PlannedFault delayed(PlannedFault fault, long minMillis, long maxMillis) {
+    long millis = generator.nextLong(minMillis, maxMillis);
+    return fault.with(Effects.DELAY, millis).with(Effects.JITTER, generator.nextLong(millis));
   }
 
   /** Returns one of some values. */

@@ -1,8 +1,8 @@
-package io.mq.ctl.chaos.nemesis;
+package io.mq.ctl.chaos.schedule;
 
-import io.mq.ctl.chaos.nemesis.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.schedule.PlannedFault;
-import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.RandomFault;
+import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,10 +30,10 @@ public final class ScheduleGenerator {
     for (long at = MAELSTROM_MILLIS / 2;
         at + MAELSTROM_MILLIS / 4 <= durationMillis;
         at += 2 * MAELSTROM_MILLIS) {
-      PlannedFault shape = plan(system.fault("partition"), random, system, at, MAELSTROM_MILLIS);
+      PlannedFault shape = plan("partition", random, system, at, MAELSTROM_MILLIS);
       String groups =
           system.nodes() == 2 ? "leader | rest" : shape.nodes(); // Two have no minority.
-      faults.add(PlannedFault.at(at, shape.kind(), groups, MAELSTROM_MILLIS));
+      faults.add(PlannedFault.at(at, shape.name(), groups, MAELSTROM_MILLIS));
     }
     return new Schedule(OptionalLong.of(seed), durationMillis, faults);
   }
@@ -58,20 +58,20 @@ public final class ScheduleGenerator {
       long intervalMillis,
       long longestMillis,
       long durationMillis) {
-    List<FaultKind> all = kinds.stream().map(system::fault).toList();
+    kinds.forEach(system::fault);
     Random random = new Random(seed);
     List<PlannedFault> faults = new ArrayList<>();
-    List<FaultKind> round = new ArrayList<>();
+    List<String> round = new ArrayList<>();
     for (long at = intervalMillis;
-        at + intervalMillis / 2 <= durationMillis && !all.isEmpty();
+        at + intervalMillis / 2 <= durationMillis && !kinds.isEmpty();
         at += intervalMillis) {
       if (round.isEmpty()) {
-        round.addAll(all);
+        round.addAll(kinds);
         Collections.shuffle(round, random);
       }
-      FaultKind kind = round.removeFirst();
+      String kind = round.removeFirst();
       faults.add(plan(kind, random, system, at, longestMillis));
-      FaultKind second = all.get(random.nextInt(all.size()));
+      String second = kinds.get(random.nextInt(kinds.size()));
       if (random.nextInt(100) < OVERLAP_PERCENT && !second.equals(kind)) {
         long later = at + random.nextLong(intervalMillis / 2 + 1);
         faults.add(plan(second, random, system, later, longestMillis));
@@ -81,7 +81,11 @@ public final class ScheduleGenerator {
   }
 
   private static PlannedFault plan(
-      FaultKind kind, Random random, Traits system, long at, long longestMillis) {
-    return kind.planner().apply(new RandomFault(kind.name(), random, system, at, longestMillis));
+      String kind, Random random, Traits system, long at, long longestMillis) {
+    return system
+        .fault(kind)
+        .planner()
+        .orElseThrow()
+        .apply(new RandomFault(kind, random, system, at, longestMillis));
   }
 }

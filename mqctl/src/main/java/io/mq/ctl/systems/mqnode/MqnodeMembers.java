@@ -1,7 +1,7 @@
 package io.mq.ctl.systems.mqnode;
 
+import io.mq.ctl.chaos.faults.Members;
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.change.Membership;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * Tracks the members of the cluster while faults add, remove and replace nodes. Changes that other
  * faults interrupted are completed by {@link #restore}. For one thread.
  */
-final class Members {
+final class MqnodeMembers implements Members {
 
   private static final long STOP_MILLIS = 2_000;
   private static final long CHANGE_MILLIS = 15_000;
@@ -34,14 +34,13 @@ final class Members {
   private final Map<NodeId, NodeId> replacements = new TreeMap<>();
   private final Set<NodeId> everMembers = new TreeSet<>();
   private final Set<NodeId> wiped = new TreeSet<>();
-  private final Set<NodeId> flipped = new TreeSet<>();
   private final Set<NodeId> leaving = new TreeSet<>();
   private Optional<NodeId> joining = Optional.empty();
   private final Consumer<List<NodeRecord>> listener;
   private boolean changed;
 
   /** Calls the listener with the current nodes, now and after every change. */
-  Members(Cluster cluster, Consumer<List<NodeRecord>> listener) {
+  MqnodeMembers(Cluster cluster, Consumer<List<NodeRecord>> listener) {
     this.cluster = cluster;
     this.membership = new Membership(cluster);
     this.listener = listener;
@@ -102,66 +101,20 @@ final class Members {
     return node.toString();
   }
 
-  /**
-   * Kills nodes and deletes their data.
-   *
-   * @throws ClusterException if no majority of intact disks would be left
-   */
-  void wipe(List<NodeId> nodes) {
-    Set<NodeId> lost = notIntact();
-    lost.addAll(nodes);
-    int size = all().size();
-    if (2 * lost.size() >= size) {
-      throw ClusterException.failed(
-          "not wiped: a majority must keep its data, and " + lost + " of " + size + " would not.");
-    }
+  @Override
+  public void wipe(List<NodeId> nodes) {
     changed = true;
     cluster.wipe(nodes, Progress.NONE);
     wiped.addAll(nodes);
   }
 
-  /**
-   * Returns the nodes whose disks may flip bits in place of those wanted. Once a minority has
-   * damage, these nodes stand in for any others.
-   *
-   * @throws ClusterException if no majority of intact disks would be left
-   */
-  List<NodeId> chooseForBitFlips(List<NodeId> wanted) {
-    Set<NodeId> lost = notIntact();
-    List<NodeId> chosen = new ArrayList<>();
-    for (NodeId node : wanted) {
-      if (lost.contains(node) || 2 * (lost.size() + 1) < all().size()) {
-        lost.add(node);
-        chosen.add(node);
-      }
-    }
-    if (chosen.isEmpty()) {
-      startable(List.copyOf(lost)).stream().limit(1).forEach(chosen::add);
-    }
-    if (chosen.isEmpty()) {
-      throw ClusterException.failed("no bits flipped: a majority must keep its data.");
-    }
-    flipped.addAll(chosen);
-    return chosen;
+  @Override
+  public Set<NodeId> wiped() {
+    return Set.copyOf(wiped);
   }
 
-  /**
-   * Returns the members that may lack data. No system survives that on a majority, so it would be
-   * no finding. A flipped bit counts until the node is replaced, because it may not be found yet.
-   */
-  private Set<NodeId> notIntact() {
-    Set<NodeId> lost = new TreeSet<>(flipped);
-    lost.retainAll(all());
-    lost.addAll(wiped);
-    cluster.health().nodes().stream()
-        .filter(NodeHealth::isRepairing)
-        .map(NodeHealth::id)
-        .forEach(lost::add);
-    return lost;
-  }
-
-  /** Lets a wiped node rejoin under a new name. Does nothing if it has. */
-  void rejoin(NodeId node) {
+  @Override
+  public void rejoin(NodeId node) {
     Optional<NodeRecord> before = find(node);
     if (before.isPresent()) {
       try {
@@ -178,8 +131,8 @@ final class Members {
     }
   }
 
-  /** Adds a node, or completes an addition that failed. */
-  NodeId add() {
+  @Override
+  public NodeId add() {
     List<NodeId> before = all();
     if (joining.isPresent()) {
       change(this::promoteLearners);
@@ -199,8 +152,8 @@ final class Members {
     membership.scale(all().size(), STOP_MILLIS, CHANGE_MILLIS, Progress.NONE);
   }
 
-  /** Removes a node for good. Does nothing if it has been removed. */
-  void remove(NodeId node) {
+  @Override
+  public void remove(NodeId node) {
     if (find(node).isPresent()) {
       // Fails without a leader, before anything has been requested that restore() must complete.
       var _ = cluster.health().requireLeader();
@@ -211,8 +164,8 @@ final class Members {
     wiped.remove(node);
   }
 
-  /** Adds a node for one that was removed, unless that has been done. */
-  void replace(NodeId removed) {
+  @Override
+  public void replace(NodeId removed) {
     if (!replacements.containsKey(removed)) {
       replacements.put(removed, add());
     }

@@ -1,9 +1,9 @@
-package io.mq.ctl.chaos.nemesis;
+package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.load.Load;
-import io.mq.ctl.chaos.nemesis.FaultKind.Injected;
 import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.fault.Minority;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
@@ -24,6 +24,7 @@ public final class Target {
   private final Consumer<List<FaultPlan>> onChange;
   private final List<FaultPlan> active = new ArrayList<>();
   private final Set<NodeId> stopped = new TreeSet<>();
+  private final Set<NodeId> damaged = new TreeSet<>();
   private final CatchUp catchUp;
   private Optional<String> escape = Optional.empty();
 
@@ -49,7 +50,8 @@ public final class Target {
     return system;
   }
 
-  Load load() {
+  /** Returns the clients. */
+  public Load load() {
     return load;
   }
 
@@ -58,7 +60,8 @@ public final class Target {
     return random;
   }
 
-  List<NodeId> all() {
+  /** Returns the current nodes. */
+  public List<NodeId> all() {
     return system.nodes();
   }
 
@@ -110,22 +113,45 @@ public final class Target {
   }
 
   /** Returns false while another stopped node could make the system lose data. */
-  boolean mayStopNodes() {
+  public boolean mayStopNodes() {
     return system.traits().keepsData() || (stopped.isEmpty() && catchUp.isDone());
   }
 
   /** Returns what is known about nodes that have lost their data in a restart. */
-  CatchUp catchUp() {
+  public CatchUp catchUp() {
     return catchUp;
   }
 
   /** Stops nodes, but only a minority if they do not keep their data. */
   List<NodeId> stop(List<NodeId> nodes, boolean gracefully) {
-    int most = system.traits().keepsData() ? nodes.size() : (all().size() - 1) / 2;
+    int most = system.traits().keepsData() ? nodes.size() : Minority.of(all().size());
     List<NodeId> ended = system.stop(nodes.subList(0, Math.min(most, nodes.size())), gracefully);
     stopped.addAll(ended);
     lookForEscape(ended);
     return ended;
+  }
+
+  /** Returns the limit for faults that destroy data. */
+  Minority minority() {
+    Set<NodeId> all = new TreeSet<>(damaged);
+    all.retainAll(all());
+    all.addAll(system.damaged());
+    all.addAll(wiped());
+    return new Minority(all().size(), all);
+  }
+
+  private Set<NodeId> wiped() {
+    return system.members().map(Members::wiped).orElse(Set.of());
+  }
+
+  /** Returns the victims of a fault that damages data, or those that stand in for them. */
+  List<NodeId> chooseForDamage(PlannedFault fault) {
+    return minority().choose(select(fault.nodes()), wiped(), random);
+  }
+
+  /** Counts nodes as damaged until they are replaced, because they may not have noticed it yet. */
+  void markDamaged(List<NodeId> nodes) {
+    damaged.addAll(nodes);
   }
 
   /** Resumes paused nodes. */
@@ -148,13 +174,13 @@ public final class Target {
   }
 
   /** Returns why a node that was stopped or paused since the last call kept serving, if one did. */
-  Optional<String> takeEscape() {
+  public Optional<String> takeEscape() {
     Optional<String> found = escape;
     escape = Optional.empty();
     return found;
   }
 
-  /** Starts nodes without waiting for them: {@link Recovery} reports those that stay down. */
+  /** Starts nodes without waiting for them: the recovery reports those that stay down. */
   void start(List<NodeId> nodes) {
     system.start(nodes);
     nodes.forEach(stopped::remove);

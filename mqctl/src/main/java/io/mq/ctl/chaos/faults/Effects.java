@@ -1,0 +1,131 @@
+package io.mq.ctl.chaos.faults;
+
+import io.mq.ctl.chaos.faults.FaultKind.Evidence;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.Setting.Unit;
+import io.mq.ctl.fault.Disks;
+import io.mq.ctl.fault.FaultPlan;
+import io.mq.shared.fault.Direction;
+import io.mq.shared.fault.Effect;
+import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.fault.MessageType;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/** The common settings and the injection of faults that consist of an {@link Effect}. */
+final class Effects {
+
+  static final Setting<Long> DELAY =
+      Setting.number("delayMillis").withOption("--delay", Unit.TIME, null, "Delay, such as 200ms");
+
+  static final Setting<Long> JITTER =
+      Setting.number("jitterMillis")
+          .orElse(0L)
+          .withOption("--jitter", Unit.TIME, "0ms", "Maximum deviation from the delay");
+
+  static final Setting<Double> RATE = Setting.decimal("rate").orElse(1.0);
+
+  static final Setting<Direction> DIRECTION =
+      Setting.choice("direction", List.of(Direction.BOTH, Direction.IN, Direction.OUT));
+
+  static final Setting<List<NodeId>> PEERS =
+      Setting.list(
+          "peers",
+          "nodes such as n2",
+          word -> NodeId.parseFromZero(word).orElseThrow(IllegalArgumentException::new));
+
+  static final Setting<List<MessageType>> MESSAGES =
+      Setting.list("messages", "types of messages", MessageType::new);
+
+  /** Fields of the admin API. A schedule may have them, but the run chooses their values. */
+  private static final List<String> IGNORED = List.of("seed", "leaseMillis");
+
+  private Effects() {}
+
+  /** Returns {@link #RATE} with the default and the help that one fault has for it. */
+  static Setting<Double> rate(String byDefault, String description) {
+    return RATE.withOption("--rate", Unit.RATE, byDefault, description);
+  }
+
+  /** Throws an {@link IllegalArgumentException} for unknown settings and values out of range. */
+  static void check(FaultKind kind, Settings settings) {
+    var _ = spec(kind, settings);
+    Set<String> unknown = new TreeSet<>(settings.written().keySet());
+    kind.settings().forEach(setting -> unknown.remove(setting.name()));
+    IGNORED.forEach(unknown::remove);
+    if (!unknown.isEmpty()) {
+      throw new IllegalArgumentException(kind + " has no field " + String.join(", ", unknown));
+    }
+  }
+
+  private static FaultSpec spec(FaultKind kind, Settings settings) {
+    return new FaultSpec(
+        kind.effect().orElseThrow().apply(settings),
+        settings.get(DIRECTION),
+        selected(settings, PEERS),
+        selected(settings, MESSAGES),
+        OptionalLong.empty(),
+        SystemUnderTest.LEASE_MILLIS);
+  }
+
+  private static <T> SortedSet<T> selected(Settings settings, Setting<List<T>> setting) {
+    if (settings.has(setting) && settings.get(setting).isEmpty()) {
+      throw new IllegalArgumentException(
+          setting.name() + " must not be empty; omit the field to select all");
+    }
+    return new TreeSet<>(settings.get(setting));
+  }
+
+  /** Injects the effect of a fault, and starts its victims afterwards if it has ended them. */
+  static Injected inject(PlannedFault fault, Target target) {
+    FaultKind kind = fault.kind();
+    if (kind.evidence() == Evidence.DISK_CALLS && target.system().disks().isPresent()) {
+      return injectSupervised(fault, target);
+    }
+    Injected injected = inject(fault, target, () -> target.select(fault.nodes()));
+    return kind.has(Impact.RESTARTS)
+        ? injected.then(() -> target.start(injected.victims()))
+        : injected;
+  }
+
+  /** Injects the effect of a fault into some nodes. */
+  static Injected inject(PlannedFault fault, Target target, Supplier<List<NodeId>> victims) {
+    FaultSpec spec = spec(fault.kind(), fault.settings());
+    FaultSpec seeded = spec.effect().isRandom() ? spec.seeded(target.random().nextLong()) : spec;
+    List<NodeId> nodes = victims.get();
+    return target.inject(
+        FaultPlan.of(seeded, nodes, target.all()), nodes, spec.effect().describe());
+  }
+
+  /**
+   * Injects an effect of the disk, which counts only if it meets a call. A program may give up in
+   * any way after an error of its disk, so it is restarted at the end, as its operator would do.
+   */
+  private static Injected injectSupervised(PlannedFault fault, Target target) {
+    FaultKind kind = fault.kind();
+    Effect.Type type = spec(kind, fault.settings()).effect().type();
+    Disks disks = target.system().disks().orElseThrow();
+    var before = disks.records(Long.MAX_VALUE);
+    Injected injected = inject(fault, target, () -> target.select(fault.nodes()));
+    Set<NodeId> hit = new TreeSet<>();
+    Runnable restart =
+        () -> {
+          var after = disks.records(Long.MAX_VALUE);
+          List<NodeId> fresh =
+              injected.victims().stream()
+                  .filter(node -> after.get(node).hits(type) > before.get(node).hits(type))
+                  .filter(hit::add)
+                  .toList();
+          if (kind.has(Impact.RESTARTS) || kind.has(Impact.RESTARTS_OTHER_PROGRAMS)) {
+            target.stop(fresh, false);
+            target.start(List.copyOf(hit));
+          }
+        };
+    return injected.then(restart).countingIf(() -> !hit.isEmpty());
+  }
+}

@@ -1,0 +1,219 @@
+package io.mq.ctl.chaos.faults;
+
+import io.mq.ctl.power.FileDamage;
+import io.mq.shared.fault.Effect;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The definition of one way to break a system. Commands, schedules, verdicts and the manual take
+ * all that they know about a fault from here.
+ *
+ * @param name in schedules and on the command line
+ * @param aliases other names that are accepted there
+ * @param summary what it does, as a line of help
+ * @param example arguments for the example in the help of {@code fault add}
+ * @param planner chooses victims, settings and duration at random; empty if schedules cannot use it
+ * @param effect what the nodes do until a lease expires, if the fault consists of that
+ * @param damage what it does to the files of a stopped node, if anything
+ */
+public record FaultKind(
+    String name,
+    List<String> aliases,
+    String summary,
+    String example,
+    List<Setting<?>> settings,
+    Set<Need> needs,
+    Set<Impact> impacts,
+    Evidence evidence,
+    Optional<Function<RandomFault, PlannedFault>> planner,
+    Optional<Function<Settings, Effect>> effect,
+    Optional<FileDamage> damage,
+    Injector injector) {
+
+  /** What a fault does to a system, as far as verdicts must know. */
+  public enum Impact {
+    /** Its victims are new processes afterwards. */
+    RESTARTS,
+    /** The same, except on mqnode, which keeps running. */
+    RESTARTS_OTHER_PROGRAMS,
+    /** Its victims lose what they have not synced. A correct program recovers from that. */
+    DROPS_UNSYNCED,
+    /** It may leave files on which even a correct program refuses to start. */
+    DAMAGES,
+    /** It disturbs the network, and nothing else. */
+    LINKS,
+    /** It cuts links between all nodes, whichever nodes it is named after. */
+    ALL_LINKS,
+    /** It acts on the clients, not on the nodes. */
+    CLIENTS
+  }
+
+  /** What shows that a fault has taken effect. */
+  public enum Evidence {
+    /** Its victims have confirmed it. */
+    CONFIRMATION("affected"),
+    /** It has held back traffic. */
+    TRAFFIC("held back"),
+    /** It has copied traffic. */
+    COPIES("doubled"),
+    /** It has met a write or a sync, where a supervisor counts them. */
+    DISK_CALLS("affected");
+
+    private final String verb;
+
+    Evidence(String verb) {
+      this.verb = verb;
+    }
+
+    /** Returns what the fault has done to the traffic that it has met. */
+    public String verb() {
+      return verb;
+    }
+  }
+
+  /** Injects a fault during a chaos run. */
+  public interface Injector {
+    /** Throws a {@code ClusterException} if it could not, and then leaves no trace. */
+    Injected inject(PlannedFault fault, Target target);
+  }
+
+  /** Begins the definition of a fault. */
+  public static Builder named(String name, String summary) {
+    return new Builder(name, List.of(), summary);
+  }
+
+  /** Begins the definition of a fault that has the names of an effect in the admin API. */
+  static Builder named(Effect.Type type, String summary) {
+    return new Builder(type.toString(), type.aliases(), summary);
+  }
+
+  /** Returns true if this is its name or an alias. */
+  boolean isNamed(String word) {
+    return name.equals(word) || aliases.contains(word);
+  }
+
+  /** Returns true if the fault has that impact. */
+  public boolean has(Impact impact) {
+    return impacts.contains(impact);
+  }
+
+  /**
+   * Reads the settings that a user has given.
+   *
+   * @throws IllegalArgumentException if they are invalid
+   */
+  public Settings read(Map<String, String> written) {
+    Settings values = new Settings(written);
+    settings.forEach(values::get);
+    if (effect.isPresent()) {
+      Effects.check(this, values);
+    }
+    return values;
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+
+  /** Collects the parts of a definition. */
+  public static final class Builder {
+
+    private final String name;
+    private final List<String> aliases;
+    private final String summary;
+    private final List<Setting<?>> settings = new ArrayList<>();
+    private final Set<Need> needs = EnumSet.noneOf(Need.class);
+    private final Set<Impact> impacts = EnumSet.noneOf(Impact.class);
+    private String example = "";
+    private Evidence evidence = Evidence.CONFIRMATION;
+    private Optional<Function<RandomFault, PlannedFault>> planner = Optional.empty();
+    private Optional<Function<Settings, Effect>> effect = Optional.empty();
+    private Optional<FileDamage> damage = Optional.empty();
+    private Injector injector = Effects::inject;
+
+    private Builder(String name, List<String> aliases, String summary) {
+      this.name = name;
+      this.aliases = aliases;
+      this.summary = summary;
+    }
+
+    public Builder settings(Setting<?>... more) {
+      settings.addAll(List.of(more));
+      return this;
+    }
+
+    public Builder needs(Need... more) {
+      needs.addAll(List.of(more));
+      return this;
+    }
+
+    public Builder impacts(Impact... more) {
+      impacts.addAll(List.of(more));
+      return this;
+    }
+
+    public Builder evidence(Evidence other) {
+      evidence = other;
+      return this;
+    }
+
+    /** Makes it a fault of the network that can be limited to a direction, peers and messages. */
+    public Builder onLinks() {
+      return needs(Need.NETWORK)
+          .impacts(Impact.LINKS)
+          .evidence(Evidence.TRAFFIC)
+          .settings(Effects.DIRECTION, Effects.PEERS, Effects.MESSAGES);
+    }
+
+    /** Lets schedules use the fault. */
+    public Builder planner(Function<RandomFault, PlannedFault> other) {
+      planner = Optional.of(other);
+      return this;
+    }
+
+    /** Lets {@code fault add} inject an effect. So do schedules, unless there is an injector. */
+    public Builder effect(Function<Settings, Effect> other) {
+      effect = Optional.of(other);
+      return this;
+    }
+
+    /** Lets {@code fault add} damage the files of stopped nodes. */
+    public Builder damage(FileDamage other) {
+      damage = Optional.of(other);
+      return this;
+    }
+
+    public Builder example(String arguments) {
+      example = arguments;
+      return this;
+    }
+
+    public Builder injector(Injector other) {
+      injector = other;
+      return this;
+    }
+
+    public FaultKind build() {
+      return new FaultKind(
+          name,
+          aliases,
+          summary,
+          example,
+          List.copyOf(settings),
+          Set.copyOf(needs),
+          Set.copyOf(impacts),
+          evidence,
+          planner,
+          effect,
+          damage,
+          injector);
+    }
+  }
+}

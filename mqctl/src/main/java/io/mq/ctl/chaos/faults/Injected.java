@@ -1,0 +1,56 @@
+package io.mq.ctl.chaos.faults;
+
+import io.mq.shared.fault.FaultEvidence;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * An injected fault.
+ *
+ * @param detail what happened to the victims, such as {@code killed}
+ * @param victims the nodes that confirmed it; empty if it had no effect
+ * @param clear ends the fault; called again later if it fails
+ * @param needsQuorum whether {@code clear} can only succeed while the cluster has a leader
+ * @param evidence the traffic that it has affected, once it is cleared; empty if not counted
+ * @param hasActed whether it has affected anything, once it is cleared
+ */
+public record Injected(
+    String detail,
+    List<NodeId> victims,
+    Runnable clear,
+    boolean needsQuorum,
+    Supplier<Optional<FaultEvidence>> evidence,
+    BooleanSupplier hasActed) {
+
+  /** Creates a fault that is not one of the network. */
+  public Injected(String detail, List<NodeId> victims, Runnable clear, boolean needsQuorum) {
+    this(detail, victims, clear, needsQuorum, Optional::empty, () -> true);
+  }
+
+  /** Creates a fault that can be cleared without a leader. */
+  public Injected(String detail, List<NodeId> victims, Runnable clear) {
+    this(detail, victims, clear, false);
+  }
+
+  /** Returns the same fault with another way to end it. */
+  public Injected withClear(Runnable other) {
+    return new Injected(detail, victims, other, needsQuorum, evidence, hasActed);
+  }
+
+  /** Returns the same fault with one more step after it is cleared. */
+  Injected then(Runnable step) {
+    return withClear(
+        () -> {
+          clear.run();
+          step.run();
+        });
+  }
+
+  /** Returns the same fault, which counts only if a condition holds once it is cleared. */
+  Injected countingIf(BooleanSupplier condition) {
+    return new Injected(detail, victims, clear, needsQuorum, evidence, condition);
+  }
+}

@@ -1,0 +1,60 @@
+package io.mq.ctl.chaos.faults;
+
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+
+/** Faults that change the {@link Members}. */
+final class MemberFaults {
+
+  private static final Setting<String> CHANGE = Setting.choice("change", List.of("remove", "add"));
+
+  static final FaultKind WIPE =
+      FaultKind.named("wipe", "Kill nodes, delete their data and let them rejoin")
+          .needs(Need.WIPE, Need.PROCESSES)
+          .impacts(Impact.RESTARTS, Impact.DAMAGES)
+          .planner(MemberFaults::planWipe)
+          .injector(MemberFaults::wipe)
+          .build();
+
+  static final FaultKind MEMBERSHIP =
+      FaultKind.named("membership", "Add a node for a while, or replace one")
+          .settings(CHANGE)
+          .needs(Need.MEMBERS, Need.PROCESSES)
+          .planner(MemberFaults::planMembership)
+          .injector(MemberFaults::membership)
+          .build();
+
+  private MemberFaults() {}
+
+  private static PlannedFault planWipe(RandomFault random) {
+    boolean several = random.generator().nextInt(100) < 20;
+    return several ? random.lasting("minority") : random.onLeaderOrNode();
+  }
+
+  private static PlannedFault planMembership(RandomFault random) {
+    String change = random.oneOf(List.of("add", "remove"));
+    return (change.equals("add") ? random.lasting("new") : random.onLeaderOrNode())
+        .with(CHANGE, change);
+  }
+
+  private static Injected wipe(PlannedFault fault, Target target) {
+    Members members = target.system().members().orElseThrow();
+    List<NodeId> nodes = target.select(fault.nodes());
+    target.minority().require(nodes, "wiped");
+    members.wipe(nodes);
+    return new Injected("lost its disk", nodes, () -> nodes.forEach(members::rejoin), true);
+  }
+
+  /** Adds a node and removes it at the end, or removes nodes and adds new ones at the end. */
+  private static Injected membership(PlannedFault fault, Target target) {
+    Members members = target.system().members().orElseThrow();
+    if (fault.settings().get(CHANGE).equals("add")) {
+      NodeId added = members.add();
+      return new Injected("added", List.of(added), () -> members.remove(added), true);
+    }
+    List<NodeId> removed = target.select(fault.nodes());
+    removed.forEach(members::remove);
+    return new Injected("removed", removed, () -> removed.forEach(members::replace), true);
+  }
+}

@@ -1,0 +1,106 @@
+package io.mq.ctl.chaos.faults;
+
+import io.mq.ctl.chaos.faults.FaultKind.Evidence;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.fault.Partition;
+import io.mq.ctl.fault.Shape;
+import io.mq.shared.fault.Direction;
+import io.mq.shared.fault.Effect.Block;
+import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.fault.MessageType;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+
+/** Faults that cut links between the nodes. */
+final class PartitionFaults {
+
+  private static final long LEASE_MILLIS = SystemUnderTest.LEASE_MILLIS;
+
+  private static final List<String> GROUPS =
+      List.of("minority | rest", "leader | rest", "majority | rest");
+  private static final List<Direction> WAYS = List.of(Direction.IN, Direction.OUT);
+  private static final Setting<Direction> WAY = Setting.choice("direction", WAYS);
+
+  static final FaultKind PARTITION =
+      cutting("partition", "Split the nodes into groups")
+          .impacts(Impact.ALL_LINKS)
+          .planner(random -> random.lasting(random.oneOf(GROUPS)))
+          .injector(PartitionFaults::partition)
+          .build();
+
+  static final FaultKind ONE_WAY =
+      cutting("one-way", "Let nodes send but not receive, or the reverse")
+          .settings(WAY, Effects.MESSAGES)
+          .planner(
+              random ->
+                  random.maybeRestricted(random.onLeaderOrNode().with(WAY, random.oneOf(WAYS))))
+          .injector(PartitionFaults::oneWay)
+          .build();
+
+  static final FaultKind ISOLATE =
+      shaped("isolate", Shape.ISOLATE, "Cut nodes off from all others")
+          .planner(RandomFault::onLeaderOrNode)
+          .build();
+
+  static final FaultKind MAJORITY_RING =
+      shaped("majority-ring", Shape.MAJORITY_RING, "Let each node reach another majority").build();
+
+  static final FaultKind BRIDGE =
+      shaped("bridge", Shape.BRIDGE, "Connect two halves only through one node")
+          .impacts(Impact.ALL_LINKS)
+          .planner(RandomFault::onLeaderOrNode)
+          .build();
+
+  static final FaultKind MINORITY_THIRD =
+      shaped("minority-third", Shape.MINORITY_THIRD, "Cut off a third of the nodes").build();
+
+  static final FaultKind RANDOM_CUT =
+      shaped("random-cut", Shape.RANDOM, "Cut half of the links at random").build();
+
+  private PartitionFaults() {}
+
+  private static FaultKind.Builder cutting(String name, String summary) {
+    return FaultKind.named(name, summary)
+        .needs(Need.NETWORK)
+        .impacts(Impact.LINKS)
+        .evidence(Evidence.TRAFFIC);
+  }
+
+  private static FaultKind.Builder shaped(String name, Shape shape, String summary) {
+    return cutting(name, summary)
+        .planner(random -> random.lasting("all"))
+        .injector((fault, target) -> cut(shape, fault, target));
+  }
+
+  private static Injected partition(PlannedFault fault, Target target) {
+    Partition partition = Partition.parse(fault.nodes(), target.all(), target::select);
+    return target.inject(
+        partition.plan(LEASE_MILLIS),
+        partition.groups().getFirst(),
+        "separated (" + partition.describe() + ")");
+  }
+
+  private static Injected cut(Shape shape, PlannedFault fault, Target target) {
+    List<NodeId> nodes = target.select(fault.nodes());
+    FaultPlan cut =
+        FaultPlan.ofLinks(
+            new Block(),
+            shape.links(nodes, target.all(), target.random()),
+            FaultPlan.Options.lease(LEASE_MILLIS));
+    return target.inject(cut, nodes, shape.effect());
+  }
+
+  /** A node can send but not receive, or receive but not send (lesson 8). */
+  private static Injected oneWay(PlannedFault fault, Target target) {
+    Direction way = fault.settings().get(WAY);
+    List<MessageType> types = fault.settings().get(Effects.MESSAGES);
+    FaultSpec block = FaultSpec.network(new Block(), LEASE_MILLIS).with(way).only(types);
+    List<NodeId> nodes = target.select(fault.nodes());
+    String lost = types.isEmpty() ? "nothing" : "no " + Setting.format(types);
+    return target.inject(
+        FaultPlan.of(block, nodes, target.all()),
+        nodes,
+        (way == Direction.IN ? "receives " : "sends ") + lost);
+  }
+}

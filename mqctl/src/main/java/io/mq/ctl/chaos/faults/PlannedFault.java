@@ -1,0 +1,69 @@
+package io.mq.ctl.chaos.faults;
+
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.trigger.Condition;
+import io.mq.shared.config.ConfigException;
+import java.util.Optional;
+
+/**
+ * One fault of a schedule.
+ *
+ * @param atMillis when it begins, since the clients were ready; with a trigger, the earliest time
+ * @param name the name or alias of the kind that the user chose, which results repeat
+ * @param nodes selectors of the victims, or groups such as {@code n1 n2 | rest}
+ * @param settings specific to the kind, such as {@code delayMillis: 50}
+ * @param forMillis how long it lasts; 0 if it ends at once
+ */
+public record PlannedFault(
+    long atMillis,
+    Optional<Trigger> trigger,
+    FaultKind kind,
+    String name,
+    String nodes,
+    Settings settings,
+    long forMillis) {
+
+  /**
+   * A condition that the fault waits for, such as {@code leader(n3) and lag(n2) > 50}.
+   *
+   * @param text the condition as written
+   */
+  public record Trigger(String text, Condition condition) {
+
+    /**
+     * Parses a condition.
+     *
+     * @throws ConfigException if it is invalid
+     */
+    public static Trigger parse(String text) throws ConfigException {
+      try {
+        return new Trigger(text.strip(), Condition.parse(text));
+      } catch (ClusterException e) {
+        throw new ConfigException(e.getMessage().replaceFirst("[.]$", ""));
+      }
+    }
+  }
+
+  /** Returns a fault of the catalog without trigger and settings. */
+  public static PlannedFault at(long atMillis, String name, String nodes, long forMillis) {
+    FaultKind kind = FaultCatalog.find(name).orElseThrow();
+    return new PlannedFault(
+        atMillis, Optional.empty(), kind, name, nodes, Settings.NONE, forMillis);
+  }
+
+  /** Returns the same fault with one more setting. */
+  public <T> PlannedFault with(Setting<T> setting, T value) {
+    return new PlannedFault(
+        atMillis, trigger, kind, name, nodes, settings.with(setting, value), forMillis);
+  }
+
+  /** Injects the fault; see {@link FaultKind.Injector}. */
+  public Injected inject(Target target) {
+    return kind.injector().inject(this, target);
+  }
+
+  /** Returns a short form for people. */
+  public String describe() {
+    return name + " " + nodes + (settings.written().isEmpty() ? "" : " " + settings.written());
+  }
+}

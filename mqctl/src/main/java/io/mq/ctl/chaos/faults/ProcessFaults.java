@@ -1,0 +1,67 @@
+package io.mq.ctl.chaos.faults;
+
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+
+/** Faults of processes. Stopped nodes start again when the fault ends. */
+final class ProcessFaults {
+
+  private static final int CRASHES = 3;
+
+  static final FaultKind KILL =
+      stopping("kill", "Kill nodes with SIGKILL")
+          .planner(RandomFault::onProcesses)
+          .injector((fault, target) -> stop(fault, target, false))
+          .build();
+
+  static final FaultKind TERMINATE =
+      stopping("terminate", "Stop nodes with SIGTERM")
+          .planner(RandomFault::onProcesses)
+          .injector((fault, target) -> stop(fault, target, true))
+          .build();
+
+  static final FaultKind RESTART =
+      stopping("restart", "Kill nodes and start them again at once")
+          .planner(random -> random.instant(random.processes()))
+          .injector(KILL.injector())
+          .build();
+
+  static final FaultKind CRASH_LOOP =
+      stopping("crash-loop", "Kill and start nodes " + CRASHES + " times")
+          .planner(random -> random.instant(random.leaderOrNode()))
+          .injector(ProcessFaults::crashLoop)
+          .build();
+
+  static final FaultKind PAUSE =
+      FaultKind.named("pause", "Freeze nodes with SIGSTOP")
+          .needs(Need.PAUSE)
+          .planner(RandomFault::onProcesses)
+          .injector(ProcessFaults::pause)
+          .build();
+
+  private ProcessFaults() {}
+
+  private static FaultKind.Builder stopping(String name, String summary) {
+    return FaultKind.named(name, summary).needs(Need.PROCESSES).impacts(Impact.RESTARTS);
+  }
+
+  private static Injected stop(PlannedFault fault, Target target, boolean gracefully) {
+    List<NodeId> stopped = target.stop(target.select(fault.nodes()), gracefully);
+    return new Injected(gracefully ? "terminated" : "killed", stopped, () -> target.start(stopped));
+  }
+
+  private static Injected crashLoop(PlannedFault fault, Target target) {
+    List<NodeId> killed = target.stop(target.select(fault.nodes()), false);
+    for (int i = 1; i < CRASHES; i++) {
+      target.start(killed);
+      target.stop(killed, false);
+    }
+    return new Injected("crashed " + CRASHES + " times", killed, () -> target.start(killed));
+  }
+
+  private static Injected pause(PlannedFault fault, Target target) {
+    List<NodeId> paused = target.system().pause(target.select(fault.nodes()));
+    return new Injected("paused", paused, () -> target.resume(paused));
+  }
+}

@@ -1,0 +1,112 @@
+package io.mq.ctl.fault;
+
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.SupervisorClient;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterLock;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.power.DiskRecord;
+import io.mq.ctl.power.FileDamage;
+import io.mq.ctl.power.PowerLoss;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.random.RandomGenerator;
+
+/** The disks of a cluster that runs another program. */
+public final class ProgramDisks extends Disks {
+
+  /** Marks a node whose files were damaged. */
+  private static final String DAMAGED = "damaged";
+
+  private final Cluster cluster;
+  private final ClusterState state;
+
+  /** Returns the disks of a cluster that runs another program. */
+  public ProgramDisks(Cluster cluster) {
+    this.cluster = cluster;
+    this.state = cluster.state();
+  }
+
+  @Override
+  protected List<NodeId> nodes() {
+    return state.nodeIds();
+  }
+
+  @Override
+  protected boolean isSupervised() {
+    return state.disks().isSupervised();
+  }
+
+  @Override
+  protected Optional<PowerLoss> losePowerOf(NodeId node, OptionalLong seed) {
+    return SupervisorClient.losePower(state, node, seed);
+  }
+
+  @Override
+  protected void syncOf(NodeId node) {
+    SupervisorClient.sync(state, node);
+  }
+
+  @Override
+  protected DiskRecord recordOf(NodeId node, long sinceMillis) {
+    return SupervisorClient.record(state, node, sinceMillis);
+  }
+
+  @Override
+  protected boolean isDamaged(NodeId node) {
+    return Files.exists(mark(node));
+  }
+
+  private Path mark(NodeId node) {
+    return cluster.folder().nodeFolder(node).resolve(DAMAGED);
+  }
+
+  /** Holds the lock of the cluster, so that no other command starts a node meanwhile. */
+  @Override
+  public Map<NodeId, String> damage(
+      Collection<NodeId> nodes, FileDamage damage, RandomGenerator random) {
+    if (state.disks().damage().isEmpty()) {
+      throw ClusterException.usage(
+          damage
+              + " needs a cluster file with the fields command and damage, such as"
+              + " damage: \"**/*.wal\".");
+    }
+    try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
+      return super.damage(nodes, damage, random);
+    }
+  }
+
+  @Override
+  protected void requireStopped(NodeId node, FileDamage damage) {
+    if (cluster.host().isAlive(cluster.state().node(node))) {
+      throw ClusterException.usage(
+          "%s damages only stopped nodes; run mqctl kill %s first.".formatted(damage, node));
+    }
+  }
+
+  @Override
+  protected Optional<String> damageOf(NodeId node, FileDamage damage, RandomGenerator random)
+      throws IOException {
+    Optional<String> what =
+        damage.apply(
+            cluster.folder().dataFolder(node), state.disks().damage().orElseThrow(), random);
+    if (what.isPresent()) {
+      ClusterFolder.writePrivately(mark(node), what.get() + "\n");
+    }
+    return what;
+  }
+
+  @Override
+  protected String noFiles() {
+    return "no file with data matches damage: \"%s\"; the pattern is relative to the data folder."
+        .formatted(state.disks().damage().orElseThrow());
+  }
+}
