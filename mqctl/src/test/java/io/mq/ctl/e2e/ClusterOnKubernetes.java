@@ -16,6 +16,7 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.HelmRelease;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
+import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -115,9 +116,13 @@ class ClusterOnKubernetes {
 
   /** Runs steps while clients put, and checks that every acknowledged message comes out once. */
   private void underLoad(Steps steps) throws Exception {
+    underLoad(Host.clientSettings(state()), steps);
+  }
+
+  private void underLoad(ClientSettings settings, Steps steps) throws Exception {
     String topic = "load" + ++topics;
     mqctl("topic create " + topic);
-    try (MqClient client = new MqClient(state().clientUrls(), Host.clientSettings(state()))) {
+    try (MqClient client = new MqClient(state().clientUrls(), settings)) {
       Producers producers = Producers.start(client, topic, 2);
       try {
         producers.awaitMorePuts(100);
@@ -248,12 +253,15 @@ class ClusterOnKubernetes {
   void a_rotation_and_a_rollback_under_load_keep_the_secrets_the_users_and_the_size()
       throws Exception {
     String chart = Tool.root().resolve("mqnode/chart").toString();
+    // The rotation revokes the admin token, so the clients are a user of their own.
+    String token = addUser("shop --produce load --consume load");
     underLoad(
+        Host.clientSettings(state()).withCredentials(state().credentials().withToken(token)),
         () -> {
           kubectl.helm(
               List.of("upgrade", name, chart, "--reuse-values", "--set=extraEnv[0].name=A"));
           awaitRollout();
-          addUser();
+          addUser("billing --consume jobs");
           mqctl("cluster scale 4");
           ClusterState old = state();
           String oldSecret = secret("cluster", "cluster-secret");
@@ -290,13 +298,23 @@ class ClusterOnKubernetes {
     return kubectl.run("get", "secret", set + "-" + kind, template);
   }
 
-  private void addUser() throws IOException {
+  /** Adds a user with its rights, and returns its secret. */
+  private String addUser(String words) throws IOException {
     Path file = tool.state().resolve("users.yaml");
     ClusterFolder.writePrivately(file, secret("users", "users.yaml"));
-    mqctl("user add billing --consume jobs --file " + file);
+    String token = mqctl("user add " + words + " --file " + file).strip();
     String users = Base64.getEncoder().encodeToString(Files.readAllBytes(file));
     String patch = "--patch={\"data\":{\"users.yaml\":\"" + users + "\"}}";
     var _ = kubectl.run("patch", "secret", set + "-users", patch);
+    // Any change of a pod makes the kubelet update its files at once.
+    var _ =
+        kubectl.run(
+            "annotate",
+            "pods",
+            "--overwrite",
+            "--selector=app.kubernetes.io/instance=" + name,
+            "users=" + users.length());
+    return token;
   }
 
   @Test
