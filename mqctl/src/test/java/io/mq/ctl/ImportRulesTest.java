@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -13,6 +14,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.NodeRunner;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.Timer;
@@ -40,9 +43,29 @@ class ImportRulesTest {
   }
 
   @Test
+  void no_arrow_leads_back_up_between_top_level_packages() {
+    slices().matching("io.mq.ctl.(*)..").should().beFreeOfCycles().check(MAIN);
+  }
+
+  /** Code that cannot name the class of a host cannot test for it, by instanceof or otherwise. */
+  @Test
+  void only_their_own_package_knows_the_classes_of_hosts() {
+    classes()
+        .that()
+        .implement(Host.class)
+        .or()
+        .implement(NodeRunner.class)
+        .should()
+        .resideInAPackage(Host.class.getPackageName())
+        .andShould()
+        .notBePublic()
+        .check(MAIN);
+  }
+
+  @Test
   void services_know_nothing_of_the_command_line() {
     neverUses(
-        "io.mq.ctl.[cluster|fault|trigger|proxy|power|doctor|chaos|config|support|systems|jepsen|report|ui]..",
+        "io.mq.ctl.[cluster|fault|trigger|proxy|power|doctor|chaos|config|support|systems|launch|jepsen|report|ui]..",
         resideInAnyPackage("picocli..", "org.jline..", "io.mq.ctl.cli.."));
   }
 
@@ -66,9 +89,9 @@ class ImportRulesTest {
 
   @Test
   void only_the_launcher_of_a_chaos_run_knows_what_system_it_tests() {
-    usesOnly("io.mq.ctl.chaos..", resideInAnyPackage("java..", "io.mq.."));
+    usesOnly("io.mq.ctl.launch", resideInAnyPackage("java..", "io.mq.."));
     usesOnly(
-        "io.mq.ctl.chaos.*..",
+        "io.mq.ctl.chaos..",
         resideInAnyPackage(
                 "java..",
                 "io.mq.shared..",

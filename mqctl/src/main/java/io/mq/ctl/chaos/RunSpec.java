@@ -57,7 +57,8 @@ public record RunSpec(
     this(nodes, file, Optional.empty(), workload);
   }
 
-  RunSpec with(List<Variable> variables) {
+  /** Returns a copy with the environment variables that the run has used. */
+  public RunSpec with(List<Variable> variables) {
     return new RunSpec(nodes, file, maelstrom, workload, variables);
   }
 

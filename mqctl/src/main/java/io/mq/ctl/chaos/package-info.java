@@ -2,7 +2,7 @@
  * Job: injects faults into a system while clients use it, and judges the recorded history.
  *
  * <p>Import rule: the JDK, {@code shared} and the services of {@code ctl}; never picocli, JLine or
- * OkHttp. Only {@code ChaosLauncher} knows clusters and particular systems.
+ * OkHttp. It knows neither clusters nor particular systems; {@code ctl.launch} does.
  *
  * <p>{@link io.mq.ctl.chaos.ChaosRun} runs a {@link io.mq.ctl.chaos.schedule.Schedule}: {@link
  * io.mq.ctl.chaos.nemesis.Nemesis} injects its faults, {@link io.mq.ctl.chaos.load.Load} runs the

@@ -1,11 +1,11 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.ChaosLauncher;
 import io.mq.ctl.chaos.ChaosRun;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.CommandGroup;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.launch.ChaosLauncher;
 import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

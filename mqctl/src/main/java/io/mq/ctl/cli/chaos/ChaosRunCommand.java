@@ -1,6 +1,5 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.ChaosLauncher;
 import io.mq.ctl.chaos.ChaosRun;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.faults.FaultCatalog;
@@ -23,6 +22,7 @@ import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.ClusterFileReader;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherSystem;
+import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.systems.Systems;
 import io.mq.shared.config.ConfigException;

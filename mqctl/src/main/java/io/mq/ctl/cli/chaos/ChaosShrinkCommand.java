@@ -1,6 +1,5 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.ChaosLauncher;
 import io.mq.ctl.chaos.ChaosRun;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.files.RunFolder;
@@ -12,6 +11,7 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import java.nio.file.Files;

@@ -167,10 +167,4 @@ public interface Host {
     Map<NodeId, RunState> states = states(nodes);
     return nodes.stream().filter(node -> states.get(node.id()) != RunState.DOWN).toList();
   }
-
-  // What follows only forwards, until its last callers use the classes that it forwards to.
-
-  default void guardPause(PauseGuard guard, NodeRecord node) {
-    guard.watch(node);
-  }
 }

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * Nodes as pods of the Helm chart. A signal goes to the node's process in its pod, and a node that
  * was stopped or killed stays down until it is started, as on this machine.
  */
-public final class PodHost implements Host, NodeRunner {
+final class PodHost implements Host, NodeRunner {
 
   private static final long POLL_MILLIS = 100;
 

@@ -1,7 +1,8 @@
-package io.mq.ctl.chaos;
+package io.mq.ctl.launch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
-package io.mq.ctl.chaos;
+package io.mq.ctl.launch;
 
+import io.mq.ctl.chaos.RunSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

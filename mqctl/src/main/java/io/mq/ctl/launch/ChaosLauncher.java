@@ -1,5 +1,7 @@
-package io.mq.ctl.chaos;
+package io.mq.ctl.launch;
 
+import io.mq.ctl.chaos.ChaosRun;
+import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.faults.Need;
 import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
