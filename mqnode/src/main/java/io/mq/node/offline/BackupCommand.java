@@ -2,13 +2,13 @@ package io.mq.node.offline;
 
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.backup.BackupWriter;
+import io.mq.shared.files.AtomicFile;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -112,18 +112,14 @@ public final class BackupCommand implements Callable<Integer> {
 
   /** The file appears only when it is complete and on disk. */
   private void write(OfflineBackup backup) throws IOException {
-    Path folder = file.toAbsolutePath().getParent();
-    Path part = Files.createTempFile(folder, file.getFileName() + ".", ".part");
-    part.toFile().deleteOnExit(); // Also after Ctrl-C.
-    try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
-      BackupWriter writer = new BackupWriter(Channels.newOutputStream(channel), Instant.now());
-      backup.writeTo(writer);
-      writer.finish();
-      channel.force(true);
-    }
-    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel entries = FileChannel.open(folder)) {
-      entries.force(true);
+    try (AtomicFile next = AtomicFile.replacing(file)) {
+      next.draft().toFile().deleteOnExit(); // For Ctrl-C.
+      try (OutputStream out = Files.newOutputStream(next.draft(), StandardOpenOption.WRITE)) {
+        BackupWriter writer = new BackupWriter(out, Instant.now());
+        backup.writeTo(writer);
+        writer.finish();
+      }
+      next.commit();
     }
   }
 }

@@ -1,14 +1,13 @@
 package io.mq.node.pod;
 
+import io.mq.shared.files.AtomicFile;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.PodName;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.UUID;
@@ -120,8 +119,8 @@ public final class Volume {
       deleteBackups();
     }
     Files.write(file, part, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-    force(file);
-    force(root);
+    AtomicFile.force(file);
+    AtomicFile.force(root);
     return true;
   }
 
@@ -150,7 +149,7 @@ public final class Volume {
 
   /** Durably records that the data directory exists. The node may run from now on. */
   public void complete() throws IOException {
-    rename(root.resolve(PENDING), root.resolve(NAME));
+    new AtomicFile(root.resolve(NAME), root.resolve(PENDING)).commit();
   }
 
   private static void write(Path file, String text) throws IOException {
@@ -163,18 +162,6 @@ public final class Volume {
               .formatted(file.getParent()),
           e);
     }
-    force(temporary);
-    rename(temporary, file);
-  }
-
-  private static void rename(Path from, Path to) throws IOException {
-    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-    force(to.toAbsolutePath().getParent());
-  }
-
-  private static void force(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    new AtomicFile(file, temporary).commit();
   }
 }

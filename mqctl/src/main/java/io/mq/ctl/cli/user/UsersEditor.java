@@ -4,6 +4,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.User;
 import io.mq.shared.config.UsersFile;
+import io.mq.shared.files.AtomicFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -11,7 +12,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -61,20 +61,17 @@ final class UsersEditor {
 
   /** A new file is private. An existing one keeps its owner and mode, so that nodes can read it. */
   private static void replace(Path file, String text) throws IOException {
-    Path temporary = Files.createTempFile(file.getParent(), "." + file.getFileName(), ".new");
-    try {
-      Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    try (AtomicFile next = AtomicFile.replacing(file)) {
+      Files.writeString(next.draft(), text);
       if (Files.exists(file)) {
         PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
         PosixFileAttributeView view =
-            Files.getFileAttributeView(temporary, PosixFileAttributeView.class);
+            Files.getFileAttributeView(next.draft(), PosixFileAttributeView.class);
         view.setOwner(old.owner());
         view.setGroup(old.group());
         view.setPermissions(old.permissions());
       }
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(temporary);
+      next.commit();
     }
   }
 }

@@ -11,6 +11,7 @@ import io.mq.ctl.support.Threads;
 import io.mq.shared.backup.BackupDamagedException;
 import io.mq.shared.backup.BackupReader;
 import io.mq.shared.backup.BackupSummary;
+import io.mq.shared.files.AtomicFile;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +20,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -74,26 +74,11 @@ public final class Backup {
    * @param timeoutMillis after which no further attempt begins
    */
   private BackupSummary save(Path file, long timeoutMillis) {
-    Path part = temporary(file);
-    part.toFile().deleteOnExit(); // For Ctrl-C.
-    try {
-      BackupSummary saved = receive(part, timeoutMillis);
-      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      try (FileChannel folder = FileChannel.open(part.getParent())) {
-        folder.force(true);
-      }
+    try (AtomicFile next = AtomicFile.replacing(file)) {
+      next.draft().toFile().deleteOnExit(); // For Ctrl-C.
+      BackupSummary saved = receive(next.draft(), timeoutMillis);
+      next.commit();
       return saved;
-    } catch (IOException e) {
-      throw ClusterException.failed("cannot write " + reason(e) + ".");
-    } finally {
-      part.toFile().delete();
-    }
-  }
-
-  private static Path temporary(Path file) {
-    try {
-      Path folder = file.toAbsolutePath().getParent();
-      return Files.createTempFile(folder, file.getFileName() + ".", ".part");
     } catch (IOException e) {
       throw ClusterException.failed("cannot write " + reason(e) + ".");
     }

@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.state;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
+import io.mq.shared.files.AtomicFile;
 import io.mq.shared.id.NodeId;
 import java.io.Closeable;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -294,12 +294,11 @@ public final class ClusterFolder {
   /** Writes a file atomically, readable by its owner only. */
   public static void writePrivately(Path file, String text) {
     try {
-      Path parent = Files.createDirectories(file.getParent());
-      // A fixed name might be that of a user's file. Temporary files are private.
-      Path temporary = Files.createTempFile(parent, file.getFileName() + ".", ".new");
-      Files.writeString(temporary, text, StandardOpenOption.WRITE);
-      Files.move(
-          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Files.createDirectories(file.getParent());
+      try (AtomicFile next = AtomicFile.replacing(file)) {
+        Files.writeString(next.draft(), text, StandardOpenOption.WRITE);
+        next.commitWithoutSync();
+      }
     } catch (IOException e) {
       throw ClusterException.failed("cannot write " + file + ": " + e.getMessage() + ".");
     }
