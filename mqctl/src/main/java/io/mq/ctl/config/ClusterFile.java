@@ -146,9 +146,10 @@ public record ClusterFile(Description description, List<Node> nodes) {
     return new ClusterFile(description.with(field, value), nodes);
   }
 
-  /** Returns a copy with the disks of another program. */
-  public ClusterFile with(OtherProgram other) {
-    return with(Fields.DISK_FAULTS, other.disks().mode());
+  /** Returns a copy in which another program runs under the supervisor. */
+  public ClusterFile supervised() {
+    boolean lacksIt = program().filter(other -> !other.disks().isSupervised()).isPresent();
+    return lacksIt ? with(Fields.DISK_FAULTS, DiskSettings.Mode.ON) : this;
   }
 
   /** Returns a copy with TLS. */

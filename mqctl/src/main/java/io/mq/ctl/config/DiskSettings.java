@@ -31,9 +31,4 @@ public record DiskSettings(Mode mode, Optional<String> damage) {
   public boolean isStrict() {
     return mode == Mode.STRICT;
   }
-
-  /** Returns a copy with the supervisor. */
-  public DiskSettings supervised() {
-    return isSupervised() ? this : new DiskSettings(Mode.ON, damage);
-  }
 }

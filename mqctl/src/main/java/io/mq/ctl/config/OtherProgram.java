@@ -100,11 +100,6 @@ public record OtherProgram(Description description) {
     return description.find(Fields.CLIENT).map(_ -> OtherSystem.of(description));
   }
 
-  /** Returns a copy with other settings for its disks. */
-  public OtherProgram with(DiskSettings other) {
-    return new OtherProgram(description.with(Fields.DISK_FAULTS, other.mode()));
-  }
-
   /** Returns the words of all its commands, and the texts of its files. */
   public List<String> texts() {
     List<String> texts = new ArrayList<>(command());

@@ -12,7 +12,6 @@ import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterFileReader;
 import io.mq.ctl.report.Report;
 import io.mq.ctl.script.Words;
 import io.mq.ctl.support.ClusterException;
@@ -44,7 +43,7 @@ public final class ChaosLauncher {
 
   private final Clusters clusters;
   private final Supplier<Cluster> selected;
-  private final Consumer<String> warnings;
+  private final Optional<ClusterFile> file;
   private final RunSpec spec;
   private final ChaosRun.Settings settings;
   private final Consumer<String> log;
@@ -53,18 +52,18 @@ public final class ChaosLauncher {
    * Prepares runs that report their progress to {@code log}.
    *
    * @param selected returns the cluster of runs that start none
-   * @param warnings receives those about the cluster file
+   * @param file the content of {@link RunSpec#file}
    */
   public ChaosLauncher(
       Clusters clusters,
       Supplier<Cluster> selected,
       RunSpec spec,
+      Optional<ClusterFile> file,
       ChaosRun.Settings settings,
-      Consumer<String> log,
-      Consumer<String> warnings) {
+      Consumer<String> log) {
     this.clusters = clusters;
     this.selected = selected;
-    this.warnings = warnings;
+    this.file = file;
     this.log = log;
     this.spec = spec;
     this.settings = settings;
@@ -85,7 +84,8 @@ public final class ChaosLauncher {
     if (spec.maelstrom().isPresent()) {
       return runMaelstrom(spec.maelstrom().get(), seed, planner);
     }
-    Optional<ClusterFile> temporary = temporaryCluster();
+    Optional<ClusterFile> temporary =
+        file.map(ClusterFile::temporary).or(() -> spec.nodes().map(ClusterFile::ofSize));
     if (temporary.isEmpty()) {
       Cluster cluster = selected.get();
       try (SystemUnderTest system = Systems.open(cluster, settings.workload().workload())) {
@@ -93,7 +93,7 @@ public final class ChaosLauncher {
       }
     }
     // Reports mistakes in the schedule before any node is started.
-    Optional<ClusterFile> supervised = temporary.map(ChaosLauncher::supervised);
+    Optional<ClusterFile> supervised = temporary.map(ClusterFile::supervised);
     Schedule schedule =
         plan(
             planner,
@@ -172,23 +172,10 @@ public final class ChaosLauncher {
     return words;
   }
 
-  private static ClusterFile supervised(ClusterFile file) {
-    return file.program()
-        .map(other -> file.with(other.with(other.disks().supervised())))
-        .orElse(file);
-  }
-
   private static Schedule plan(Planner planner, Traits system) throws ConfigException {
     Schedule schedule = planner.plan(system);
     system.require(schedule.faults());
     return schedule;
-  }
-
-  private Optional<ClusterFile> temporaryCluster() throws ConfigException {
-    if (spec.file().isPresent()) {
-      return Optional.of(new ClusterFileReader(warnings).read(spec.file().get()).temporary());
-    }
-    return spec.nodes().map(ClusterFile::ofSize);
   }
 
   private Cluster open(String name) {

@@ -5,7 +5,12 @@ import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.CommandGroup;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterFileReader;
 import io.mq.ctl.launch.ChaosLauncher;
+import io.mq.shared.config.ConfigException;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -40,13 +45,25 @@ public final class ChaosCommand extends CommandGroup {
         new ChaosExportCommand());
   }
 
+  /** Reads a cluster file, once for all runs of a command, so that they test the same cluster. */
+  static Optional<ClusterFile> read(BaseCommand command, Optional<Path> file)
+      throws ConfigException {
+    return file.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new ClusterFileReader(command::warn).read(file.get()));
+  }
+
   /** Returns a launcher of runs for a command. */
   static ChaosLauncher launcher(
-      BaseCommand command, RunSpec spec, ChaosRun.Settings settings, Consumer<String> log) {
+      BaseCommand command,
+      RunSpec spec,
+      Optional<ClusterFile> file,
+      ChaosRun.Settings settings,
+      Consumer<String> log) {
     if (!spec.startsCluster()) {
       command.confirmFaults(command.cluster());
     }
     return new ChaosLauncher(
-        command.context().clusters(), command::cluster, spec, settings, log, command::warn);
+        command.context().clusters(), command::cluster, spec, file, settings, log);
   }
 }

@@ -12,6 +12,7 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.output.Table;
+import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.report.Report;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
@@ -204,8 +205,9 @@ final class ChaosGradeCommand extends BaseCommand {
     String finding = "";
     String report = "";
     try {
+      Optional<ClusterFile> cluster = ChaosCommand.read(this, Optional.of(file));
       for (Level level : Level.values()) {
-        ChaosRun.Result worst = run(file, level, each);
+        ChaosRun.Result worst = run(file, cluster, level, each);
         RunVerdict verdict = worst.verdict();
         passed += verdict.status() == Status.OK ? 1 : 0;
         if (verdict.status() != Status.OK) {
@@ -241,7 +243,7 @@ final class ChaosGradeCommand extends BaseCommand {
   }
 
   /** Runs a level with each seed, and returns the first run that was not OK, or else the last. */
-  private ChaosRun.Result run(Path file, Level level, long[] each)
+  private ChaosRun.Result run(Path file, Optional<ClusterFile> cluster, Level level, long[] each)
       throws IOException, ConfigException, InterruptedException {
     WorkloadPlan load = WorkloadPlan.DEFAULT;
     RunSpec spec = new RunSpec(Optional.empty(), Optional.of(file), load);
@@ -250,7 +252,7 @@ final class ChaosGradeCommand extends BaseCommand {
     ChaosRun.Result result = null;
     for (long seed : each) {
       result =
-          ChaosCommand.launcher(this, spec, settings, _ -> {})
+          ChaosCommand.launcher(this, spec, cluster, settings, _ -> {})
               .run(
                   seed,
                   system ->

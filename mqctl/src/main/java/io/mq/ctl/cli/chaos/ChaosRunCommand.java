@@ -19,7 +19,7 @@ import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.state.ProgramState;
-import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.launch.ChaosLauncher;
@@ -204,8 +204,9 @@ final class ChaosRunCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() throws Exception {
+    Optional<ClusterFile> parsed = ChaosCommand.read(this, Optional.ofNullable(file));
     if (!isGiven("--workload") && maelstrom == null) {
-      workload = Systems.defaultWorkload(program()).name();
+      workload = Systems.defaultWorkload(program(parsed)).name();
     }
     checkOptions();
     long[] seeds = seeds("--seed", seed);
@@ -218,13 +219,13 @@ final class ChaosRunCommand extends BaseCommand {
     }
     if (converge == null && maelstrom == null) {
       converge =
-          program().flatMap(OtherProgram::system).flatMap(OtherSystem::converge).orElse(null);
+          program(parsed).flatMap(OtherProgram::system).flatMap(OtherSystem::converge).orElse(null);
     }
     if (converge != null) {
       options.add(new WorkloadPlan.Option(ChaosRun.CONVERGE, converge));
     }
     if (!isGiven("--clients")) {
-      clients = Math.max(clients, size()); // Each client stays with one node.
+      clients = Math.max(clients, size(parsed)); // Each client stays with one node.
     }
     WorkloadPlan plan =
         new WorkloadPlan(workload, clients, rate, topics, sessions, timeoutMillis, options);
@@ -236,7 +237,7 @@ final class ChaosRunCommand extends BaseCommand {
             plan);
     ChaosLauncher launcher =
         ChaosCommand.launcher(
-            this, spec, new ChaosRun.Settings(name, plan, minimum, runs), this::note);
+            this, spec, parsed, new ChaosRun.Settings(name, plan, minimum, runs), this::note);
     ExitCode worst = ExitCode.OK;
     try (ShutdownGuard _ = new ShutdownGuard()) {
       for (long each : seeds) {
@@ -253,9 +254,9 @@ final class ChaosRunCommand extends BaseCommand {
   }
 
   /** Returns the program of the cluster under test, unless that is mqnode. */
-  private Optional<OtherProgram> program() throws ConfigException {
-    if (file != null) {
-      return new ClusterFileReader(_ -> {}).read(file).program();
+  private Optional<OtherProgram> program(Optional<ClusterFile> parsed) {
+    if (parsed.isPresent()) {
+      return parsed.get().program();
     }
     // A missing cluster is reported later, after mistakes in the options.
     try {
@@ -268,9 +269,9 @@ final class ChaosRunCommand extends BaseCommand {
   }
 
   /** Returns the number of nodes under test. */
-  private int size() throws ConfigException {
-    if (file != null) {
-      return new ClusterFileReader(_ -> {}).read(file).nodes().size();
+  private int size(Optional<ClusterFile> parsed) {
+    if (parsed.isPresent()) {
+      return parsed.get().nodes().size();
     }
     if (nodes != null || maelstrom != null) {
       return Objects.requireNonNullElse(nodes, Clusters.DEFAULT_SIZE);

@@ -72,7 +72,11 @@ final class ChaosShrinkCommand extends BaseCommand {
     Path runs = Files.createDirectories(folder.path().resolve("shrink"));
     ChaosLauncher launcher =
         ChaosCommand.launcher(
-            this, spec, new ChaosRun.Settings("shrink", spec.workload(), 1, runs), this::note);
+            this,
+            spec,
+            ChaosCommand.read(this, spec.file()),
+            new ChaosRun.Settings("shrink", spec.workload(), 1, runs),
+            this::note);
     ScheduleShrinker shrinker =
         new ScheduleShrinker(
             failing,
