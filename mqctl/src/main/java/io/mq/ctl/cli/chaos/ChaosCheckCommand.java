@@ -31,10 +31,10 @@ import picocli.CommandLine.Parameters;
       "",
       "Each topic must be linearizable, with no message lost, duplicated, reordered or",
       "invented. Histories of transactions, logs, registers, sets, counters, ids and",
-      "locks are checked too, also those that Jepsen wrote; see docs/testing/histories.md.",
-      "Prints one line per file, and the fewest operations that prove a violation.",
-      "Needs no cluster. Exit code 4 if any file has a violation, else 2 if any is",
-      "refused, else 5 if any is undecided."
+      "locks are checked too, also those that Jepsen wrote. Prints one line per file,",
+      "and the fewest operations that prove a violation. Needs no cluster. Exit code 4",
+      "if any file has a violation, else 2 if any is refused, else 5 if any is",
+      "undecided. See docs/testing/histories.md."
     },
     footer = {
       "  mqctl chaos check runs/latest/history.jsonl",

@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
     description = {
       "Replace the cluster secret and admin token on Kubernetes",
       "",
-      "Replaces all pods twice, one at a time, so that the cluster keeps serving. If it is",
-      "interrupted, run it again."
+      "Replaces all pods twice, one at a time, so that the cluster keeps serving. If it",
+      "is interrupted, run it again."
     },
     footer = "  mqctl cluster rotate")
 final class ClusterRotateCommand extends BaseCommand {
