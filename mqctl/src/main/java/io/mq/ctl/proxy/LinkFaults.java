@@ -71,11 +71,6 @@ public final class LinkFaults implements AutoCloseable {
   private int held;
   private long changes;
 
-  /** Creates the faults of proxies, which cannot tell messages apart. */
-  public LinkFaults(Collection<NodeId> nodes, BiConsumer<NodeId, String> log) {
-    this(nodes, false, log);
-  }
-
   /**
    * Creates a table for each node.
    *

@@ -38,6 +38,7 @@ class LinkFaultsTest {
   private final LinkFaults faults =
       new LinkFaults(
           List.of(N1, N2, N3),
+          false,
           (node, text) -> log.add(node + " " + text.replaceAll("seed -?\\d+", "seed")));
 
   private static FaultSpec fault(NetworkEffect effect) {

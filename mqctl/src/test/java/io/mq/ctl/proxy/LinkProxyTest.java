@@ -46,7 +46,7 @@ class LinkProxyTest {
   private static final NodeId N2 = new NodeId(2);
   private static final int SHORT_MILLIS = 150;
 
-  private final LinkFaults faults = new LinkFaults(List.of(N1, N2), (_, _) -> {});
+  private final LinkFaults faults = new LinkFaults(List.of(N1, N2), false, (_, _) -> {});
   private final List<AutoCloseable> open = new ArrayList<>();
   private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
   private int port;

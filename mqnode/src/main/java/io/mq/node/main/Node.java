@@ -75,32 +75,6 @@ final class Node {
       Optional<Path> users,
       Bootstrap bootstrap) {
 
-    /** Creates the options of a node whose starter knows whether it has run before. */
-    Options(
-        NodeConfig config,
-        Path data,
-        boolean mustExist,
-        boolean joins,
-        boolean allowFaults,
-        NodeSecrets secrets,
-        Optional<String> sqsCredentials,
-        Optional<TlsSettings> tls,
-        MonitorOptions monitor,
-        Optional<Path> users) {
-      this(
-          config,
-          data,
-          mustExist,
-          joins,
-          allowFaults,
-          secrets,
-          sqsCredentials,
-          tls,
-          monitor,
-          users,
-          Bootstrap.NEW);
-    }
-
     /** Omits the secrets. */
     @Override
     public String toString() {

@@ -68,10 +68,6 @@ final class SnapshotConnection implements PeerConnector.Events {
     }
   }
 
-  synchronized boolean isOpen() {
-    return open;
-  }
-
   void reset() {
     WebSocket socket;
     synchronized (this) {

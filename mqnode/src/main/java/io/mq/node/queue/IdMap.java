@@ -45,10 +45,6 @@ final class IdMap<V> {
     return ids / CHUNK_IDS + 2;
   }
 
-  boolean isEmpty() {
-    return size == 0;
-  }
-
   /** Returns the value of an id, or null. */
   V get(long id) {
     Chunk chunk = chunks.get(id / CHUNK_IDS);

@@ -282,11 +282,6 @@ final class SimDisk implements Disk {
     return content;
   }
 
-  /** Returns all bytes of a file, for tests. */
-  ByteBuffer bytes(String name) {
-    return names.get(name).visible();
-  }
-
   /** The content of a file, and what may be left of it after a power loss. */
   private static final class Content {
     int openCount;

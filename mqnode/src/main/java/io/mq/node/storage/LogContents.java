@@ -122,11 +122,6 @@ public final class LogContents {
     return base.plus(entries.size());
   }
 
-  /** Returns the index before the first entry. */
-  LogIndex base() {
-    return base;
-  }
-
   /**
    * Returns true if entries are missing between the mark and the first entry. Without damage,
    * segments are missing. With damage, a later mark may be lost and the segments before it deleted.

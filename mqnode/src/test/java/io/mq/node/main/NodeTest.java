@@ -217,7 +217,8 @@ final class NodeTest {
                   two.sqsCredentials(),
                   two.tls(),
                   two.monitor(),
-                  two.users()));
+                  two.users(),
+                  Bootstrap.NEW));
 
       assertTrue(otherCluster.contains("n1 of cluster test"), otherCluster);
       assertTrue(otherNode.contains("n1 of cluster test"), otherNode);

@@ -121,7 +121,8 @@ final class TestCluster implements AutoCloseable {
             plain.sqsCredentials(),
             plain.tls(),
             plain.monitor(),
-            plain.users());
+            plain.users(),
+            Bootstrap.NEW);
     running.put(number, Node.start(joining, line -> log.add("n" + number + " " + line)));
   }
 
@@ -147,7 +148,8 @@ final class TestCluster implements AutoCloseable {
         Optional.empty(),
         Optional.ofNullable(tls.get(number)),
         monitor,
-        users);
+        users,
+        Bootstrap.NEW);
   }
 
   Path data(int number) {
