@@ -47,7 +47,7 @@ record Finding(
       select(violation, "sub_history", operations).stream()
           .filter(more -> evidence.size() < MAX_OPERATIONS && !evidence.contains(more))
           .forEach(evidence::add);
-      long end = evidence.stream().mapToLong(Finding::end).max().orElse(0);
+      long end = evidence.stream().mapToLong(Operation::endNanos).max().orElse(0);
       all.add(of(violation, end, evidence, history).with(hints));
       hints.clear();
     }
@@ -91,12 +91,5 @@ record Finding(
     return violation.fields().get(field) instanceof List<?> numbers
         ? numbers.stream().filter(operations::containsKey).map(operations::get).toList()
         : List.of();
-  }
-
-  /** Returns when an operation ended, or when it began if its end is unknown. */
-  static long end(Operation operation) {
-    return operation.returnNanos() == Operation.NEVER
-        ? operation.callNanos()
-        : operation.returnNanos();
   }
 }

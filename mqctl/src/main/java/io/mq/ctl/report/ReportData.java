@@ -141,20 +141,20 @@ record ReportData(String journal, String run) {
       operations.add(
           List.of(
               from,
-              millis(Finding.end(operation)) - from,
+              millis(operation.endNanos()) - from,
               OUTCOMES.indexOf(operation.outcome()),
               sentence(history, operation)));
     }
     run.put("operations", operations);
     run.put("sampled", step);
     // One microsecond more, so that rounding never puts the last answer after the end.
-    run.put("end", millis(all.stream().mapToLong(Finding::end).max().orElse(0) + 1_000));
+    run.put("end", millis(all.stream().mapToLong(Operation::endNanos).max().orElse(0) + 1_000));
     run.put(
         "workload",
         millis(
             all.stream()
                 .filter(operation -> LOAD.matcher(client(operation)).matches())
-                .mapToLong(Finding::end)
+                .mapToLong(Operation::endNanos)
                 .max()
                 .orElse(0)));
   }

@@ -2,9 +2,9 @@ package io.mq.node.convert;
 
 import io.mq.node.storage.Origin;
 import io.mq.node.storage.disk.FileDisk;
+import io.mq.shared.files.AtomicFile;
 import io.mq.shared.wire.DataLayout;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,7 +102,7 @@ final class DirectorySwitch {
   void commit(String convertedLog) throws IOException {
     beforeChange.run();
     Files.createDirectory(old);
-    force(directory);
+    AtomicFile.force(directory);
     for (String name : originFirst(new OldDisk(directory).list())) {
       if (name.equals(IDENTITY)) {
         write(old.resolve(name), Files.readAllBytes(directory.resolve(name)));
@@ -132,20 +132,20 @@ final class DirectorySwitch {
   private void write(Path file, byte[] content) throws IOException {
     beforeChange.run();
     Files.write(file, content, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
-    force(file.getParent());
+    AtomicFile.force(file.getParent());
   }
 
   private void move(Path from, Path to) throws IOException {
     beforeChange.run();
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-    force(to.getParent());
-    force(from.getParent());
+    AtomicFile.force(to.getParent());
+    AtomicFile.force(from.getParent());
   }
 
   private void delete(Path file) throws IOException {
     beforeChange.run();
     Files.deleteIfExists(file);
-    force(file.getParent());
+    AtomicFile.force(file.getParent());
   }
 
   private void deleteFolder(Path folder) throws IOException {
@@ -155,12 +155,6 @@ final class DirectorySwitch {
       }
       delete(folder.resolve("lock"));
       delete(folder);
-    }
-  }
-
-  private static void force(Path folder) throws IOException {
-    try (FileChannel entries = FileChannel.open(folder)) {
-      entries.force(true);
     }
   }
 }

@@ -144,6 +144,11 @@ public record Operation(
     return argument == null ? result : argument;
   }
 
+  /** Returns when the operation ended, or when it began if its end is unknown. */
+  public long endNanos() {
+    return returnNanos == NEVER ? callNanos : returnNanos;
+  }
+
   /** Returns true for a dequeue that found the topic empty. */
   public boolean foundEmpty() {
     return kind() == Kind.DEQUEUE && outcome == Outcome.OK && result == null;

@@ -17,7 +17,6 @@ import io.mq.ctl.support.Threads;
 import io.mq.shared.client.PodClient;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
-import io.mq.shared.wire.PodAddress;
 import io.mq.shared.wire.PodName;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -322,7 +321,7 @@ final class PodMembership implements MemberChanges {
             () -> "pod " + pods.name(ordinal) + " to become " + name.node(),
             () -> {
               try {
-                client.name(address(ordinal), name);
+                client.name(pods.address(ordinal), name);
                 return Optional.of(name);
               } catch (IOException e) {
                 // The pod closes its port when it has a name, perhaps before the response is sent.
@@ -339,7 +338,7 @@ final class PodMembership implements MemberChanges {
     NodeRecord any = record(new NodeId(1), ordinal).withSecure(true);
     try {
       cluster.host().route().tunnel().open(any);
-      Optional<String> volume = client.emptyVolume(address(ordinal));
+      Optional<String> volume = client.emptyVolume(pods.address(ordinal));
       if (volume.isPresent()) {
         return new Occupant.Empty(volume.get());
       }
@@ -350,13 +349,9 @@ final class PodMembership implements MemberChanges {
     }
   }
 
-  private PodAddress address(int ordinal) {
-    return pods.set().first().sibling(ordinal);
-  }
-
   private NodeRecord record(NodeId id, int ordinal) {
     return NodeRecord.joining(
-        id, address(ordinal).host(), Pods.CLIENT_PORT, Pods.INTERNAL_PORT, NodeOverrides.NONE);
+        id, pods.address(ordinal).host(), Pods.CLIENT_PORT, Pods.INTERNAL_PORT, NodeOverrides.NONE);
   }
 
   private <T> T await(Supplier<String> what, Supplier<Optional<T>> source) {

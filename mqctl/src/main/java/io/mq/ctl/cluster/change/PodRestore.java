@@ -10,7 +10,6 @@ import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.backup.BackupSummary;
 import io.mq.shared.client.PodClient;
-import io.mq.shared.wire.PodAddress;
 import io.mq.shared.wire.PodName;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,7 +57,7 @@ public final class PodRestore {
     for (int ordinal = 0; ordinal < nodes.size(); ordinal++) {
       try {
         cluster.host().route().tunnel().open(nodes.get(ordinal));
-        Optional<String> volume = client.emptyVolume(address(ordinal));
+        Optional<String> volume = client.emptyVolume(pods.address(ordinal));
         if (volume.isEmpty()) {
           break;
         }
@@ -93,7 +92,7 @@ public final class PodRestore {
     for (int ordinal = 0; ordinal < volumes.size(); ordinal++) {
       progress.note("Sending the backup to " + pods.name(ordinal) + ".");
       try (InputStream backup = Files.newInputStream(source.file())) {
-        client.sendBackup(address(ordinal), volumes.get(ordinal), clusterId, backup);
+        client.sendBackup(pods.address(ordinal), volumes.get(ordinal), clusterId, backup);
       } catch (IOException e) {
         throw ClusterException.failed(
             "cannot send %s to pod %s: %s; nothing was restored, so run the same command again."
@@ -108,7 +107,7 @@ public final class PodRestore {
                 saved.name(), clusterId, saved.adminToken(), nodes, saved.access()));
     ClusterFolder.writePrivately(receipt(cluster), source.summary().toString());
     try {
-      client.name(address(0), new PodName(volumes.getFirst(), clusterId, "n1", volumes));
+      client.name(pods.address(0), new PodName(volumes.getFirst(), clusterId, "n1", volumes));
     } catch (IOException e) {
       // The pod closes its port when it has a name, perhaps before the response is sent. If it has
       // none, the caller finds that all volumes are still empty.
@@ -131,9 +130,5 @@ public final class PodRestore {
 
   private static Path receipt(Cluster cluster) {
     return cluster.folder().path().resolve("restoring");
-  }
-
-  private PodAddress address(int ordinal) {
-    return pods.set().first().sibling(ordinal);
   }
 }

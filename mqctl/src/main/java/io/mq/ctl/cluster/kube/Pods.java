@@ -148,6 +148,11 @@ public final class Pods {
                         .formatted(release.name(), release.place(), release.name())));
   }
 
+  /** Returns the address of the pod with an ordinal, whether or not that pod exists yet. */
+  public PodAddress address(int ordinal) {
+    return set().first().sibling(ordinal);
+  }
+
   /** Returns the name of a pod. */
   public String name(int ordinal) {
     return release.objectName() + "-" + ordinal;
