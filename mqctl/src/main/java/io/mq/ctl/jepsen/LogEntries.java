@@ -14,11 +14,14 @@ import java.util.regex.Pattern;
  */
 final class LogEntries implements Entries {
 
+  private static final String PROCESS =
+      "^(?:.{0,200}jepsen\\.(?:util|print):? +(?:- +)?)?:?(\\d+|nemesis)\\s+:";
+
   static final Pattern OPERATION =
-      Pattern.compile(
-          "^(?:.{0,200}jepsen\\.(?:util|print):? +(?:-"
-              + " +)?)?:?(\\d+|nemesis)\\s+:(invoke|ok|fail|info)\\s+:?(\\S+)\\s*",
-          Pattern.MULTILINE);
+      Pattern.compile(PROCESS + "(invoke|ok|fail|info)\\s+:?(\\S+)\\s*", Pattern.MULTILINE);
+
+  /** Skipping a damaged line that begins like an operation could hide a violation. */
+  private static final Pattern BEGINNING = Pattern.compile(PROCESS);
 
   private final Text text;
   private final EdnParser parser = new EdnParser();
@@ -33,8 +36,12 @@ final class LogEntries implements Entries {
   public Optional<Map<?, ?>> next() throws IOException {
     for (Optional<String> line = readLine(); line.isPresent(); line = readLine()) {
       Matcher parts = OPERATION.matcher(line.get());
-      if (parts.lookingAt()) {
+      if (BEGINNING.matcher(line.get()).lookingAt()) {
         try {
+          if (!parts.lookingAt()) {
+            throw new IllegalArgumentException(
+                "an operation needs :invoke, :ok, :fail or :info, and then its name");
+          }
           return Optional.of(entry(parts, line.get().substring(parts.end()).strip()));
         } catch (IllegalArgumentException e) {
           if (!text.hasEnded()) {

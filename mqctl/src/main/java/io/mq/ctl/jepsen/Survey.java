@@ -166,7 +166,9 @@ final class Survey {
   }
 
   private static boolean isMarkedFinal(Exchange read) {
-    return read.f().equals("final-read") || (read.invoke.isRead() && read.invoke.isTrue("final?"));
+    return read.f().equals("final-read")
+        || (read.invoke.isRead()
+            && (read.invoke.isTrue("final?") || (read.end != null && read.end.isTrue("final?"))));
   }
 
   /**

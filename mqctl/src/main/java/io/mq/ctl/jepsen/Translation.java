@@ -259,7 +259,7 @@ final class Translation {
       case "echo" -> value instanceof Map<?, ?> answer ? answer.get("echo") : value;
       // Jepsen turns each read into a set, so it may list an element twice.
       case "g-set", "broadcast" -> distinct(value);
-      case "at-least-once-queue" -> ok.f().equals("dequeue") ? value : distinct(value);
+
       default -> value;
     };
   }

@@ -2,6 +2,7 @@ package io.mq.ctl.jepsen;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.txn.Level;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.History;
@@ -64,10 +65,21 @@ class JepsenModelsTest {
   void the_registers_of_transactions_may_start_with_a_value() throws IOException {
     String zero = "0 txn [[:r :x] [:w :x 1]] > [[:r :x 0] [:w :x 1]]; 0 txn [[:r :x]] > [[:r :x ";
 
-    expect("UNDECIDED reads found 0, which no transaction wrote;", zero + "1]]");
+    expect("UNDECIDED reads found 0, which no transaction wrote there;", zero + "1]]");
     expect("OK", zero + "1]]", "initial=0");
+    expect("UNDECIDED reads found 0,", zero + "1]]; 0 txn [[:w :y 0]]; 0 txn [[:r :y 0]]");
+    expect("UNDECIDED reads found 0,", zero + "1]]; 0 txn [[:w :y 0]]");
+    expect("OK", zero + "1]]; 0 txn [[:w :y 0]]", "initial=0");
     expect("VIOLATION", zero + "0]]", "initial=0");
-    expect("VIOLATION GARBAGE_READ", zero + "0]]");
+    expect("VIOLATION G-single-realtime", zero + "0]]");
+    assertTrue(verdict(edn(zero + "0]]")).contains("assumes that each register starts with 0;"));
+    expect("VIOLATION GARBAGE_READ", "0 txn [[:w :x 1]]; 0 txn [[:r :x]] > [[:r :x 0]]");
+    expect("UNDECIDED the answer to T0", "0 txn [[:w :x 1]] > [[:w :x 2]]", "initial=0");
+    expect(
+        "VIOLATION LOST_UPDATE in key x: two transactions changed the same value (lost update): T0"
+            + " and T2 both read key x as 0 ",
+        "0 txn [[:r :x 0] [:w :x 1]]; 1 txn [[:r :x 0] [:w :x 2]]",
+        "initial=0");
     expect("UNDECIDED registers cannot start at 1", zero + "1]]", "initial=1");
   }
 
@@ -168,7 +180,95 @@ class JepsenModelsTest {
     expect("VIOLATION PHANTOM", both + "> [[:send :x [0 1]] [:poll {:x [[0 1]]}]]");
   }
 
+  @Test
+  void transactions_that_poll_each_others_messages_do_not_pass() throws IOException {
+    String cycle =
+        """
+        {:process 0, :type :invoke, :f :txn, :value [[:send :x 1] [:poll]]}
+        {:process 1, :type :invoke, :f :txn, :value [[:poll] [:send :y 2]]}
+        {:process 0, :type :ok, :f :txn, :value [[:send :x [0 1]] [:poll {:y [[0 2]]}]]}
+        {:process 1, :type :ok, :f :txn, :value [[:poll {:x [[0 1]]}] [:send :y [0 2]]]}
+        """;
+    String chain =
+        cycle.replace("{:x [[0 1]]}", "{}") + edn("2 poll [[:poll]] > [[:poll {:x [[0 1]]}]]");
+
+    assertStart("UNDECIDED the transactions that", cycle);
+    assertStart("OK", chain);
+  }
+
+  @Test
+  void a_queue_owes_one_delivery_for_each_put_at_any_time() throws IOException {
+    expect("OK", "0 enqueue 1; 0 enqueue 2; 1 drain nil > [1]; 1 dequeue nil > 2");
+    expect("OK", "0 enqueue 1; 0 enqueue 1; 1 drain nil > [1 1]");
+    expect(
+        "UNDECIDED 1 was acknowledged more often", "0 enqueue 1; 0 enqueue 1; 1 drain nil > [1]");
+  }
+
+  @Test
+  void a_set_must_be_read_after_its_last_addition() throws IOException {
+    String late = "0 add 1; 1 read nil > [1]; 0 add 2; 1 read nil ! fail";
+
+    expect("UNDECIDED g-set was not read after 2", late);
+    expect("OK", late, "workload=set-full");
+  }
+
+  @Test
+  void independent_sets_do_not_share_their_elements() throws IOException {
+    expect(
+        "VIOLATION PHANTOM",
+        "0 add [:a 1]; 0 add [:b 2]; 1 read [:a nil] > [:a #{1 2}]; 1 read [:b nil] > [:b #{1 2}]");
+  }
+
+  @Test
+  void a_completion_can_mark_its_read_as_final() throws IOException {
+    expect("VIOLATION WRONG_SUM", "0 add 1; 1 read nil > 0, :final? true; 2 read nil > 1");
+  }
+
+  @Test
+  void the_sum_of_a_counter_does_not_wrap_around() throws IOException {
+    expect("UNDECIDED", "0 add 9223372036854775807;".repeat(2) + "1 read nil > -2");
+  }
+
+  @Test
+  void a_bank_without_a_total_needs_two_reads_to_compare() throws IOException {
+    String transfer = "0 transfer {:from 0 :to 1 :amount 5}";
+
+    expect("UNDECIDED fewer than two", transfer + "; 0 read nil > {0 5}");
+    expect("UNDECIDED fewer than two", transfer + "; 0 read nil > {}".repeat(2));
+    expect("OK", transfer + "; 0 read nil > {0 5}".repeat(2));
+  }
+
+  @Test
+  void a_write_is_missing_if_an_older_one_of_unknown_outcome_is_read_in_the_end()
+      throws IOException {
+    String history =
+        edn("0 txn [[:w :x 1]] ! info; 1 txn [[:r :x 1]]; 1 txn [[:w :x 2]]; 2 txn [[:r :x 1]]");
+
+    for (String level : Level.names()) {
+      String verdict = verdict(history, "consistency=" + level);
+      assertTrue(verdict.contains("missing from the final reads: T4 wrote 2"), verdict);
+    }
+  }
+
+  @Test
+  void a_damaged_operation_in_the_middle_of_a_log_is_not_skipped() throws IOException {
+    String damaged = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :o";
+
+    assertStart("OK", damaged);
+    String verdict = verdict(damaged + " :read 2\n1 :invoke :read nil\n");
+    assertTrue(verdict.contains(":4: an operation needs"), verdict);
+  }
+
   private void expect(String start, String operations, String... settings) throws IOException {
+    assertStart(start, edn(operations), settings);
+  }
+
+  private void assertStart(String start, String text, String... settings) throws IOException {
+    String verdict = verdict(text, settings);
+    assertTrue(verdict.startsWith(start), verdict + "\n" + text);
+  }
+
+  private static String edn(String operations) {
     StringBuilder edn = new StringBuilder();
     for (String operation : operations.split(";", 0)) {
       String[] typed = operation.strip().split(" ! ", 2);
@@ -179,19 +279,21 @@ class JepsenModelsTest {
           .append(entry + (typed.length == 1 ? "ok" : typed[1]))
           .append(", :value " + values[values.length - 1] + "}\n");
     }
+    return edn.toString();
+  }
+
+  private String verdict(String text, String... settings) throws IOException {
     Map<String, String> options = new HashMap<>();
     for (String setting : settings) {
       options.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
     }
-    Path file = Files.writeString(folder.resolve("history.edn"), edn);
-    String verdict;
+    Path file = Files.writeString(folder.resolve("history.edn"), text);
     try {
       History history =
           HistoryFile.read(file, Optional.ofNullable(options.remove("workload")), options);
-      verdict = Workloads.check(history, CheckSettings.DEFAULT).verdict().line();
+      return Workloads.check(history, CheckSettings.DEFAULT).verdict().line();
     } catch (HistoryFormatException e) {
-      verdict = e.getMessage().replace(file + ": ", "");
+      return e.getMessage().replace(file + ": ", "");
     }
-    assertTrue(verdict.startsWith(start), verdict + "\n" + edn);
   }
 }

@@ -116,10 +116,11 @@ final class MissingWrites {
     return state == history.states.root(history.key(read));
   }
 
-  /** Returns true if a write began after the value of a read was committed. */
+  /** Returns true if a write began after the value of a read was committed, or first read. */
   private boolean beganAfter(int write, int read) {
     int seen = history.lastWrite(history.stateRead(read));
-    return inference.hasCommitted(seen)
-        && history.returnIndex(history.owner(seen)) < history.callIndex(history.owner(write));
+    int proof =
+        inference.hasCommitted(seen) ? seen : history.states.firstRead(history.stateRead(read));
+    return history.returnIndex(history.owner(proof)) < history.callIndex(history.owner(write));
   }
 }

@@ -94,10 +94,22 @@ public final class Transactions extends AbstractList<Operation> {
 
   private Optional<String> problem = Optional.empty();
 
+  /** What a read of a register returns before the first write. */
+  private Object start;
+
   /** Creates an empty history, which with its check may take this much memory. */
   public Transactions(Model model, long maxBytes) {
     this.model = model;
     this.maxBytes = maxBytes;
+  }
+
+  /** Returns a copy in which registers start with a value. Each read of it counts as initial. */
+  public Transactions startingWith(Object value) {
+    Transactions copy = new Transactions(model, maxBytes);
+    copy.start = value;
+    copy.problem = problem;
+    copy.addAll(this);
+    return copy;
   }
 
   /** Returns the name of a transaction in sentences, such as {@code T12}. */
@@ -248,7 +260,7 @@ public final class Transactions extends AbstractList<Operation> {
 
   private int state(int key, Object value, int read) {
     int state = states.root(key);
-    if (value == null) {
+    if (value == null || value.equals(start)) {
       return state;
     }
     for (Object each : model == Model.LIST ? (List<?>) value : List.of(value)) {
@@ -322,7 +334,7 @@ public final class Transactions extends AbstractList<Operation> {
     if (model == Model.LIST) {
       return values;
     }
-    return values.isEmpty() ? null : values.getFirst();
+    return values.isEmpty() ? start : values.getFirst();
   }
 
   @Override

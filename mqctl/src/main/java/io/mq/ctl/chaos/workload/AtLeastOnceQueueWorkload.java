@@ -5,6 +5,7 @@ import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Values;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -71,22 +72,27 @@ final class AtLeastOnceQueueWorkload implements Workload {
 
   /** Jepsen calls every undelivered message lost, even if a get may have taken it unnoticed. */
   private static void requireDeliveries(List<Operation> operations, Findings findings) {
-    Set<Object> delivered = new HashSet<>();
-    for (Operation get : operations) {
-      delivered.add(get.result());
-      if (FINAL_READ.is(get)) {
-        delivered.addAll(Values.elements(get.result()));
+    // By message, how many more of its puts were acknowledged than it was delivered.
+    Map<Object, Integer> owed = new LinkedHashMap<>();
+    for (Operation each : operations) {
+      if (QueueWorkload.ENQUEUE.succeeded(each)) {
+        owed.merge(each.argument(), 1, Integer::sum);
+      } else if (QueueWorkload.DEQUEUE.succeeded(each)) {
+        owed.merge(each.result(), -1, Integer::sum);
+      } else if (FINAL_READ.succeeded(each)) {
+        Values.elements(each.result()).forEach(message -> owed.merge(message, -1, Integer::sum));
       }
     }
-    operations.stream()
-        .filter(put -> QueueWorkload.ENQUEUE.succeeded(put) && !delivered.contains(put.argument()))
+    owed.entrySet().stream()
+        .filter(message -> message.getValue() > 0)
         .findFirst()
         .ifPresent(
-            put ->
+            message ->
                 findings.undecided(
-                    Values.show(put.argument())
-                        + " was acknowledged and never delivered, but it may still be in the queue,"
-                        + " or a get of unknown outcome may have taken it"));
+                    Values.show(message.getKey())
+                        + " was acknowledged more often than it was delivered, but it may still be"
+                        + " in the queue, have been merged with an equal message, or have been"
+                        + " taken by a get of unknown outcome"));
   }
 
   private static final class Clients implements Generator {

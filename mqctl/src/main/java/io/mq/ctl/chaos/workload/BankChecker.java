@@ -158,7 +158,13 @@ final class BankChecker {
     List<Operation> wrong =
         checked.stream().filter(read -> total(read.result()).compareTo(expected) != 0).toList();
     if (wrong.isEmpty()) {
-      if (known.isEmpty()) {
+      if (known.isEmpty()
+          && checked.stream().filter(read -> !balances(read.result()).isEmpty()).count() < 2) {
+        findings.undecided(
+            "fewer than two reads of "
+                + bank
+                + " found accounts, so there are no totals to compare; give --total");
+      } else if (known.isEmpty()) {
         findings.proven("all reads have the same total (--total says which it must be)");
       }
       return;

@@ -56,7 +56,8 @@ final class CounterChecker {
         checker.checkLag(options);
       }
     } catch (NumberFormatException | ArithmeticException e) {
-      findings.undecided("an addition to " + key + " is not a whole number of 64 bits");
+      findings.undecided(
+          "an addition to " + key + ", or their sum, is not a whole number of 64 bits");
     }
   }
 
@@ -71,7 +72,7 @@ final class CounterChecker {
     for (Operation addition : before(read)) {
       long delta = delta(addition);
       if (addition.returnIndex() < read.callIndex()) {
-        certain += delta;
+        certain = Math.addExact(certain, delta);
       } else {
         uncertain.addAll(uncertain.stream().map(sum -> sum + delta).toList());
       }

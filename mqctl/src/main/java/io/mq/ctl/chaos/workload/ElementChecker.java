@@ -85,7 +85,7 @@ final class ElementChecker {
   static void checkQueue(
       String name, List<Operation> operations, boolean getsAcknowledge, Findings findings) {
     ElementChecker checker = new ElementChecker(name, findings, true, getsAcknowledge);
-    checker.checkReads(operations, false);
+    checker.checkReads(operations, true);
     checker.checkEnd(checker.finalReads());
   }
 
@@ -285,8 +285,9 @@ final class ElementChecker {
 
   private Optional<Violation> undelivered(Operation finalRead) {
     Set<Object> found = new HashSet<>();
+    // Jepsen also counts a message that comes after the drain.
     reads.stream()
-        .filter(read -> read.callIndex() < finalRead.returnIndex())
+        .filter(read -> getsAcknowledge || read.callIndex() < finalRead.returnIndex())
         .forEach(read -> found.addAll(elements(read)));
     List<Object> missing = absent(finalRead, found);
     int excused =

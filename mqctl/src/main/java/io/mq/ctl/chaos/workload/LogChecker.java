@@ -111,6 +111,9 @@ final class LogChecker {
       }
     }
     logs.values().forEach(log -> log.check(findings));
+    PollCycles cycles = new PollCycles(operations);
+    logs.values().forEach(log -> log.addDeliveries(cycles));
+    cycles.check(findings);
     findings.keepOrder();
     KINDS.stream().map(found::get).filter(Objects::nonNull).forEach(findings::violation);
   }
@@ -191,6 +194,12 @@ final class LogChecker {
     checkSendOrder();
     checkCommitsAhead();
     checkLostCommits();
+  }
+
+  private void addDeliveries(PollCycles cycles) {
+    for (Poll poll : polls) {
+      poll.entries().forEach(entry -> cycles.add(attempts.get(entry.message()), poll.operation()));
+    }
   }
 
   private void checkEntries() {

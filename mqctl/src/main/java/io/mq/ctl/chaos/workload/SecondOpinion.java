@@ -1,9 +1,15 @@
 package io.mq.ctl.chaos.workload;
 
+import io.mq.shared.check.CheckReport;
+import io.mq.shared.check.CheckSettings;
+import io.mq.shared.check.Findings;
+import io.mq.shared.check.Verdict;
+import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.history.Values;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +21,13 @@ import java.util.function.UnaryOperator;
  * Tests are written for that reading, so a violation that it excuses is left undecided.
  *
  * @param doubt gets the sentence of a violation, and says why it is undecided
+ * @param premise if this reading is the likelier one, the sentence that names it in a violation
  */
-record SecondOpinion(History history, UnaryOperator<String> doubt) {
+record SecondOpinion(History history, UnaryOperator<String> doubt, Optional<String> premise) {
+
+  private SecondOpinion(History history, UnaryOperator<String> doubt) {
+    this(history, doubt, Optional.empty());
+  }
 
   /** Returns the other reading, if the history has one. */
   static Optional<SecondOpinion> of(History history) {
@@ -40,21 +51,53 @@ record SecondOpinion(History history, UnaryOperator<String> doubt) {
                   found ->
                       found + " Jepsen accepts that, because it lets a refused put take effect"));
       case "txn-rw-register" ->
-          options.containsKey(Options.INITIAL) ? Optional.empty() : ofTransactions(history);
+          options.containsKey(Options.INITIAL)
+              ? Optional.empty()
+              : TransactionStart.guess(history).map(start -> ofTransactions(history, start));
       default -> Optional.empty();
     };
   }
 
-  private static Optional<SecondOpinion> ofTransactions(History history) {
-    return TransactionStart.guess(history)
-        .map(
-            start ->
-                new SecondOpinion(
-                    TransactionStart.asEmpty(history, start),
-                    _ ->
-                        ("reads found %s, which no transaction wrote; that is an anomaly unless"
-                             + " each register starts with it; say which is right with --initial")
-                            .formatted(Values.show(start))));
+  /** Returns the verdict, given a violation in our own reading and the result of this one. */
+  CheckReport weigh(CheckReport own, CheckReport other, CheckSettings settings) {
+    if (other.violations().isEmpty()) {
+      Findings findings = new Findings(settings);
+      findings.undecided(doubt.apply(own.violations().getFirst().explanation()));
+      return findings.report(history.operations(), "");
+    }
+    if (premise.isEmpty()) {
+      return own;
+    }
+    List<Violation> violations = new ArrayList<>(other.violations());
+    Violation first = violations.getFirst();
+    violations.set(0, first.explained(first.explanation() + " " + premise.get()));
+    return new CheckReport(
+        new Verdict.Violated(violations.getFirst()),
+        List.copyOf(violations),
+        other.accounting(),
+        other.details());
+  }
+
+  private static SecondOpinion ofTransactions(History history, Object start) {
+    History.Header own = history.header();
+    Map<String, String> options = new HashMap<>(own.options());
+    options.put(Options.INITIAL, Values.json(start));
+    History.Header header =
+        new History.Header(own.version(), own.workload(), own.seed(), own.clock(), options);
+    String value = Values.show(start);
+    String doubt =
+        "reads found "
+            + value
+            + ", which no transaction wrote there; that is an anomaly unless each"
+            + " register starts with it; say which is right with --initial";
+    String premise =
+        "This assumes that each register starts with "
+            + value
+            + "; otherwise reading it is an anomaly.";
+    return new SecondOpinion(
+        new History(header, history.operations(), history.faults(), history.truncated()),
+        _ -> doubt,
+        Optional.of(premise).filter(_ -> TransactionStart.isReadFirst(history, start)));
   }
 
   private static History ofElements(History history, boolean isSet) {

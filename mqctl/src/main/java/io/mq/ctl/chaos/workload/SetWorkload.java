@@ -9,6 +9,7 @@ import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.history.Values;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +119,8 @@ final class SetWorkload implements Workload {
                   ElementChecker.checkSet(key, operations, mayRepeat, isFull, findings);
               if (isFull) {
                 timelines.add(key, operations, known);
+              } else if (options.containsKey(Options.JEPSEN)) {
+                requireReadAfterAdditions(key, operations, findings);
               }
             });
     if (isFull) {
@@ -125,10 +128,30 @@ final class SetWorkload implements Workload {
     }
   }
 
+  /** The last read of a Jepsen history may be in its middle, if the final ones have failed. */
+  private void requireReadAfterAdditions(
+      String key, List<Operation> operations, Findings findings) {
+    List<Operation> reads = operations.stream().filter(finalRead::succeeded).toList();
+    Set<Object> found = new HashSet<>();
+    reads.forEach(each -> found.addAll(Values.elements(each.result())));
+    operations.stream()
+        .filter(each -> !reads.isEmpty() && add.succeeded(each) && !found.contains(each.argument()))
+        .filter(each -> each.returnIndex() > reads.getLast().callIndex())
+        .findFirst()
+        .ifPresent(
+            late ->
+                findings.undecided(
+                    "%s was not read after %s was acknowledged, so its loss would remain unseen; --workload set-full allows that"
+                        .formatted(key, show(late.argument()))));
+  }
+
   /** Returns the operations of each set. One in which nothing succeeded has nothing to lose. */
   private static Map<String, List<Operation>> sets(History history) {
     Map<String, List<Operation>> sets = Workload.byKey(history);
-    if (sets.size() > 1 && ignoresKeys(history)) {
+    // Jepsen's independent keys are checked one by one, whatever the client does with them.
+    if (sets.size() > 1
+        && !history.header().options().containsKey(Options.JEPSEN)
+        && ignoresKeys(history)) {
       return Map.of(sets.keySet().iterator().next(), history.operations());
     }
     Map<String, List<Operation>> used = new LinkedHashMap<>(sets);

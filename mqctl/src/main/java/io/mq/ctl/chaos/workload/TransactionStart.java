@@ -1,89 +1,73 @@
 package io.mq.ctl.chaos.workload;
 
-import io.mq.shared.check.Findings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.history.Values;
-import java.util.AbstractList;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Lets the registers of transactions start with a value. The checker knows only empty ones, so a
- * read of that value becomes a read of nothing.
- */
+/** Finds and checks the value with which the registers of transactions start. */
 final class TransactionStart {
 
   private TransactionStart() {}
 
-  /** Applies the option {@code initial}. Returns empty after saying why that is impossible. */
-  static Optional<History> apply(History history, Findings findings) {
-    Object start = Options.initial(history.header().options());
-    if (start == null || !history.header().workload().equals("txn-rw-register")) {
-      return Optional.of(history);
+  /** Returns true if a read of this value can only have found a register that was not written. */
+  static boolean isUnambiguous(History history, Object start) {
+    Set<List<?>> reads =
+        steps(history, "r")
+            .filter(read -> read.getLast() == null || start.equals(read.getLast()))
+            .collect(Collectors.toSet());
+    return reads.stream().noneMatch(read -> read.getLast() == null)
+        && steps(history, "w").noneMatch(reads::contains);
+  }
+
+  /** Returns true if a read of a value began before any write to its key had been committed. */
+  static boolean isReadFirst(History history, Object value) {
+    Map<Object, Long> firstCommits = new HashMap<>();
+    for (Operation transaction : history.operations()) {
+      for (Object step : Values.elements(transaction.result())) {
+        List<?> parts = Values.elements(step);
+        if (isStep(step, "w")) {
+          firstCommits.merge(parts.get(1), transaction.returnIndex(), Math::min);
+        } else if (isStep(step, "r")
+            && value.equals(parts.getLast())
+            && transaction.callIndex() < firstCommits.getOrDefault(parts.get(1), Operation.NEVER)) {
+          return true;
+        }
+      }
     }
-    if (values(history, "w").anyMatch(start::equals)
-        || values(history, "r").anyMatch(Objects::isNull)) {
-      findings.undecided(
-          "registers cannot start at %s if a transaction writes that value or reads nil"
-              .formatted(Values.show(start)));
+    return false;
+  }
+
+  /** Returns the only value that was read from keys to which it was never written, if any. */
+  static Optional<Object> guess(History history) {
+    // The usual case, which needs no table of what may be millions of reads.
+    if (steps(history, "r").anyMatch(read -> read.getLast() == null)) {
       return Optional.empty();
     }
-    return Optional.of(asEmpty(history, start));
+    Set<List<?>> unwritten = steps(history, "r").collect(Collectors.toCollection(HashSet::new));
+    steps(history, "w").forEach(unwritten::remove);
+    List<?> values = unwritten.stream().map(List::getLast).distinct().limit(2).toList();
+    return values.size() == 1 ? Optional.of(values.getFirst()) : Optional.empty();
   }
 
-  /** Returns the start value that the reads suggest: the only one that was never written. */
-  static Optional<Object> guess(History history) {
-    Set<Object> unwritten = values(history, "r").collect(Collectors.toCollection(HashSet::new));
-    values(history, "w").forEach(unwritten::remove);
-    return unwritten.size() == 1
-        ? Optional.ofNullable(unwritten.iterator().next())
-        : Optional.empty();
-  }
-
-  /** Returns what was written, or what was read by transactions that committed. */
-  private static Stream<Object> values(History history, String name) {
+  /** Returns the key and value of each write, or of each read of a transaction that committed. */
+  private static Stream<List<?>> steps(History history, String name) {
     return history.operations().stream()
         .filter(transaction -> name.equals("w") || transaction.outcome() == Outcome.OK)
         .flatMap(o -> Values.elements(name.equals("w") ? o.argument() : o.result()).stream())
         .filter(step -> isStep(step, name))
-        .map(step -> ((List<?>) step).getLast());
+        .map(step -> ((List<?>) step).subList(1, 3));
   }
 
   private static boolean isStep(Object step, String name) {
     return step instanceof List<?> parts && parts.size() == 3 && name.equals(parts.getFirst());
-  }
-
-  /** Returns a view, because there may be millions of transactions. */
-  static History asEmpty(History history, Object start) {
-    List<Operation> view =
-        new AbstractList<>() {
-          @Override
-          public Operation get(int index) {
-            Operation o = history.operations().get(index);
-            return o.result() instanceof List<?> steps
-                ? o.with(o.f(), o.argument(), steps.stream().map(s -> asEmpty(s, start)).toList())
-                : o;
-          }
-
-          @Override
-          public int size() {
-            return history.operations().size();
-          }
-        };
-    return new History(history.header(), view, history.faults(), history.truncated());
-  }
-
-  private static Object asEmpty(Object step, Object start) {
-    return isStep(step, "r") && start.equals(((List<?>) step).getLast())
-        ? Arrays.asList("r", ((List<?>) step).get(1), null)
-        : step;
   }
 }

@@ -103,8 +103,15 @@ final class TransactionWorkload implements Workload {
           "consistency is one of %s; got \"%s\"".formatted(String.join(", ", Level.names()), name));
       return;
     }
+    Object start = model == Model.REGISTER ? Options.initial(recorded) : null;
+    if (start != null && !TransactionStart.isUnambiguous(history, start)) {
+      findings.undecided(
+          "registers cannot start at %s if a read finds nil, or finds that value in a key to which it was also written"
+              .formatted(Values.show(start)));
+      return;
+    }
     TransactionChecker.check(
-        transactions(history),
+        start == null ? transactions(history) : transactions(history).startingWith(start),
         level.get(),
         !recorded.containsKey(Options.COMPLETIONS_ONLY),
         process -> recorded.containsKey(SETTLED) && process.startsWith("drain"),

@@ -88,13 +88,7 @@ public final class Workloads {
       return report;
     }
     return SecondOpinion.of(history)
-        .filter(other -> checkStrictly(other.history(), settings).violations().isEmpty())
-        .map(
-            other -> {
-              Findings findings = new Findings(settings);
-              findings.undecided(other.doubt().apply(report.violations().getFirst().explanation()));
-              return findings.report(history.operations(), "");
-            })
+        .map(other -> other.weigh(report, checkStrictly(other.history(), settings), settings))
         .orElse(report);
   }
 
@@ -109,8 +103,7 @@ public final class Workloads {
       findings.undecided(problem.get());
       return findings.report(history.operations(), "");
     }
-    TransactionStart.apply(history, findings)
-        .ifPresent(started -> workload.get().check(started, findings));
+    workload.get().check(history, findings);
     Availability.check(history, workload.get(), findings);
     return findings.report(history.operations(), workload.get().promise());
   }

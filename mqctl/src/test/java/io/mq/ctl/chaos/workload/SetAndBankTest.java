@@ -52,8 +52,8 @@ class SetAndBankTest {
           bank      | | a read [4,5]; a read [5,4]                         | OK
           bank      | | a read [[0,5],[1,5]]                               | UNDECIDED a read of a bank returns
           bank      | total=10 | a read [4,5]; a read [5,4]                | VIOLATION WRONG_TOTAL
-          bank      | | a read [11,-1]                                     | UNDECIDED c0 read [11,-1]
-          bank      | negative-balances=allowed | a read [11,-1]           | OK
+          bank      | | a read [5,5]; a read [11,-1]                       | UNDECIDED c1 read [11,-1]
+          bank      | negative-balances=allowed | a read [5,5]; a read [11,-1] | OK
           bank      | negative-balances=forbidden | a read [11,-1]         | VIOLATION NEGATIVE_BALANCE
           """)
   void each_finding_has_its_own_words(String workload, String option, String steps, String verdict)
