@@ -57,7 +57,7 @@ class FileParsersTest {
       seed: 7
       duration: 60s
       faults:
-        - {at: 5s, kind: drop, nodes: n1, types: [append, vote], percent: 5, for: 3s}
+        - {at: 5s, kind: drop, nodes: n1, messages: [append, vote], rate: 0.05, for: 3s}
         - when: leader(n3) and lag(n2) > 50
           kind: kill
       """;
