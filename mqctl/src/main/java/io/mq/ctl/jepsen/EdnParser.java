@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
@@ -145,6 +147,16 @@ public final class EdnParser {
     return elements;
   }
 
+  /**
+   * Returns the elements in an order of their own, because Clojure may print equal sets in
+   * different orders. Hash codes keep small numbers sorted, and ignore the order within maps.
+   */
+  private List<Object> set(int depth) throws IOException {
+    List<Object> elements = list('}', depth);
+    elements.sort(Comparator.comparingInt(Objects::hashCode).thenComparing(Values::json));
+    return elements;
+  }
+
   private Map<String, Object> map(String namespace, int depth) throws IOException {
     Map<String, Object> map = new LinkedHashMap<>();
     while (skipBlanks(text) != '}') {
@@ -172,7 +184,7 @@ public final class EdnParser {
   private Object dispatch(int depth) throws IOException {
     int from = text.position();
     return switch (text.read()) {
-      case '{' -> list('}', depth);
+      case '{' -> set(depth);
       case '"' -> string(true);
       case '_' -> {
         value(depth);

@@ -62,6 +62,12 @@ class JepsenModelsTest {
   }
 
   @Test
+  void a_register_may_hold_a_set_that_is_printed_in_another_order() throws IOException {
+    expect("OK", "0 write #{1 :a 3}; 0 read nil > #{3 1 :a}");
+    expect("VIOLATION PHANTOM", "0 write #{1 :a 3}; 0 read nil > #{3 2 :a}");
+  }
+
+  @Test
   void the_registers_of_transactions_may_start_with_a_value() throws IOException {
     String zero = "0 txn [[:r :x] [:w :x 1]] > [[:r :x 0] [:w :x 1]]; 0 txn [[:r :x]] > [[:r :x ";
 
