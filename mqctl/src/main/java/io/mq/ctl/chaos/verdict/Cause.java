@@ -75,8 +75,7 @@ record Cause(String phrase, String explanation, List<String> details) {
     return scene.operations().stream()
         .filter(operation -> old.node().equals(operation.node()))
         .anyMatch(
-            operation ->
-                Scene.endNanos(operation) >= ousted && operation.callNanos() <= old.toNanos());
+            operation -> operation.endNanos() >= ousted && operation.callNanos() <= old.toNanos());
   }
 
   private static List<FaultSpan> suspects(
@@ -128,7 +127,7 @@ record Cause(String phrase, String explanation, List<String> details) {
       List<FaultSpan> cuts =
           suspects.stream()
               .filter(fault -> fault.has(Impact.LINKS))
-              .filter(fault -> fault.overlaps(scene.fromNanos(), Scene.endNanos(scene.first())))
+              .filter(fault -> fault.overlaps(scene.fromNanos(), scene.first().endNanos()))
               .toList();
       if (cuts.size() == 1 && restarted.isEmpty()) {
         return of("During " + cuts.getFirst().name());

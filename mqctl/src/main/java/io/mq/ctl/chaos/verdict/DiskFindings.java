@@ -168,7 +168,7 @@ public record DiskFindings(
 
   /** Returns true if a file had not been synced since the first operation of the evidence ended. */
   private boolean isUnsynced(PowerLoss.File file, PowerLoss loss, Scene scene) {
-    long millis = TimeUnit.NANOSECONDS.toMillis(nanos(loss) - Scene.endNanos(scene.first()));
+    long millis = TimeUnit.NANOSECONDS.toMillis(nanos(loss) - scene.first().endNanos());
     // A truncation endangers even what was synced before it.
     return file.wasTruncated()
         || file.unsyncedMillis() < 0

@@ -13,6 +13,7 @@ import io.mq.ctl.chaos.workload.Generator.Drained;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.check.Violation;
+import io.mq.shared.history.Operation;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -222,7 +223,7 @@ public record RunVerdict(
           leaders(
               timeline,
               scene.fromNanos(),
-              worst.operations().stream().mapToLong(Scene::endNanos).max().orElseThrow()));
+              worst.operations().stream().mapToLong(Operation::endNanos).max().orElseThrow()));
       hints.addAll(MessageEvidence.read(folder, events, timeline, worst).explain(worst));
     } else if (!breaches.isEmpty()) {
       Breach first = breaches.removeFirst();

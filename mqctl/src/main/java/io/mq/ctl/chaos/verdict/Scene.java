@@ -107,18 +107,11 @@ record Scene(
         : operation.returnIndex();
   }
 
-  /** Returns when an operation ended, or when it began if its end is unknown. */
-  static long endNanos(Operation operation) {
-    return operation.returnNanos() == Operation.NEVER
-        ? operation.callNanos()
-        : operation.returnNanos();
-  }
-
   long fromNanos() {
     return first.callNanos();
   }
 
   long toNanos() {
-    return endNanos(last);
+    return last.endNanos();
   }
 }
