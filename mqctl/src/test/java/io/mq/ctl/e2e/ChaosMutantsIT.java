@@ -39,7 +39,7 @@ class ChaosMutantsIT {
 
   private static final Bug TWICE = new Bug("puts-twice", "none", "5s", 4, List.of("DUPLICATE"));
   private static final Bug HASTY =
-      new Bug("answers-before-commit", "isolate", "2s", 14, List.of("LOST"));
+      new Bug("answers-before-commit", "isolate", "2s", 14, List.of("LOST", "FALSE_EMPTY"));
 
   private static final Bug FORGETFUL =
       new Bug("forgets-deletes", "none --workload sqs", "5s", 8, List.of("DUPLICATE"));
