@@ -53,7 +53,7 @@ public class Assembly {
   }
 
   /**
-   * Returns as whom a node opens its disk.
+   * Returns the identity with which a node opens its disk.
    *
    * @throws IOException if the disk fails
    */

@@ -36,7 +36,7 @@ public record FaultKind(
     Optional<FileDamage> damage,
     Injector injector) {
 
-  /** What a fault does to a system, as far as verdicts must know. */
+  /** The consequences of a fault that matter to a verdict. */
   public enum Impact {
     /** Its victims are new processes afterwards. */
     RESTARTS,
