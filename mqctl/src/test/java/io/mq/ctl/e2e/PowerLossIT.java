@@ -149,8 +149,11 @@ class PowerLossIT {
     assertSays(0, "torn-tail at fsync 2 on n3", mqctl.run("fault add torn-tail n3 --at-fsync 2"));
 
     ProcessHandle n3 = ProcessHandle.of(mqctl.pids("set").getLast()).orElseThrow();
-    ProcessHandle.of(mqctl.proxiesPid("set")).orElseThrow().destroyForcibly();
+    ProcessHandle supervisor = ProcessHandle.of(mqctl.proxiesPid("set")).orElseThrow();
+    supervisor.destroyForcibly();
     waitFor("n3 ends with its supervisor").until(() -> n3.info().command().isEmpty());
+    // The kernel ends n3 with the thread that traces it, which may be before the other threads.
+    waitFor("the supervisor has ended").until(() -> !supervisor.isAlive());
     mqctl.run("start n3").done();
   }
 
