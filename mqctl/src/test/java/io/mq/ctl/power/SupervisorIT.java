@@ -504,8 +504,9 @@ final class SupervisorIT {
 
     assertNull(program.attempt("write(open('a', O_WRONLY | O_TRUNC), b'12')"));
 
-    assertEquals("a=1", files());
+    // The program ends first. The record waits until its files are restored.
     String text = program.supervisor.record(0).losses().getFirst().describe("n1");
+    assertEquals("a=1", files());
     assertTrue(text.startsWith("n1 had truncated `a`, and not synced it for "), text);
   }
 
