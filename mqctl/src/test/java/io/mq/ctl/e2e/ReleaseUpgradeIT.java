@@ -27,6 +27,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Upgrades real clusters of earlier releases. {@code $MQ_RELEASES} names a folder with built
@@ -48,9 +50,12 @@ class ReleaseUpgradeIT {
     return mqctl.runProgram(old, words.split(" ")).done();
   }
 
-  @Test
-  void a_cluster_of_60fc8571_is_upgraded_under_load_and_its_mqctl_keeps_working() throws Exception {
-    Path old = mqctlOf("60fc8571");
+  @ParameterizedTest
+  @CsvSource({"60fc8571, 8", "712cce9b, 9"})
+  void a_cluster_of_a_release_is_upgraded_under_load_and_its_mqctl_keeps_working(
+      String release, int format) throws Exception {
+    Path old = mqctlOf(release);
+    boolean hasOlderFormat = format < Formats.NEWEST;
     try (Tool mqctl = new Tool()) {
       Files.writeString(
           mqctl.state().resolve("c.yaml"), "nodes: 3\nsnapshots: {everyEntries: 200}\n");
@@ -60,7 +65,7 @@ class ReleaseUpgradeIT {
       try (MqClient client = new MqClient(mqctl.clientUrls("default"), patient)) {
         Producers producers = Producers.start(client, "t", 4);
         try {
-          upgrade(mqctl, old, producers);
+          upgrade(mqctl, old, hasOlderFormat, producers);
         } finally {
           producers.stop();
         }
@@ -70,6 +75,9 @@ class ReleaseUpgradeIT {
             .atMost(DEADLINE)
             .until(() -> states(mqctl, "stateHash").size() == 1);
         useWithOldTool(mqctl, old);
+        if (hasOlderFormat) {
+          assertNoWayBack(mqctl, old);
+        }
         producers.assertAllCameThrough(client, "t");
         System.out.println(
             producers.acknowledgedCount() + " puts acknowledged, none lost or repeated");
@@ -98,7 +106,8 @@ class ReleaseUpgradeIT {
     }
   }
 
-  private static void upgrade(Tool mqctl, Path old, Producers producers) throws Exception {
+  private static void upgrade(Tool mqctl, Path old, boolean hasOlderFormat, Producers producers)
+      throws Exception {
     producers.awaitMorePuts(PUTS_PER_STEP, DEADLINE);
     // Each version leads the other, and sends it a snapshot, before the last node is upgraded.
     run(mqctl, old, "transfer-leader n3 --timeout 60s");
@@ -110,7 +119,7 @@ class ReleaseUpgradeIT {
     producers.awaitMorePuts(4 * PUTS_PER_STEP, DEADLINE);
     run(mqctl, old, "start n2");
     producers.awaitMorePuts(PUTS_PER_STEP, DEADLINE);
-    assertEquals(2, states(mqctl, "version").size(), "both versions run");
+    assertEquals(hasOlderFormat ? 2 : 1, states(mqctl, "version").size(), "versions that run");
 
     mqctl.run("cluster restart --rolling").done();
 
@@ -140,7 +149,10 @@ class ReleaseUpgradeIT {
     }
     assertEquals("a", run(mqctl, old, "get u"));
     assertEquals(pids, mqctl.pids("default"));
+  }
 
+  private static void assertNoWayBack(Tool mqctl, Path old) throws Exception {
+    List<Long> pids = mqctl.pids("default");
     Path oldNode = old.getParent().resolveSibling("../mqnode/bin/mqnode").normalize();
     Tool.Ended back =
         mqctl.runProgram(
