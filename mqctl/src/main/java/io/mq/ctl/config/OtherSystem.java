@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param user who runs the nodes and owns their data if mqctl runs as root
  * @param leaderOnly whether followers refuse requests, so that clients must go to the leader
  * @param workload of chaos runs that name none
- * @param version the command that prints the system's version; empty if there is none
+ * @param version the command that prints the system's version; empty if not given
  * @param converge how long the nodes may take to converge after a chaos run, such as {@code 30s}
  */
 public record OtherSystem(
