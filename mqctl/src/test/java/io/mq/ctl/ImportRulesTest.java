@@ -65,14 +65,15 @@ class ImportRulesTest {
   @Test
   void services_know_nothing_of_the_command_line() {
     neverUses(
-        "io.mq.ctl.[cluster|fault|trigger|proxy|power|doctor|chaos|config|support|systems|launch|jepsen|report|ui]..",
+        "io.mq.ctl.[cluster|fault|trigger|proxy|power|linux|doctor|chaos|config|support|systems|launch|jepsen|report|ui]..",
         resideInAnyPackage("picocli..", "org.jline..", "io.mq.ctl.cli.."));
   }
 
   @Test
   void the_proxies_and_the_supervisor_know_nothing_of_the_rest() {
     DescribedPredicate<JavaClass> others = not(resideInAPackage("io.mq.ctl.."));
-    usesOnly("io.mq.ctl.power", others);
+    usesOnly("io.mq.ctl.linux", others);
+    usesOnly("io.mq.ctl.power", others.or(resideInAPackage("io.mq.ctl.linux")));
     usesOnly("io.mq.ctl.proxy", others.or(resideInAPackage("io.mq.ctl.power")));
   }
 

@@ -1,5 +1,6 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.linux.Linux;
 import java.util.Optional;
 
 /** A processor architecture: how its kernel numbers system calls, and passes them in registers. */

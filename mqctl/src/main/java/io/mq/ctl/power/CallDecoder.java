@@ -2,6 +2,7 @@ package io.mq.ctl.power;
 
 import static io.mq.ctl.power.Caller.AT_FDCWD;
 
+import io.mq.ctl.linux.Linux;
 import io.mq.ctl.power.Caller.Mapping;
 import io.mq.ctl.power.Caller.OpenFile;
 import io.mq.ctl.power.FileCall.AsynchronousIo;

@@ -1,5 +1,7 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.linux.Linux;
+import io.mq.ctl.linux.RawPaths;
 import io.mq.ctl.power.FileCall.Target;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

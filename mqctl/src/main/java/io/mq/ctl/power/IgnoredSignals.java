@@ -1,5 +1,6 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.linux.Linux;
 import io.mq.ctl.power.Tracee.Stop;
 import java.io.IOException;
 import java.util.HashMap;

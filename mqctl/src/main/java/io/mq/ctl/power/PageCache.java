@@ -1,5 +1,6 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.linux.Linux;
 import io.mq.ctl.power.Caller.Mapping;
 import io.mq.ctl.power.FileCall.MapShared;
 import io.mq.ctl.power.FileCall.Target;

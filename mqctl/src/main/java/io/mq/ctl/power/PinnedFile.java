@@ -1,5 +1,7 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.linux.Linux;
+import io.mq.ctl.linux.RawPaths;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;

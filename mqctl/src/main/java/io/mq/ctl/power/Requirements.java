@@ -1,5 +1,6 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.linux.Linux;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.linux.Linux;
 import io.mq.ctl.power.DiskRecord.Syncs;
 import io.mq.ctl.power.FileCall.AsynchronousIo;
 import io.mq.ctl.power.FileCall.Resize;

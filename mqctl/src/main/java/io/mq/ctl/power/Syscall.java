@@ -1,5 +1,6 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.linux.Linux;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.mq.ctl.power;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
+import io.mq.ctl.linux.Linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 

@@ -20,6 +20,6 @@
  * {@code UnsyncedFile} is the model of what one file may lose, and is pure. {@code PageCache}
  * applies it to a folder, and {@code UnsyncedNames} does the same for names in directories.
  *
- * <p>Import rule: the JDK and {@code shared}; nothing else of mqctl.
+ * <p>Import rule: the JDK, {@code shared} and {@code ctl.linux}.
  */
 package io.mq.ctl.power;

@@ -1,4 +1,4 @@
-package io.mq.ctl.power;
+package io.mq.ctl.linux;
 
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
@@ -9,12 +9,12 @@ import java.util.HexFormat;
  * Converts between paths and the bytes that Linux uses, which need not be text in any encoding. A
  * {@link Path} keeps these bytes, but only its URI shows them.
  */
-final class RawPaths {
+public final class RawPaths {
 
   private RawPaths() {}
 
   /** Returns the path that a name has if it is looked up from the root. */
-  static Path absolute(byte[] name) {
+  public static Path absolute(byte[] name) {
     StringBuilder uri = new StringBuilder("/");
     for (byte each : name) {
       if (each != '/') {
@@ -27,7 +27,7 @@ final class RawPaths {
   }
 
   /** Returns a path as a string of C. */
-  static byte[] bytes(Path path) {
+  public static byte[] bytes(Path path) {
     String uri = path.toUri().getRawPath();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     int at = 0;

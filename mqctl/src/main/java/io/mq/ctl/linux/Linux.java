@@ -1,4 +1,4 @@
-package io.mq.ctl.power;
+package io.mq.ctl.linux;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
@@ -21,28 +21,28 @@ import java.util.concurrent.ConcurrentHashMap;
  * bits, also to variadic functions, so one signature serves for all of them.
  */
 @SuppressWarnings("restricted")
-final class Linux {
+public final class Linux {
 
   // These values are the same on both architectures.
-  static final int EINTR = 4;
-  static final int EIO = 5;
-  static final int ENOMEM = 12;
-  static final int EACCES = 13;
-  static final int ENOSPC = 28;
-  static final int ENOSYS = 38;
-  static final int SIGKILL = 9;
-  static final int SIGCONT = 18;
-  static final int O_ACCMODE = 3;
-  static final int O_WRONLY = 1;
-  static final int O_CREAT = 0x40;
-  static final int O_EXCL = 0x80;
-  static final int O_TRUNC = 0x200;
-  static final int O_APPEND = 0x400;
-  static final int O_CLOEXEC = 0x80000;
-  static final int O_PATH = 0x200000;
+  public static final int EINTR = 4;
+  public static final int EIO = 5;
+  public static final int ENOMEM = 12;
+  public static final int EACCES = 13;
+  public static final int ENOSPC = 28;
+  public static final int ENOSYS = 38;
+  public static final int SIGKILL = 9;
+  public static final int SIGCONT = 18;
+  public static final int O_ACCMODE = 3;
+  public static final int O_WRONLY = 1;
+  public static final int O_CREAT = 0x40;
+  public static final int O_EXCL = 0x80;
+  public static final int O_TRUNC = 0x200;
+  public static final int O_APPEND = 0x400;
+  public static final int O_CLOEXEC = 0x80000;
+  public static final int O_PATH = 0x200000;
 
   /** {@code O_SYNC} includes this bit. */
-  static final int O_DSYNC = 0x1000;
+  public static final int O_DSYNC = 0x1000;
 
   private static final int STATFS_BYTES = 120;
   private static final int ARGUMENTS = 6;
@@ -59,12 +59,12 @@ final class Linux {
 
   private Linux() {}
 
-  static boolean has(String function) {
+  public static boolean has(String function) {
     return LINKER.defaultLookup().find(function).isPresent();
   }
 
   /** Returns the result of a function, or minus {@code errno} if the result is -1. */
-  static int call(String function, long... arguments) {
+  public static int call(String function, long... arguments) {
     MemorySegment address =
         FUNCTIONS.computeIfAbsent(function, name -> LINKER.defaultLookup().findOrThrow(name));
     long[] a = Arrays.copyOf(arguments, ARGUMENTS);
@@ -78,7 +78,7 @@ final class Linux {
   }
 
   /** Returns the magic number of the file system that holds a file. */
-  static long fileSystemType(Path file) throws IOException {
+  public static long fileSystemType(Path file) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment statfs = arena.allocate(STATFS_BYTES, Long.BYTES);
       require(
@@ -90,7 +90,7 @@ final class Linux {
   }
 
   /** Returns the result of a function that must succeed. */
-  static int require(String function, long... arguments) throws IOException {
+  public static int require(String function, long... arguments) throws IOException {
     int result = call(function, arguments);
     if (result < 0) {
       throw new IOException(function + " failed with errno " + -result);
