@@ -1,0 +1,39 @@
+"""An integration test of the shop. All that it knows of mqctl is the names of two variables."""
+
+import json
+import os
+import time
+import uuid
+from contextlib import closing
+from http.client import HTTPConnection, HTTPException
+from urllib.parse import urlsplit
+
+ORDERS = os.environ.get("MQ_N1_URL", "http://127.0.0.1:8001")
+PAYMENTS = os.environ.get("MQ_N2_URL", "http://127.0.0.1:8002")
+
+
+def test_an_order_is_charged_once() -> None:
+    order = uuid.uuid4()
+
+    assert call("PUT", f"{ORDERS}/orders/{order}", {"amount": 25}) == {"status": "paid"}
+
+    charges = call("GET", f"{PAYMENTS}/charges/{order}")
+    assert charges == [25]
+
+
+def call(method: str, url: str, body: object = None) -> object:
+    """Sends a request, and repeats it for up to 30 seconds while the service is unavailable."""
+    target = urlsplit(url)
+    deadline = time.monotonic() + 30
+    while True:
+        try:
+            with closing(HTTPConnection(target.netloc, timeout=30)) as connection:
+                connection.request(method, target.path, None if body is None else json.dumps(body).encode())
+                response = connection.getresponse()
+                if response.status == 503:
+                    raise ConnectionError(response.read().decode())
+                return json.load(response)
+        except (OSError, HTTPException):
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.2)
