@@ -32,7 +32,8 @@ public final class Description {
   public static Description read(ConfigValue root, Consumer<String> warnings)
       throws ConfigException {
     boolean hasCommand = root.field(Fields.COMMAND.name()).isPresent();
-    boolean hasClient = root.field(Fields.CLIENT.name()).isPresent();
+    boolean isReady = root.field(Fields.READY.name()).isPresent();
+    boolean isSystem = isReady || root.field(Fields.CLIENT.name()).isPresent();
     Description read = DEFAULT;
     for (Field<?> field : Fields.all()) {
       Optional<ConfigValue> found = root.field(field.name());
@@ -43,8 +44,10 @@ public final class Description {
         throw new ConfigException(found.get().place() + "requires the field command");
       } else if (field.scope() == Scope.MQNODE && hasCommand) {
         warnings.accept(found.get().place() + "applies to mqnode only, ignored.");
-      } else if (field.scope() == Scope.CLIENT && !hasClient) {
-        warnings.accept(found.get().place() + "requires the field client, ignored.");
+      } else if (field.equals(Fields.LEADER) && !isReady) {
+        warnings.accept(found.get().place() + "requires the field ready, ignored.");
+      } else if (field.scope() == Scope.CLIENT && !isSystem) {
+        warnings.accept(found.get().place() + "requires the field client or ready, ignored.");
       } else {
         read = read.withValueIn(root, field, warnings);
       }
@@ -121,12 +124,17 @@ public final class Description {
     return fields;
   }
 
+  /** Returns true if the nodes have a protocol of their own, and not the RRMQ API. */
+  boolean isSystem() {
+    return values.containsKey(Fields.CLIENT) || values.containsKey(Fields.READY);
+  }
+
   private boolean applies(Field<?> field) {
     return switch (field.scope()) {
       case ANY -> true;
       case MQNODE -> !values.containsKey(Fields.COMMAND);
       case PROGRAM -> values.containsKey(Fields.COMMAND);
-      case CLIENT -> values.containsKey(Fields.CLIENT);
+      case CLIENT -> isSystem();
     };
   }
 

@@ -22,7 +22,10 @@ public final class Field<T> {
     MQNODE,
     /** Files without {@code command} are refused. */
     PROGRAM,
-    /** As {@link #PROGRAM}, and files without {@code client} ignore the field, with a warning. */
+    /**
+     * As {@link #PROGRAM}, and files with neither {@code client} nor {@code ready} ignore the
+     * field, with a warning.
+     */
     CLIENT;
 
     /** Returns true if the field describes another program than mqnode. */

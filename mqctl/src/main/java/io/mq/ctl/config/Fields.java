@@ -72,7 +72,10 @@ public final class Fields {
       field("disk_faults", PROGRAM, Syntaxes.DISK_MODE, DiskSettings.Mode.OFF);
   public static final Field<String> DAMAGE = optional("damage", PROGRAM, Syntaxes.GLOB);
   public static final Field<List<String>> CLIENT = optional("client", PROGRAM, Syntaxes.COMMAND);
+  public static final Field<List<String>> READY = optional("ready", PROGRAM, Syntaxes.PROBE);
 
+  public static final Field<List<String>> LEADER =
+      field("leader", Scope.CLIENT, Syntaxes.PROBE, List.of());
   public static final Field<String> PEER =
       field("peer", Scope.CLIENT, Syntaxes.TEXT, "", ALWAYS_WRITTEN);
   public static final Field<Boolean> ONE_BY_ONE =

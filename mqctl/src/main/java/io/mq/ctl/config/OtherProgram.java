@@ -97,7 +97,7 @@ public record OtherProgram(Description description) {
 
   /** Returns more settings if the program does not speak the RRMQ API. */
   public Optional<OtherSystem> system() {
-    return description.find(Fields.CLIENT).map(_ -> OtherSystem.of(description));
+    return Optional.of(description).filter(Description::isSystem).map(OtherSystem::of);
   }
 
   /** Returns the words of all its commands, and the texts of its files. */

@@ -8,7 +8,8 @@ import java.util.Optional;
  * What a cluster file says about a system that does not speak the RRMQ API; see {@code
  * docs/testing/systems.md}.
  *
- * @param client the program that turns requests into calls of the system's client library
+ * @param client the program that turns requests into calls of the system's client library; empty if
+ *     the file has only {@code ready}
  * @param peer how nodes name each other, which {@code {peers}} repeats for every node
  * @param oneByOne whether each node starts only when the one before it is ready
  * @param noNetworkFaults why network faults are impossible, if they are
@@ -46,7 +47,7 @@ public record OtherSystem(
 
   static OtherSystem of(Description description) {
     return new OtherSystem(
-        description.get(Fields.CLIENT),
+        description.find(Fields.CLIENT).orElse(List.of()),
         description.get(Fields.PEER),
         description.get(Fields.ONE_BY_ONE),
         description.find(Fields.NO_NETWORK_FAULTS),

@@ -74,6 +74,10 @@ final class Syntaxes {
   static final Syntax<List<String>> VERSION_COMMAND =
       resolved(Syntaxes::versionCommand, Syntaxes::commandAt);
 
+  /** A port, a URL or a command. The first two are a single word. */
+  static final Syntax<List<String>> PROBE =
+      resolved((value, _) -> probe(value), Syntaxes::commandAt);
+
   private record Composed<T>(
       Syntax<T> reader, Function<T, Object> writer, BiFunction<T, Path, T> resolver)
       implements Syntax<T> {
@@ -245,6 +249,20 @@ final class Syntaxes {
       throw command.wrong("expected a program and its arguments");
     }
     return List.copyOf(words);
+  }
+
+  private static List<String> probe(ConfigValue value) throws ConfigException {
+    return switch (value.value()) {
+      case Number _ -> List.of(Integer.toString(value.number(1, MAX_PORT)));
+      // YAML reads {port} without quotes as an object with one empty field.
+      case Map<?, ?> port when port.size() == 1 && port.keySet().toString().endsWith("port]") ->
+          List.of("{" + port.keySet().iterator().next() + "}");
+      case String url when url.matches("https?://\\S+") -> List.of(url);
+      case String line when line.matches("(?s).*[|&;<>$'\"`].*") -> List.of("sh", "-c", line);
+      case String line when !line.isBlank() -> words(value);
+      case List<?> _ -> words(value);
+      case null, default -> throw value.wrong("expected a port, a URL or a command");
+    };
   }
 
   /** A number, such as the version of the file, has always been ignored. */

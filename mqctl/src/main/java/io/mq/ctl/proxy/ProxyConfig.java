@@ -4,6 +4,7 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The configuration of the {@link Sidecar}.
@@ -11,7 +12,7 @@ import java.util.List;
  * @param token with which mqctl authenticates
  * @param controlPort of the {@link ControlServer}, on the loopback address
  * @param client the command of the {@link ClientProgram} that tells the nodes' status; empty if
- *     they speak the RRMQ API
+ *     they speak the RRMQ API or have probes
  * @param noNetworkFaults why network faults are impossible, or null
  */
 public record ProxyConfig(
@@ -39,8 +40,14 @@ public record ProxyConfig(
    *
    * @param clientUrl of its client API
    * @param folder with its pid file, its log and its data; null if its processes are not needed
+   * @param probes tell its status, if the cluster file has {@code ready}
    */
-  public record Node(NodeId id, String clientUrl, String folder) {
+  public record Node(NodeId id, String clientUrl, String folder, Optional<NodeProbes> probes) {
+
+    /** Creates a node without probes. */
+    public Node(NodeId id, String clientUrl, String folder) {
+      this(id, clientUrl, folder, Optional.empty());
+    }
 
     /** Creates a node as its clients know it. */
     public Node(NodeId id, String clientUrl) {

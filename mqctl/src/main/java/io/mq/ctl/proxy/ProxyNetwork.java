@@ -34,7 +34,7 @@ public final class ProxyNetwork implements Network {
       close();
       throw e;
     }
-    if (!config.client().isEmpty()) {
+    if (!config.client().isEmpty() || config.nodes().getFirst().probes().isPresent()) {
       bypassWatch.start();
     }
   }

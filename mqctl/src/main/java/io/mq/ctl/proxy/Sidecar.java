@@ -58,6 +58,9 @@ public final class Sidecar implements AutoCloseable {
   }
 
   private WatchedNode watch(ProxyConfig config, ProxyConfig.Node node) {
+    if (node.probes().isPresent()) {
+      return WatchedNode.of(node, node.probes().get(), http);
+    }
     if (config.client().isEmpty()) {
       return WatchedNode.ofRrmq(node, http);
     }

@@ -56,6 +56,9 @@ final class WatchedNode implements AutoCloseable {
   /** Higher than the ids of an earlier process. */
   private long lastId = System.currentTimeMillis() * 1_000;
 
+  private volatile Optional<Status> polled = Optional.empty();
+  private volatile String problem = "not ready";
+
   private WatchedNode(ProxyConfig.Node node, Probe probe, Runnable onClose) {
     this.node = node;
     this.probe = probe;
@@ -72,6 +75,12 @@ final class WatchedNode implements AutoCloseable {
                 client.request(
                     node.id().toString(), Map.of("type", "status"), CLIENT_TIMEOUT_MILLIS)),
         client::close);
+  }
+
+  /** Returns a node whose status the probes of its cluster file tell. */
+  static WatchedNode of(ProxyConfig.Node node, NodeProbes probes, Http http) {
+    return new WatchedNode(
+        node, () -> new Status(probes.role(http), 0, Optional.empty()), () -> {});
   }
 
   /** Returns a node that speaks the RRMQ API. */
@@ -111,7 +120,10 @@ final class WatchedNode implements AutoCloseable {
    * @throws IOException if the node does not answer
    */
   Status status() throws IOException {
-    return probe.ask();
+    // A command may take longer than mqctl waits for a status, so only the poller runs it.
+    return node.probes().filter(NodeProbes::hasCommand).isPresent()
+        ? polled.orElseThrow(() -> new IOException(problem))
+        : probe.ask();
   }
 
   private void poll() {
@@ -122,11 +134,12 @@ final class WatchedNode implements AutoCloseable {
         try {
           // A new position is no event.
           status =
-              Optional.of(status())
+              Optional.of(probe.ask())
                   .map(now -> new Status(now.role(), now.term(), Optional.empty()));
         } catch (IOException e) {
-          // It is down, paused or starting.
+          problem = e.getMessage(); // It is down, paused or starting.
         }
+        polled = status;
         if (status.isPresent() && !status.equals(last)) {
           String role = status.get().role().toLowerCase(Locale.ROOT);
           long term = status.get().term();

@@ -134,7 +134,8 @@ class OtherProgramTest {
         new ClusterFileReader(warnings::add).parse(text, false).program().orElseThrow();
 
     assertEquals(Map.of("a.conf", "x"), program.files());
-    assertEquals(List.of("line 4, field setup: requires the field client, ignored."), warnings);
+    assertEquals(
+        List.of("line 4, field setup: requires the field client or ready, ignored."), warnings);
   }
 
   @Test

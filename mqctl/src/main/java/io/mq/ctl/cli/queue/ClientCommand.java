@@ -33,8 +33,8 @@ abstract class ClientCommand extends BaseCommand {
     Cluster cluster = cluster();
     if (cluster.state().kind() instanceof NodeKind.WithClient) {
       throw ClusterException.usage(
-          "the nodes do not speak mqnode's API; mqctl chaos run --workload uses them through their"
-              + " client program.");
+          "the nodes do not speak mqnode's API; mqctl chaos run uses them through their"
+              + " client program or your tests.");
     }
     if (node == null) {
       MqSession session = context().session(cluster);

@@ -60,7 +60,7 @@ public final class Needs {
   private static String python(OtherProgram program) {
     return Stream.concat(
             program.system().map(OtherSystem::client).stream(), Stream.of(program.command()))
-        .map(List::getFirst)
+        .flatMap(words -> words.stream().limit(1))
         .filter(word -> word.matches("(.*/)?(python|pypy)[0-9.]*"))
         .findFirst()
         .orElse("python3");

@@ -7,9 +7,12 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.config.Fields;
+import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherProgram.PeerPort;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.power.Supervisor;
+import io.mq.ctl.proxy.NodeProbes;
 import io.mq.ctl.proxy.ProxyConfig;
 import io.mq.ctl.proxy.Sockets;
 import io.mq.ctl.support.ClusterException;
@@ -99,7 +102,10 @@ public final class ProxyProcess {
             .map(
                 node ->
                     new ProxyConfig.Node(
-                        node.id(), node.clientUrl(), folder.nodeFolder(node.id()).toString()))
+                        node.id(),
+                        node.clientUrl(),
+                        folder.nodeFolder(node.id()).toString(),
+                        probes(node)))
             .toList(),
         noNetworkFaults.isPresent()
             ? List.of()
@@ -108,6 +114,24 @@ public final class ProxyProcess {
         noNetworkFaults
             .or(() -> system.filter(_ -> !Sockets.areVisible()).map(_ -> NEEDS_LINUX))
             .orElse(null));
+  }
+
+  private Optional<NodeProbes> probes(NodeRecord node) {
+    return state
+        .description()
+        .find(Fields.READY)
+        .map(
+            ready ->
+                new NodeProbes(
+                    node.host(),
+                    probe(ready, node),
+                    probe(state.description().get(Fields.LEADER), node)));
+  }
+
+  private List<String> probe(List<String> words, NodeRecord node) {
+    Map<String, String> values =
+        new NodeProgram.Other(state.program().orElseThrow().program()).values(folder, state, node);
+    return words.stream().map(word -> OtherProgram.fill(word, values)).toList();
   }
 
   private ProxyConfig.Link link(ProgramState.Proxy proxy) {

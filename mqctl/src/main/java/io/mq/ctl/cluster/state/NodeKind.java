@@ -19,7 +19,7 @@ public sealed interface NodeKind {
   /** A program that speaks the RRMQ API. */
   record Rrmq(OtherProgram program) implements Other {}
 
-  /** A system with a protocol of its own, which mqctl uses through a client program. */
+  /** A system with a protocol of its own, used through a client program or the user's tests. */
   record WithClient(OtherProgram program, OtherSystem system) implements Other {}
 
   /** Returns the kind that a cluster file describes; mqnode if it names no program. */
