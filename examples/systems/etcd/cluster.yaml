@@ -13,8 +13,12 @@ command:
   - --listen-peer-urls=http://{ip}:{internal_port}
   - --initial-advertise-peer-urls=http://{ip}:{peer_port}
   - --initial-cluster={peers}
+  - --initial-cluster-state={cluster_state}
 # All nodes must know each other by the same addresses, so {peer_port} is the same for all of them.
 peer: "{node}=http://{ip}:{peer_port}"
+members:
+  remove: [python3, member.py, remove, "{other.ip}:{other.port}", "http://{ip}:{peer_port}"]
+  add: [python3, member.py, add, "{other.ip}:{other.port}", "http://{ip}:{peer_port}"]
 client: [python3, client.py]
 keeps_data: true
 workload: lin-kv

@@ -15,20 +15,22 @@ import io.mq.ctl.proxy.ProxyConfig;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
+import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The commands of a cluster file that run once: {@code setup}, which turns started nodes into a
- * cluster, and {@code version}.
+ * The commands of a cluster file that run to their end: {@code setup}, which turns started nodes
+ * into a cluster, {@code version}, and those of {@code members}.
  */
 public final class FileCommands {
 
@@ -67,7 +69,7 @@ public final class FileCommands {
       }
     }
     progress.note("Running the setup command.");
-    execute("setup", words, cluster, timeoutMillis);
+    execute("setup", words, valuesOfFirst(cluster), cluster, timeoutMillis);
     ClusterFolder.writePrivately(done, "");
   }
 
@@ -80,7 +82,12 @@ public final class FileCommands {
     String text;
     try (InputStream in =
         Files.newInputStream(
-            execute("version", other.system().version(), cluster, VERSION_MILLIS))) {
+            execute(
+                "version",
+                other.system().version(),
+                valuesOfFirst(cluster),
+                cluster,
+                VERSION_MILLIS))) {
       text = new String(in.readNBytes(8_192), StandardCharsets.UTF_8);
     } catch (ClusterException | IOException e) {
       text = "unknown: " + e.getMessage().replaceAll("\\s+", " ");
@@ -91,13 +98,41 @@ public final class FileCommands {
             .replaceAll("\\p{Cntrl}", " "));
   }
 
-  /** Runs a command with the placeholders of n1, and returns the file with its output. */
-  private static Path execute(
-      String name, List<String> words, Cluster cluster, long timeoutMillis) {
+  /**
+   * Runs a command of {@code members} with the placeholders of a node.
+   *
+   * @param other the member that {@code {other.ip}} and the like stand for
+   * @throws ClusterException if the command fails or times out
+   */
+  public static void changeMember(
+      String name,
+      List<String> words,
+      Cluster cluster,
+      NodeId node,
+      NodeId other,
+      long timeoutMillis) {
+    Map<String, String> values = new LinkedHashMap<>(values(cluster, node));
+    values(cluster, other).forEach((key, value) -> values.put("other." + key, value));
+    execute(name, words, values, cluster, timeoutMillis);
+  }
+
+  private static Map<String, String> valuesOfFirst(Cluster cluster) {
+    return values(cluster, cluster.state().nodeIds().getFirst());
+  }
+
+  private static Map<String, String> values(Cluster cluster, NodeId node) {
     ClusterState state = cluster.state();
-    Map<String, String> values =
-        new NodeProgram.Other(state.program().orElseThrow().program())
-            .values(cluster.folder(), state, state.nodes().getFirst());
+    return new NodeProgram.Other(state.program().orElseThrow().program())
+        .values(cluster.folder(), state, state.node(node));
+  }
+
+  /** Runs a command, and returns the file with its output. */
+  private static Path execute(
+      String name,
+      List<String> words,
+      Map<String, String> values,
+      Cluster cluster,
+      long timeoutMillis) {
     List<String> command = words.stream().map(word -> OtherProgram.fill(word, values)).toList();
     Path folder = cluster.folder().path();
     Path log = folder.resolve(name + ".log");

@@ -92,6 +92,8 @@ public final class Fields {
       field("version", Scope.CLIENT, Syntaxes.VERSION_COMMAND, List.of());
   public static final Field<String> CONVERGE =
       optional("converge", Scope.CLIENT, Syntaxes.TIME_TO_CONVERGE);
+  public static final Field<MemberCommands> MEMBERS =
+      optional("members", Scope.CLIENT, MemberCommands.SYNTAX);
 
   private Fields() {}
 

@@ -1,8 +1,10 @@
 package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.List;
+import java.util.Set;
 
 /** Faults that change the {@link Members}. */
 final class MemberFaults {
@@ -27,13 +29,18 @@ final class MemberFaults {
 
   private MemberFaults() {}
 
+  /** Returns true if a fault adds a node that the cluster did not have. */
+  static boolean addsNode(PlannedFault fault) {
+    return fault.name().equals(MEMBERSHIP.name()) && fault.settings().get(CHANGE).equals("add");
+  }
+
   private static PlannedFault planWipe(RandomFault random) {
     boolean several = random.generator().nextInt(100) < 20;
     return several ? random.lasting("minority") : random.onLeaderOrNode();
   }
 
   private static PlannedFault planMembership(RandomFault random) {
-    String change = random.oneOf(List.of("add", "remove"));
+    String change = random.system().isMqnode() ? random.oneOf(List.of("add", "remove")) : "remove";
     return (change.equals("add") ? random.lasting("new") : random.onLeaderOrNode())
         .with(CHANGE, change);
   }
@@ -49,12 +56,25 @@ final class MemberFaults {
   /** Adds a node and removes it at the end, or removes nodes and adds new ones at the end. */
   private static Injected membership(PlannedFault fault, Target target) {
     Members members = target.system().members().orElseThrow();
-    if (fault.settings().get(CHANGE).equals("add")) {
+    if (addsNode(fault)) {
       NodeId added = members.add();
       return new Injected("added", List.of(added), () -> members.remove(added), true);
     }
     List<NodeId> removed = target.select(fault.nodes());
-    removed.forEach(members::remove);
+    Set<NodeId> absentBefore = members.absent();
+    try {
+      removed.forEach(members::remove);
+    } catch (ClusterException e) {
+      // A command that has failed may have taken effect, so the history must show the attempt.
+      List<NodeId> begun =
+          members.absent().stream().filter(node -> !absentBefore.contains(node)).sorted().toList();
+      if (begun.isEmpty()) {
+        throw e;
+      }
+      String detail = "may have been removed: " + e.getMessage();
+      return new Injected(detail, begun, () -> begun.forEach(members::replace), true)
+          .countingIf(() -> begun.stream().noneMatch(members::mayBeMember));
+    }
     return new Injected("removed", removed, () -> removed.forEach(members::replace), true);
   }
 }

@@ -11,11 +11,29 @@ import java.util.Set;
  */
 public interface Members {
 
+  /** Why {@link #add} works only for mqnode. */
+  String NO_NEW_NODES =
+      "another program has no spare node to add; use change: remove, which adds the node again"
+          + " when the fault ends";
+
   /** Kills nodes and deletes their data. */
   void wipe(List<NodeId> nodes);
 
   /** Returns the nodes that were wiped and have not rejoined. */
   Set<NodeId> wiped();
+
+  /**
+   * Returns the nodes that wait for a command of the cluster file, or for their first answer after
+   * it. The system is not to blame while they are missing.
+   */
+  default Set<NodeId> absent() {
+    return Set.of();
+  }
+
+  /** Returns true if the removal of an absent node has not been confirmed. */
+  default boolean mayBeMember(NodeId node) {
+    return false;
+  }
 
   /** Lets a wiped node rejoin, possibly under a new name. Does nothing if it has. */
   void rejoin(NodeId node);

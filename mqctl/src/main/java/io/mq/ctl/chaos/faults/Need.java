@@ -29,16 +29,19 @@ public enum Need {
   CLOCKS,
 
   /** Deleting the data of a node and letting it rejoin; see {@link Members}. */
-  WIPE,
+  WIPE(Need.MEMBERS_FIELD),
 
   /** Adding nodes and removing any of them; see {@link Members}. */
-  MEMBERS,
+  MEMBERS(Need.MEMBERS_FIELD),
 
   /** Starting elections and transferring the leadership; see {@link SystemUnderTest.Admin}. */
   ELECTIONS;
 
   private static final String DAMAGE_FIELD =
       "it needs a cluster file with command, keeps_data: true and damage";
+
+  private static final String MEMBERS_FIELD =
+      "it needs a cluster file with keeps_data: true and members";
 
   private final String remedy;
 

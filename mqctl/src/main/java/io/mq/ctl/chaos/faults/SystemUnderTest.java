@@ -98,6 +98,9 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
         if (fault.settings().has(Effects.MESSAGES)) {
           requireSelectable(fault);
         }
+        if (MemberFaults.addsNode(fault) && !isMqnode()) {
+          throw ClusterException.usage(fault.describe() + ": " + Members.NO_NEW_NODES + ".");
+        }
       }
     }
 

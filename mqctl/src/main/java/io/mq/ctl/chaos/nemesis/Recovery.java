@@ -22,9 +22,10 @@ import java.util.function.LongSupplier;
  * @param millis how long it took, or how long it was awaited
  * @param isServing whether an operation was acknowledged at all
  * @param problem why the system has not recovered; empty if it has
- * @param isStarved whether mqctl itself ran too little to tell that the system has stalled
+ * @param isExcused whether the system may not be to blame: mqctl itself ran too little, or could
+ *     not bring a member back
  */
-public record Recovery(long millis, boolean isServing, String problem, boolean isStarved) {
+public record Recovery(long millis, boolean isServing, String problem, boolean isExcused) {
 
   /** The problem of a system that does nothing although all its nodes are up. */
   public static final String NOT_SERVING = "nothing is acknowledged";
@@ -44,7 +45,7 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
 
   /** Returns true if the system acknowledged nothing, although mqctl kept asking. */
   public boolean hasStalled() {
-    return !isServing && !isStarved;
+    return !isServing && !isExcused;
   }
 
   public boolean succeeded() {
@@ -115,7 +116,8 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
         connected.add(clients.apply(i));
       }
       isServing = isServing || generator.isServed(connected.get(i % nodes));
-      Optional<String> down = down(system);
+      Optional<String> absent = absentMember(system);
+      Optional<String> down = absent.or(() -> down(system));
       long upMillis = millisSince(upSinceNanos);
       long lostMillis = lost.getAsLong();
       if (down.isPresent()
@@ -143,10 +145,18 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
                 + lostMillis
                 + " ms of that time; try again when the machine is less busy";
         return new Recovery(
-            millis, isServing, problem.get() + (isStarved ? excuse : ""), isStarved);
+            millis,
+            isServing,
+            problem.get() + (isStarved ? excuse : ""),
+            isStarved || absent.isPresent());
       }
       Thread.sleep(POLL_MILLIS);
     }
+  }
+
+  /** Continues to bring back the nodes that will not come up by themselves. */
+  private static Optional<String> absentMember(SystemUnderTest system) {
+    return system.members().filter(all -> !all.absent().isEmpty()).flatMap(_ -> system.settle());
   }
 
   private static boolean areAllDown(SystemUnderTest system) {

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.Members;
 import io.mq.ctl.chaos.faults.Need;
 import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.load.RunClock;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -64,12 +66,14 @@ public record DiskFindings(
    */
   public static Map<NodeId, String> refusing(SystemUnderTest system, List<Nemesis.Result> faults) {
     Map<NodeId, String> refusing = new TreeMap<>();
+    Set<NodeId> absent = system.members().map(Members::absent).orElse(Set.of());
     List<NodeId> suspects =
         faults.stream()
             .filter(
                 fault ->
                     FaultCatalog.has(fault.plan().name(), Impact.DROPS_UNSYNCED, Impact.DAMAGES))
             .flatMap(fault -> fault.victims().stream())
+            .filter(node -> !absent.contains(node))
             .toList();
     if (!suspects.isEmpty() && system.disks().isPresent()) {
       for (NodeStatus node : system.status().nodes()) {

@@ -5,6 +5,7 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.Membership;
+import io.mq.ctl.cluster.change.ProgramMembership;
 import io.mq.shared.id.NodeId;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -18,7 +19,8 @@ import picocli.CommandLine.Parameters;
       "Replace a node that has lost its data",
       "",
       "Removes the node and adds it again on the same ports, with an empty disk and a",
-      "new id, because its votes are lost with its data."
+      "new id, because its votes are lost with its data. A node of another program",
+      "keeps its name; this needs the field members in the cluster file."
     },
     footer = "  mqctl node rejoin n3")
 final class NodeRejoinCommand extends BaseCommand {
@@ -32,6 +34,13 @@ final class NodeRejoinCommand extends BaseCommand {
   @Override
   protected ExitCode run() {
     Cluster cluster = cluster();
+    Optional<ProgramMembership> members = ProgramMembership.of(cluster);
+    if (members.isPresent()) {
+      NodeId selected = selectOne(cluster, node);
+      members.get().replace(selected, timeout.millis(), progress());
+      note(selected + " is back.");
+      return ExitCode.OK;
+    }
     Optional<NodeId> resumed =
         NodeId.parse(node)
             .flatMap(

@@ -3,6 +3,7 @@ package io.mq.ctl.cli.node;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.change.ProgramMembership;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -24,7 +25,9 @@ public final class WipeCommand extends NodesCommand {
     cluster.host().require(Ability.DELETE_DATA, "wipe nodes");
     confirmFaults(cluster);
     confirm("Delete all data of " + names(selected) + "?");
-    cluster.wipe(selected, progress());
+    ProgramMembership.of(cluster)
+        .ifPresentOrElse(
+            members -> members.wipe(selected), () -> cluster.wipe(selected, progress()));
     note("Wiped " + names(selected) + ".");
     return ExitCode.OK;
   }

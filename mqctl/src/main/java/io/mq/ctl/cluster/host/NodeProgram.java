@@ -2,6 +2,7 @@ package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.MemberStatus;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.cluster.state.NodeUser;
@@ -204,10 +205,16 @@ public interface NodeProgram {
         String peer = program.system().get().peer();
         List<String> peers =
             state.nodes().stream()
+                .filter(
+                    each ->
+                        each.id().equals(node.id())
+                            || MemberStatus.of(folder, each.id()) != MemberStatus.REMOVED)
                 .map(each -> OtherProgram.fill(peer, address(state, each)))
                 .toList();
         values.put("peers", String.join(",", peers));
         values.put("peer_lines", String.join("\n", peers));
+        boolean isFounder = MemberStatus.of(folder, node.id()) == MemberStatus.FOUNDER;
+        values.put("cluster_state", isFounder ? "new" : "existing");
       }
       return values;
     }
@@ -234,6 +241,10 @@ public interface NodeProgram {
     /** Writes the files of the cluster file before the first start. */
     @Override
     public ProcessIdentity start(ClusterFolder folder, ClusterState state, NodeRecord node) {
+      if (!MemberStatus.of(folder, node.id()).mayRun()) {
+        throw ClusterException.failed(
+            "%s has lost its data; run mqctl node rejoin %s.".formatted(node.id(), node.id()));
+      }
       Path data = folder.dataFolder(node.id());
       Map<String, String> values = values(folder, state, node);
       program

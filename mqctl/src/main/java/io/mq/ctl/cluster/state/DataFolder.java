@@ -53,7 +53,7 @@ public final class DataFolder {
   private final ClusterState state;
   private final NodeRecord node;
 
-  DataFolder(ClusterFolder cluster, ClusterState state, NodeId node) {
+  public DataFolder(ClusterFolder cluster, ClusterState state, NodeId node) {
     this.path = cluster.dataFolder(node);
     this.originFile = path.resolveSibling("data-origin");
     this.state = state;
@@ -188,6 +188,63 @@ public final class DataFolder {
     }
     deleteTree(path);
     Files.deleteIfExists(originFile);
+  }
+
+  /**
+   * Checks that {@link #erase} would delete the data of another program, and nothing else.
+   *
+   * @throws ClusterException if the folder may hold files of the user, or holds none of the node
+   */
+  public void requireErasable() {
+    try {
+      Path folder = ownFolder();
+      List<Path> given =
+          Stream.concat(
+                  Stream.of(CONFIG),
+                  state.program().orElseThrow().program().files().keySet().stream())
+              .map(name -> folder.resolve(name).normalize())
+              .toList();
+      if (!holdsOtherFiles(folder, given)) {
+        throw ClusterException.usage(
+            "cannot delete the data of %s: it has stored nothing in %s; let it keep its data there."
+                .formatted(node.id(), folder));
+      }
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot read " + e.getMessage() + ".");
+    }
+  }
+
+  private static boolean holdsOtherFiles(Path folder, List<Path> given) throws IOException {
+    for (Path entry : entries(folder)) {
+      boolean holdsGiven = given.stream().anyMatch(file -> file.startsWith(entry));
+      if (!holdsGiven || (Files.isDirectory(entry) && holdsOtherFiles(entry, given))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Deletes the data of another program. The folder stays, because it may be mounted. */
+  public void erase() {
+    try {
+      for (Path entry : entries(ownFolder())) {
+        if (!entry.endsWith(CONFIG)) {
+          deleteTree(entry);
+        }
+      }
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
+    }
+  }
+
+  private Path ownFolder() throws IOException {
+    Optional<Path> elsewhere = elsewhere();
+    if (elsewhere.isPresent() && origin(elsewhere.get()) == Origin.SHARED) {
+      throw ClusterException.usage(
+          "cannot delete the data of %s: %s held other files before the node; set data to an empty folder."
+              .formatted(node.id(), elsewhere.get()));
+    }
+    return elsewhere.orElse(path);
   }
 
   private void deleteFrom(Path folder, Consumer<String> report) throws IOException {

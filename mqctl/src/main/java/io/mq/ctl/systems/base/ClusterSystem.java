@@ -8,18 +8,21 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.FileCommands;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.host.DetachedServer;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.PauseGuard;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.events.EventFeed;
 import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Faults;
+import io.mq.ctl.fault.Minority;
 import io.mq.ctl.fault.ProgramDisks;
 import io.mq.ctl.proxy.ClientProgram;
 import io.mq.ctl.proxy.ProxyConfig;
@@ -73,6 +76,12 @@ public abstract class ClusterSystem implements SystemUnderTest {
     if (program.keepsData() && program.disks().damage().isPresent()) {
       offers = offers.with(Need.DAMAGE, Need.FILES);
     }
+    if (program.keepsData() && program.description().find(Fields.MEMBERS).isPresent()) {
+      offers =
+          Minority.of(nodes) > 0
+              ? offers.with(Need.WIPE, Need.MEMBERS)
+              : offers.without("it needs at least three nodes", Need.WIPE, Need.MEMBERS);
+    }
     return new Traits(nodes, offers, program.keepsData());
   }
 
@@ -107,9 +116,21 @@ public abstract class ClusterSystem implements SystemUnderTest {
     return nodes();
   }
 
+  /** Returns false for a node whose role means nothing, because it is not part of the cluster. */
+  protected boolean isMember(String node) {
+    return true;
+  }
+
   @Override
   public final SystemStatus status() {
-    return SystemStatus.of(health());
+    return new SystemStatus(
+        SystemStatus.of(health()).nodes().stream()
+            .map(
+                node ->
+                    isMember(node.id().toString())
+                        ? node
+                        : new NodeStatus(node.id(), node.condition(), Optional.empty()))
+            .toList());
   }
 
   /** Asks all nodes through their admin API. */
@@ -174,7 +195,12 @@ public abstract class ClusterSystem implements SystemUnderTest {
   @Override
   public final Runnable follow(Consumer<NodeEvent> events, Consumer<Checkpoint> checkpoints) {
     EventFeed feed = new EventFeed(cluster::state, checkpoints);
-    feed.follow(events);
+    feed.follow(
+        event -> {
+          if (event.role() == null || isMember(event.node())) {
+            events.accept(event);
+          }
+        });
     return feed::close;
   }
 

@@ -1,13 +1,16 @@
 package io.mq.ctl.systems.program;
 
+import io.mq.ctl.chaos.faults.Members;
 import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.load.Connector.Client;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.change.ProgramMembership;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.proxy.ClientProgram;
 import io.mq.ctl.proxy.ProxyConfig;
 import io.mq.ctl.systems.base.ClusterSystem;
 import io.mq.ctl.systems.base.ProgramClient;
+import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,14 +18,14 @@ import java.util.Optional;
 public final class AnySystem extends ClusterSystem {
 
   private final Traits traits;
-
   private final OtherSystem system;
+  private final Optional<ProgramMembers> members;
 
   public AnySystem(Cluster cluster, OtherSystem system, Traits traits) {
     super(cluster);
     this.traits = traits;
-
     this.system = system;
+    this.members = ProgramMembership.of(cluster).map(found -> new ProgramMembers(cluster, found));
   }
 
   @Override
@@ -42,9 +45,34 @@ public final class AnySystem extends ClusterSystem {
     return system.leaderOnly()
         ? new LeaderClient(
             node,
-            next -> new ProgramClient(program, next, next),
-            () -> health().leader().map(leader -> leader.id().toString()))
-        : new ProgramClient(program, node, node);
+            next -> client(program, next),
+            () -> status().leader().map(leader -> leader.id().toString()))
+        : client(program, node);
+  }
+
+  private Client client(ClientProgram program, String node) {
+    Client client = new ProgramClient(program, node, node);
+    return members.map(known -> known.guard(node, client)).orElse(client);
+  }
+
+  @Override
+  public Optional<Members> members() {
+    return members.map(Members.class::cast);
+  }
+
+  @Override
+  protected List<NodeId> startable(List<NodeId> nodes) {
+    return members.map(known -> nodes.stream().filter(known::mayRun).toList()).orElse(nodes);
+  }
+
+  @Override
+  protected boolean isMember(String node) {
+    return members.map(known -> known.isMember(node)).orElse(true);
+  }
+
+  @Override
+  public Optional<String> settle() {
+    return members.flatMap(ProgramMembers::settle);
   }
 
   /** The keys go with the cluster, or stay: the protocol cannot delete them. */

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 final class LeaderClient implements Client {
 
   /** How {@code Messages} begins the error <i>unavailable</i>. */
-  private static final String UNAVAILABLE = "error 11:";
+  static final String UNAVAILABLE = "error 11:";
 
   private final Function<String, Client> clients;
   private final Supplier<Optional<String>> leader;
