@@ -1,8 +1,9 @@
 /**
  * Job: writes the report of a chaos run, a page that shows the cluster at any moment of the run and
- * a close-up of each finding.
+ * a close-up of each finding. Also writes verdicts as JUnit XML.
  *
  * <p>Import rule: the JDK, {@code shared.history}, {@code shared.journal}, {@code shared.json},
- * {@code shared.page} and {@code ctl.chaos}; never the network, picocli or JLine.
+ * {@code shared.page}, {@code ctl.chaos} and {@code ctl.support}; never the network, picocli or
+ * JLine.
  */
 package io.mq.ctl.report;

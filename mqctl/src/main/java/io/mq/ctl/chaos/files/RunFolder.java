@@ -4,6 +4,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -37,16 +38,31 @@ public record RunFolder(Path path) {
     String base = TIME.format(now) + "-" + name + "-seed" + seed;
     Files.createDirectories(runs);
     Path path = runs.resolve(base);
-    for (int i = 2; Files.exists(path); i++) {
+    for (int i = 2; !createIfAbsent(path); i++) {
       path = runs.resolve(base + "-" + i);
     }
-    Files.createDirectory(path);
-    link(runs, path.getFileName());
-    return new RunFolder(path);
+    RunFolder folder = new RunFolder(path);
+    folder.linkAsLatest();
+    return folder;
+  }
+
+  /** Asks and creates in one step, because another run may want the same name. */
+  private static boolean createIfAbsent(Path path) throws IOException {
+    try {
+      Files.createDirectory(path);
+      return true;
+    } catch (FileAlreadyExistsException e) {
+      return false;
+    }
+  }
+
+  /** Points the link {@code latest} beside this folder to it. */
+  public void linkAsLatest() {
+    link(path.toAbsolutePath().getParent(), path.getFileName());
   }
 
   /** Ignores failures: some file systems have no links. */
-  private static void link(Path runs, Path target) {
+  private static synchronized void link(Path runs, Path target) {
     Path latest = runs.resolve("latest");
     if (Files.exists(latest) && !Files.isSymbolicLink(latest)) {
       return; // It is the user's.

@@ -77,7 +77,8 @@ public final class ErrorHandler implements IExecutionExceptionHandler, IParamete
     err.flush();
   }
 
-  private static String message(Exception thrown) {
+  /** Returns the sentence that describes an exception. */
+  public static String message(Exception thrown) {
     return switch (thrown) {
       case ClusterException e -> e.getMessage();
       case RequestException e -> e.getMessage();

@@ -8,18 +8,23 @@ import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.jepsen.EdnParser;
 import io.mq.ctl.jepsen.HistoryFile;
+import io.mq.ctl.report.JunitFile.Case;
+import io.mq.ctl.report.JunitFile.Outcome;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Values;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -93,8 +98,14 @@ final class ChaosCheckCommand extends BaseCommand {
       description = "Acknowledged operations required for the verdict OK (default: 1)")
   int minimum = 1;
 
+  @Mixin JunitOption junit;
+
   @Override
   protected ExitCode run() throws Exception {
+    return junit.around("chaos check", this::checkAll);
+  }
+
+  private ExitCode checkAll() throws IOException {
     Optional<String> name =
         Optional.ofNullable(workload).map(each -> Workloads.named(each).nameInHistory());
     Map<String, String> options = options();
@@ -108,6 +119,7 @@ final class ChaosCheckCommand extends BaseCommand {
           throw e;
         }
         ErrorHandler.print(e, err());
+        junit.addError(file.toString(), e);
         refusal = Optional.of(ErrorHandler.exitCode(e));
       }
     }
@@ -142,11 +154,13 @@ final class ChaosCheckCommand extends BaseCommand {
 
   private ExitCode check(Path file, Optional<String> name, Map<String, String> options)
       throws IOException {
+    long startNanos = System.nanoTime();
     History history = HistoryFile.read(requireFile(file), name, options);
     options.keySet().forEach(option -> requireFit(option, file, history.header().workload()));
     HistoryVerdict verdict =
         HistoryVerdict.check(file, history, CheckSettings.DEFAULT.withMinimum(minimum));
     print(verdict);
+    junit.add(asCase(verdict, Duration.ofNanos(System.nanoTime() - startNanos)));
     ExitCode result = ExitCode.valueOf(verdict.report().verdict().name());
     if (result == ExitCode.VIOLATION
         && WorkloadOptions.isOfTransactions(history.header().workload())
@@ -158,6 +172,13 @@ final class ChaosCheckCommand extends BaseCommand {
               + " choose another with --consistency.");
     }
     return result;
+  }
+
+  private static Case asCase(HistoryVerdict verdict, Duration time) {
+    List<String> details = new ArrayList<>(verdict.evidence());
+    details.add(verdict.counts());
+    Outcome outcome = Outcome.valueOf(verdict.report().verdict().name());
+    return new Case(verdict.file().toString(), outcome, verdict.line(), details, time);
   }
 
   private static void requireFit(String option, Path file, String workload) {

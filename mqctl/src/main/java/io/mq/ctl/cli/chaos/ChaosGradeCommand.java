@@ -13,6 +13,8 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.report.JunitFile.Case;
+import io.mq.ctl.report.JunitFile.Outcome;
 import io.mq.ctl.report.Report;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
@@ -23,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +39,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -54,6 +58,9 @@ final class ChaosGradeCommand extends BaseCommand {
 
   private static final Patience PATIENCE = new Patience(30_000, 7_000);
   private static final String FINISHED = "finished.jsonl";
+  private static final String PASSED = "passed all";
+  private static final String FAILED = "failed ";
+  private static final String UNDECIDED = "not tested enough by ";
   private static final String CSV_HEADER = "program,passed,result,finding,seconds,report";
 
   /** The levels, in the order in which programs climb them. */
@@ -105,9 +112,15 @@ final class ChaosGradeCommand extends BaseCommand {
       description = "Folder for the results (default: grades)")
   Path runs = Path.of("grades");
 
+  @Mixin JunitOption junit;
+
   @Override
   protected ExitCode run() throws Exception {
-    long[] each = ChaosRunCommand.seeds("--seeds", seeds);
+    return junit.around("chaos grade", this::gradeAll);
+  }
+
+  private ExitCode gradeAll() throws Exception {
+    long[] each = SeedOptions.parse("--seeds", seeds);
     requireRange("--jobs", jobs, 1, Integer.MAX_VALUE);
     Files.createDirectories(runs);
     requireOwnResults();
@@ -117,6 +130,11 @@ final class ChaosGradeCommand extends BaseCommand {
         files.stream().filter(file -> !finished.containsKey(file.toString())).toList();
     if (left.size() < files.size()) {
       note(count(files.size() - left.size(), "program") + " judged already; see " + runs + ".");
+    }
+    for (Path file : files) {
+      if (finished.containsKey(file.toString())) {
+        junit.add(asCase(finished.get(file.toString())));
+      }
     }
     List<Callable<Void>> tasks = new ArrayList<>();
     left.forEach(file -> tasks.add(() -> judge(file, each)));
@@ -201,7 +219,7 @@ final class ChaosGradeCommand extends BaseCommand {
   private Void judge(Path file, long[] each) throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
     int passed = 0;
-    String result = "passed all";
+    String result = PASSED;
     String finding = "";
     String report = "";
     try {
@@ -212,7 +230,7 @@ final class ChaosGradeCommand extends BaseCommand {
         passed += verdict.status() == Status.OK ? 1 : 0;
         if (verdict.status() != Status.OK) {
           boolean failed = verdict.status() == Status.VIOLATION;
-          result = (failed ? "failed " : "not tested enough by ") + level;
+          result = (failed ? FAILED : UNDECIDED) + level;
           finding = verdict.reason();
         }
         report = runs.relativize(worst.folder().report()).toString();
@@ -239,7 +257,34 @@ final class ChaosGradeCommand extends BaseCommand {
           StandardOpenOption.APPEND);
       note(file + ": " + result + (finding.isEmpty() ? "" : ": " + finding));
     }
+    junit.add(asCase(grade));
     return null;
+  }
+
+  private Case asCase(Map<String, Object> grade) {
+    String result = grade.get("result").toString();
+    String finding = grade.get("finding").toString();
+    String report = grade.get("report").toString();
+    List<String> details = new ArrayList<>(List.of("levels passed: " + grade.get("passed")));
+    if (!report.isEmpty()) {
+      details.add("report: " + runs.resolve(report));
+    }
+    return new Case(
+        grade.get("program").toString(),
+        outcome(result),
+        result + (finding.isEmpty() ? "" : ": " + finding),
+        details,
+        Duration.ofSeconds(((Number) grade.get("seconds")).longValue()));
+  }
+
+  private static Outcome outcome(String result) {
+    if (result.equals(PASSED)) {
+      return Outcome.OK;
+    }
+    if (result.startsWith(FAILED)) {
+      return Outcome.VIOLATION;
+    }
+    return result.startsWith(UNDECIDED) ? Outcome.UNDECIDED : Outcome.ERROR;
   }
 
   /** Runs a level with each seed, and returns the first run that was not OK, or else the last. */

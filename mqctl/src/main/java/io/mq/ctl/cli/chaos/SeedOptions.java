@@ -1,0 +1,101 @@
+package io.mq.ctl.cli.chaos;
+
+import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.launch.SeedRunner;
+import io.mq.ctl.support.ClusterException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+import picocli.CommandLine.Option;
+
+/** The options of {@code chaos run} that say which seeds run, and how many at a time. */
+final class SeedOptions {
+
+  private static final int MAX_SEEDS = 10_000;
+  private static final int MAX_JOBS = 64;
+
+  @Option(
+      names = "--seed",
+      paramLabel = "N|A..B",
+      description = "Seed of the faults and clients; A..B runs once for each (default: 1)")
+  String seed;
+
+  @Option(
+      names = "--jobs",
+      paramLabel = "N",
+      description = "Seeds to run at the same time, each on its own cluster (default: 1)")
+  int jobs = 1;
+
+  @Option(
+      names = "--budget",
+      paramLabel = "TIME",
+      description = "Try further seeds until this time is over or one has a violation")
+  TimeSpan budget;
+
+  /** Parses a seed or a range of them. */
+  static long[] parse(String option, String text) {
+    String[] ends = text.split("\\.\\.", 2);
+    try {
+      long first = Long.parseLong(ends[0]);
+      long last = Long.parseLong(ends[ends.length - 1]);
+      if (first <= last && Math.subtractExact(last, first) < MAX_SEEDS) {
+        return LongStream.rangeClosed(first, last).toArray();
+      }
+    } catch (NumberFormatException | ArithmeticException e) {
+      // Reported below.
+    }
+    throw ClusterException.usage(
+        option + " must be a number or a range such as 1..3; got " + text + ".");
+  }
+
+  /** Returns the seeds. With a budget, a single seed is the first of many. */
+  long[] seeds() {
+    String text = seed == null ? "1" : seed;
+    long[] given = parse("--seed", text);
+    return budget == null || text.contains("..")
+        ? given
+        : LongStream.rangeClosed(given[0], Long.MAX_VALUE).limit(MAX_SEEDS).toArray();
+  }
+
+  /** Returns true if these seeds replace the one in a schedule file. */
+  boolean areChosen() {
+    return seed != null || budget != null;
+  }
+
+  /** Rejects invalid values, and jobs that would disturb each other. */
+  void check(RunSpec spec, Optional<ClusterFile> file) {
+    BaseCommand.requireRange("--jobs", jobs, 1, MAX_JOBS);
+    if (budget != null && budget.millis() == 0) {
+      throw ClusterException.usage("--budget must be more than zero; got " + budget + ".");
+    }
+    if (jobs > 1 && !spec.startsCluster()) {
+      throw ClusterException.usage("--jobs needs a cluster for each run; add -f FILE or -n N.");
+    }
+    Optional<String> shared = file.filter(_ -> jobs > 1).flatMap(SeedOptions::sharedByCopies);
+    if (shared.isPresent()) {
+      throw ClusterException.usage(
+          "--jobs cannot run copies of %s side by side, because they would share %s."
+              .formatted(spec.file().orElseThrow(), shared.get()));
+    }
+  }
+
+  /** Returns what all clusters from a file have in common, and how to avoid that. */
+  private static Optional<String> sharedByCopies(ClusterFile file) {
+    return file.nodes().stream()
+        .flatMap(node -> node.port().or(node::internalPort).stream())
+        .findFirst()
+        .map(port -> "port " + port + "; leave the ports to mqctl");
+  }
+
+  /** Prepares the runs, and starts the clock of the budget. */
+  SeedRunner runner(SeedRunner.Run run) {
+    long startNanos = System.nanoTime();
+    BooleanSupplier isTimeOver =
+        () -> Duration.ofNanos(System.nanoTime() - startNanos).toMillis() >= budget.millis();
+    return new SeedRunner(seeds(), Optional.ofNullable(budget).map(_ -> isTimeOver), run);
+  }
+}

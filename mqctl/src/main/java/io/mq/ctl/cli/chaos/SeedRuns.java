@@ -1,0 +1,143 @@
+package io.mq.ctl.cli.chaos;
+
+import io.mq.ctl.chaos.ChaosRun;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ErrorHandler;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.ShutdownGuard;
+import io.mq.ctl.launch.SeedRunner.Results;
+import io.mq.ctl.report.JunitFile.Case;
+import io.mq.ctl.report.JunitFile.Outcome;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Runs the seeds of one {@code chaos run}, and keeps the output of parallel runs apart. */
+final class SeedRuns {
+
+  private static final int MAX_NAMED_SEEDS = 10;
+
+  /** Carries out the run of one seed. */
+  interface Launch {
+    ChaosRun.Result run(long seed, Consumer<String> log) throws Exception;
+  }
+
+  private final BaseCommand command;
+  private final SeedOptions options;
+  private final JunitOption junit;
+  private final Launch launch;
+  private final Consumer<ChaosRun.Result> print;
+  private Optional<RunFolder> firstViolation = Optional.empty();
+
+  SeedRuns(
+      BaseCommand command,
+      SeedOptions options,
+      JunitOption junit,
+      Launch launch,
+      Consumer<ChaosRun.Result> print) {
+    this.command = command;
+    this.options = options;
+    this.junit = junit;
+    this.launch = launch;
+    this.print = print;
+  }
+
+  /** Returns the exit code of the worst run. A violation outweighs a run that could not start. */
+  ExitCode runAll() throws Exception {
+    Results results;
+    try (ShutdownGuard _ = new ShutdownGuard()) {
+      results = options.runner(this::run).run(options.jobs);
+    }
+    if (options.jobs > 1) {
+      // Otherwise it names the run that happened to start last.
+      firstViolation.ifPresent(RunFolder::linkAsLatest);
+    }
+    if (results.verdicts().size() > 1) {
+      command.note(summary(results));
+    }
+    if (!results.seeds(Status.VIOLATION).isEmpty()) {
+      results.problem().map(ErrorHandler::message).ifPresent(command::warn);
+      return ExitCode.VIOLATION;
+    }
+    if (results.problem().isPresent()) {
+      throw results.problem().get();
+    }
+    return results.seeds(Status.UNDECIDED).isEmpty() ? ExitCode.OK : ExitCode.UNDECIDED;
+  }
+
+  private Status run(long seed) throws Exception {
+    long startNanos = System.nanoTime();
+    String prefix = options.jobs > 1 ? "seed " + seed + ": " : "";
+    ChaosRun.Result result;
+    try {
+      result = launch.run(seed, line -> note(prefix + line));
+    } catch (Exception e) {
+      junit.addError("seed " + seed, e);
+      throw e;
+    }
+    report(result, Duration.ofNanos(System.nanoTime() - startNanos));
+    if (result.wasInterrupted()) {
+      note("Interrupted; " + result.folder().path() + " has what was recorded.");
+      throw new InterruptedException();
+    }
+    return result.verdict().status();
+  }
+
+  private synchronized void note(String line) {
+    command.note(line);
+  }
+
+  private synchronized void report(ChaosRun.Result result, Duration time) throws IOException {
+    RunVerdict verdict = result.verdict();
+    print.accept(result);
+    if (verdict.status() == Status.VIOLATION && firstViolation.isEmpty()) {
+      firstViolation = Optional.of(result.folder());
+    }
+    junit.add(
+        new Case(
+            "seed " + verdict.facts().schedule().seed().orElse(1),
+            Outcome.valueOf(verdict.status().name()),
+            verdict.reason(),
+            details(result),
+            time));
+  }
+
+  /** Returns the lines that follow the verdict. */
+  static List<String> details(ChaosRun.Result result) {
+    List<String> lines = new ArrayList<>(result.verdict().evidence());
+    lines.addAll(result.verdict().hints());
+    lines.addAll(result.counts());
+    lines.add("report: " + result.folder().report());
+    return lines;
+  }
+
+  /** Returns a line such as {@code Ran 10 seeds: 8 OK, 2 VIOLATION (seeds 3, 7).} */
+  static String summary(Results results) {
+    List<String> parts = new ArrayList<>();
+    for (Status verdict : Status.values()) {
+      List<Long> seeds = results.seeds(verdict);
+      if (!seeds.isEmpty()) {
+        parts.add(seeds.size() + " " + verdict + (verdict == Status.OK ? "" : names(seeds)));
+      }
+    }
+    return "Ran " + results.verdicts().size() + " seeds: " + String.join(", ", parts) + ".";
+  }
+
+  private static String names(List<Long> seeds) {
+    return seeds.stream()
+        .limit(MAX_NAMED_SEEDS)
+        .map(String::valueOf)
+        .collect(
+            Collectors.joining(
+                ", ",
+                seeds.size() == 1 ? " (seed " : " (seeds ",
+                seeds.size() > MAX_NAMED_SEEDS ? " and more)" : ")"));
+  }
+}

@@ -1,0 +1,99 @@
+package io.mq.ctl.cli.chaos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.verdict.HistoryFiles;
+import io.mq.ctl.cli.CommandTree;
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.output.Terminals;
+import io.mq.ctl.report.JunitXml;
+import io.mq.shared.json.Json;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The options {@code --junit}, {@code --jobs} and {@code --budget}, as far as no node must run. */
+class CiOptionsTest {
+
+  @TempDir Path folder;
+
+  private final StringWriter err = new StringWriter();
+
+  @Test
+  void check_has_a_case_for_each_file_even_if_it_cannot_be_read() throws Exception {
+    Path correct = Files.move(HistoryFiles.correct(folder), folder.resolve("a <&> b.jsonl"));
+    Path lost = HistoryFiles.lost(folder);
+    Path missing = folder.resolve("missing.jsonl");
+
+    assertEquals(ExitCode.VIOLATION, chaos("check", correct, lost, missing));
+
+    List<JunitXml> cases = JunitXml.read(junit());
+    assertEquals(List.of("pass", "failure VIOLATION", "error ERROR"), JunitXml.results(junit()));
+    assertEquals(correct.toString(), cases.get(0).name());
+    assertTrue(cases.get(1).text().contains("active fault: isolate n1"), cases.toString());
+    assertEquals(missing + " does not exist.", cases.get(2).message());
+
+    assertEquals(ExitCode.UNDECIDED, chaos("check", correct, "--minimum", 100));
+    assertEquals(List.of("error UNDECIDED"), JunitXml.results(junit()));
+  }
+
+  @Test
+  void grade_has_a_case_for_each_program_including_those_judged_before_an_interrupt()
+      throws Exception {
+    Path programs = Files.createDirectory(folder.resolve("programs"));
+    StringBuilder finished = new StringBuilder();
+    for (String result : List.of("failed kill", "not tested enough by pause", "passed all")) {
+      Path program = Files.createFile(programs.resolve(result + ".yaml"));
+      finished.append(
+          """
+          {"program":%s,"passed":"1 of 5","result":"%s","finding":"","seconds":9,"report":"r.html"}
+          """
+              .formatted(Json.write(program.toString()), result));
+    }
+    Files.writeString(folder.resolve("finished.jsonl"), finished);
+    Files.writeString(programs.resolve("wrong.yaml"), "nodes: 99");
+
+    assertEquals(ExitCode.OK, chaos("grade", programs, "--runs", folder));
+
+    assertEquals(
+        List.of("failure VIOLATION", "error UNDECIDED", "pass", "error ERROR"),
+        JunitXml.results(junit()));
+  }
+
+  @Test
+  void grading_an_empty_folder_is_no_pass() throws Exception {
+    chaos("grade", Files.createDirectory(folder.resolve("empty")), "--runs", folder);
+
+    assertEquals("nothing was tested", JunitXml.read(junit()).getFirst().message());
+  }
+
+  private Path junit() {
+    return folder.resolve("junit.xml");
+  }
+
+  private ExitCode chaos(String command, Object... arguments) {
+    List<String> words =
+        Stream.concat(Stream.of("chaos", command, "--junit", junit()), Stream.of(arguments))
+            .map(Object::toString)
+            .toList();
+    try (Context context =
+        new Context(
+            Map.of("HOME", folder.toString()),
+            InputStream.nullInputStream(),
+            new PrintWriter(Writer.nullWriter()),
+            new PrintWriter(err),
+            Terminals.NONE)) {
+      return ExitCode.of(new CommandTree(context).run(words));
+    }
+  }
+}
