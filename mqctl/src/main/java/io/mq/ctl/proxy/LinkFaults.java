@@ -104,6 +104,7 @@ public final class LinkFaults implements AutoCloseable {
   }
 
   void requireSupported(FaultSpec spec) {
+    spec.requireNoSandbox();
     if (!seesMessages && !spec.messages().isEmpty()) {
       throw new IllegalArgumentException(
           "a proxy cannot tell the messages of another program apart; leave messages out");

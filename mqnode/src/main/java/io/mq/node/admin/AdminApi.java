@@ -19,6 +19,7 @@ import io.mq.node.replica.MemberChange;
 import io.mq.node.snapshot.Backup;
 import io.mq.node.snapshot.LogExcerpt;
 import io.mq.shared.fault.FaultJson;
+import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultTable;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.LogIndex;
@@ -351,7 +352,9 @@ public final class AdminApi {
     requireFaultsAllowed();
     String body = body(request);
     try {
-      return respond(faults.add(FaultJson.readRequest(body)));
+      List<FaultSpec> specs = FaultJson.readRequest(body);
+      specs.forEach(FaultSpec::requireNoSandbox);
+      return respond(faults.add(specs));
     } catch (IllegalArgumentException e) {
       throw ApiException.badRequest(e.getMessage());
     }

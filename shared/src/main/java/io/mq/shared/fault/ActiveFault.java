@@ -1,8 +1,11 @@
 package io.mq.shared.fault;
 
 import io.mq.shared.id.NodeId;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 
@@ -12,6 +15,7 @@ public final class ActiveFault {
   private final String id;
   private final FaultSpec spec;
   private final AtomicReference<FaultEvidence> evidence = new AtomicReference<>(FaultEvidence.NONE);
+  private final Map<String, PacketCount> packets = new ConcurrentHashMap<>();
   private volatile long endNanos;
 
   /**
@@ -53,13 +57,18 @@ public final class ActiveFault {
     evidence.accumulateAndGet(more, FaultEvidence::plus);
   }
 
+  /** Adds to the count of one link, at a cost that does not depend on the number of links. */
+  public void record(PacketCount more) {
+    packets.merge(more.link(), more, PacketCount::plus);
+  }
+
   FaultView view(long nowNanos) {
     return new FaultView(
         id,
         spec,
         Math.max(0, (endNanos - nowNanos) / 1_000_000),
         spec.effect() instanceof Effect.NetworkEffect
-            ? Optional.of(evidence.get())
+            ? Optional.of(evidence.get().plus(FaultEvidence.of(List.copyOf(packets.values()))))
             : Optional.empty());
   }
 

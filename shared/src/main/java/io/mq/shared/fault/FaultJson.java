@@ -27,6 +27,7 @@ public final class FaultJson {
   private static final String DIRECTION = "direction";
   private static final String PEERS = "peers";
   private static final String MESSAGES = "messages";
+  private static final String PORT = "port";
   private static final String SEED = "seed";
   private static final String LEASE = "leaseMillis";
   private static final String ID = "id";
@@ -54,6 +55,7 @@ public final class FaultJson {
             network ? Direction.of(fields.text(DIRECTION)) : Direction.BOTH,
             network ? peers(fields.texts(PEERS)) : new TreeSet<>(),
             network ? messages(fields.texts(MESSAGES)) : new TreeSet<>(),
+            network ? port(fields.optionalNumber(PORT)) : 0,
             seed == null ? OptionalLong.empty() : OptionalLong.of(seed),
             fields.number(LEASE, FaultSpec.DEFAULT_LEASE_MILLIS));
     fields.rejectUnread(EFFECT + " " + name);
@@ -64,12 +66,20 @@ public final class FaultJson {
     TreeSet<NodeId> peers = new TreeSet<>();
     for (String name : nonEmpty(PEERS, names)) {
       peers.add(
-          NodeId.parseFromZero(name)
+          NodeId.parseHost(name)
               .orElseThrow(
                   () ->
                       new IllegalArgumentException("peers must be nodes such as n2; got " + name)));
     }
     return peers;
+  }
+
+  private static int port(Long number) {
+    if (number == null) {
+      return 0;
+    }
+    FaultFields.checkRange(PORT, number, 1, FaultSpec.MAX_PORT);
+    return number.intValue();
   }
 
   private static SortedSet<MessageType> messages(List<String> names) {
@@ -98,6 +108,9 @@ public final class FaultJson {
       }
       if (!spec.messages().isEmpty()) {
         json.put(MESSAGES, spec.messages().stream().map(MessageType::toString).toList());
+      }
+      if (spec.port() != 0) {
+        json.put(PORT, spec.port());
       }
     }
     if (spec.effect().isRandom() && spec.seed().isPresent()) {
@@ -176,7 +189,7 @@ public final class FaultJson {
       json.putAll(json(view.spec()));
       json.put(REMAINING, view.remainingMillis());
       list.add(json);
-      view.evidence().ifPresent(known -> evidence.put(view.id(), Json.fields(known)));
+      view.evidence().ifPresent(known -> evidence.put(view.id(), known.fields()));
     }
     return Json.write(
         evidence.isEmpty() ? Map.of(FAULTS, list) : Json.object(FAULTS, list, EVIDENCE, evidence));

@@ -12,8 +12,9 @@ import java.util.TreeSet;
  * A fault as requested from a node.
  *
  * @param direction of the affected messages; used by network effects only
- * @param peers the other ends; empty for all
+ * @param peers the other ends; empty for all nodes, which leaves out {@link NodeId#CLIENT}
  * @param messages the affected types; empty for all
+ * @param port the TCP or UDP port at either end of the affected packets; 0 for all traffic
  * @param seed of random choices; if empty, the node chooses one
  * @param leaseMillis after which the node clears the fault by itself (lesson 37)
  */
@@ -22,21 +23,35 @@ public record FaultSpec(
     Direction direction,
     SortedSet<NodeId> peers,
     SortedSet<MessageType> messages,
+    int port,
     OptionalLong seed,
     long leaseMillis) {
 
   public static final long DEFAULT_LEASE_MILLIS = 60_000;
   public static final long MAX_LEASE_MILLIS = 3_600_000;
+  public static final int MAX_PORT = 65_535;
 
   /**
    * Copies the sets.
    *
-   * @throws IllegalArgumentException if the lease is out of range
+   * @throws IllegalArgumentException if the lease or the port is out of range
    */
   public FaultSpec {
     FaultFields.checkRange("leaseMillis", leaseMillis, 1, MAX_LEASE_MILLIS);
+    FaultFields.checkRange("port", port, 0, MAX_PORT);
     peers = Collections.unmodifiableSortedSet(new TreeSet<>(peers));
     messages = Collections.unmodifiableSortedSet(new TreeSet<>(messages));
+  }
+
+  /** Creates a fault that is not limited to a port. */
+  public FaultSpec(
+      Effect effect,
+      Direction direction,
+      SortedSet<NodeId> peers,
+      SortedSet<MessageType> messages,
+      OptionalLong seed,
+      long leaseMillis) {
+    this(effect, direction, peers, messages, 0, seed, leaseMillis);
   }
 
   /** Returns a fault of all messages between a node and its peers, in both directions. */
@@ -52,29 +67,53 @@ public record FaultSpec(
 
   /** Returns the same fault in one direction. */
   public FaultSpec with(Direction other) {
-    return new FaultSpec(effect, other, peers, messages, seed, leaseMillis);
+    return new FaultSpec(effect, other, peers, messages, port, seed, leaseMillis);
   }
 
   /** Returns the same fault between the node and these peers. */
   public FaultSpec between(Collection<NodeId> others) {
-    return new FaultSpec(effect, direction, new TreeSet<>(others), messages, seed, leaseMillis);
+    return new FaultSpec(
+        effect, direction, new TreeSet<>(others), messages, port, seed, leaseMillis);
   }
 
   /** Returns the same fault of these messages. */
   public FaultSpec only(Collection<MessageType> types) {
-    return new FaultSpec(effect, direction, peers, new TreeSet<>(types), seed, leaseMillis);
+    return new FaultSpec(effect, direction, peers, new TreeSet<>(types), port, seed, leaseMillis);
+  }
+
+  /** Returns the same fault of the packets from or to this port. */
+  public FaultSpec onPort(int number) {
+    return new FaultSpec(effect, direction, peers, messages, number, seed, leaseMillis);
   }
 
   /** Returns the same fault with that seed. */
   public FaultSpec seeded(long number) {
-    return new FaultSpec(effect, direction, peers, messages, OptionalLong.of(number), leaseMillis);
+    return new FaultSpec(
+        effect, direction, peers, messages, port, OptionalLong.of(number), leaseMillis);
   }
 
   /** Returns true if a message to ({@code OUT}) or from ({@code IN}) a peer is affected. */
   public boolean touches(Direction way, NodeId peer) {
     return effect instanceof NetworkEffect
         && direction.covers(way)
-        && (peers.isEmpty() || peers.contains(peer));
+        && (peers.isEmpty() ? !peer.equals(NodeId.CLIENT) : peers.contains(peer));
+  }
+
+  /** Returns true if it selects a port or the clients, which only a sandbox can tell apart. */
+  public boolean needsSandbox() {
+    return port != 0 || peers.contains(NodeId.CLIENT);
+  }
+
+  /**
+   * Rejects a fault that {@link #needsSandbox}.
+   *
+   * @throws IllegalArgumentException if it does
+   */
+  public void requireNoSandbox() {
+    if (needsSandbox()) {
+      throw new IllegalArgumentException(
+          "a fault of one port or of the clients' links needs a cluster file with sandbox: true");
+    }
   }
 
   /** Returns a short form for people, such as {@code drop 10% out n2 n3 append}. */
@@ -84,6 +123,7 @@ public record FaultSpec(
       text.append(' ').append(direction);
       peers.forEach(peer -> text.append(' ').append(peer));
       messages.forEach(type -> text.append(' ').append(type));
+      text.append(port == 0 ? "" : " port " + port);
     }
     if (effect.isRandom() && seed.isPresent()) {
       text.append(" seed ").append(seed.getAsLong());

@@ -92,7 +92,7 @@ public final class FaultTable {
     SortedSet<NodeId> peers = currentPeers.get();
     if (spec.effect() instanceof NetworkEffect) {
       for (NodeId peer : spec.peers()) {
-        if (!peers.contains(peer)) {
+        if (!peers.contains(peer) && !peer.equals(NodeId.CLIENT)) {
           throw new IllegalArgumentException("peers must be among " + peers + "; got " + peer);
         }
       }
@@ -184,24 +184,25 @@ public final class FaultTable {
   }
 
   private List<FaultView> clear(Predicate<ActiveFault> filter, String reason) {
-    List<FaultView> cleared = new ArrayList<>();
+    List<ActiveFault> cleared = new ArrayList<>();
     synchronized (this) {
-      long now = timers.nanoTime();
       List<ActiveFault> kept = new ArrayList<>();
       for (ActiveFault fault : active) {
         if (filter.test(fault)) {
-          cleared.add(fault.view(now));
+          cleared.add(fault);
           log.accept("fault " + fault.id() + " off: " + reason);
         } else {
           kept.add(fault);
         }
       }
       if (cleared.isEmpty()) {
-        return cleared;
+        return List.of();
       }
       active = List.copyOf(kept);
     }
     listeners.forEach(Runnable::run);
-    return cleared;
+    // Only now is the evidence complete: until its listener has run, a network may apply a fault.
+    long now = timers.nanoTime();
+    return cleared.stream().map(fault -> fault.view(now)).toList();
   }
 }

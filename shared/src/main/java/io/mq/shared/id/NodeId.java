@@ -14,6 +14,14 @@ import java.util.Optional;
 public record NodeId(int number) implements Comparable<NodeId> {
 
   /**
+   * Stands for the clients' host of a sandbox at one end of a link. It is never a member, and no
+   * node can have its number.
+   */
+  public static final NodeId CLIENT = new NodeId(Integer.MAX_VALUE);
+
+  private static final String CLIENT_NAME = "client";
+
+  /**
    * Checks the range.
    *
    * @throws IllegalArgumentException if {@code number} is negative
@@ -37,6 +45,11 @@ public record NodeId(int number) implements Comparable<NodeId> {
     return text.equals("n0") ? Optional.of(new NodeId(0)) : parse(text);
   }
 
+  /** Reads one end of a link: {@code n3}, {@code n0} or {@code client}. */
+  public static Optional<NodeId> parseHost(String text) {
+    return text.equals(CLIENT_NAME) ? Optional.of(CLIENT) : parseFromZero(text);
+  }
+
   @Override
   public boolean equals(Object other) {
     return other instanceof NodeId that && number == that.number;
@@ -54,6 +67,6 @@ public record NodeId(int number) implements Comparable<NodeId> {
 
   @Override
   public String toString() {
-    return "n" + number;
+    return equals(CLIENT) ? CLIENT_NAME : "n" + number;
   }
 }

@@ -1,0 +1,134 @@
+package io.mq.ctl.sandbox.net;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+
+import io.mq.ctl.proxy.FaultTables;
+import io.mq.ctl.proxy.Network;
+import io.mq.shared.fault.Effect.NetworkEffect;
+import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The network of a sandbox. It carries IPv4 packets between its hosts and nowhere else, with a
+ * thread for each sender. The sender is known from the cable, whatever a packet claims.
+ */
+public final class PacketSwitch implements Network {
+
+  private static final ValueLayout.OfInt ADDRESS =
+      ValueLayout.JAVA_INT.withOrder(ByteOrder.BIG_ENDIAN);
+
+  /**
+   * Multicast goes to all hosts, so the kernels' reports of their groups are not needed. They would
+   * also pass for traffic that a fault has met.
+   */
+  private static final byte IGMP = 2;
+
+  private record Host(NodeId id, Cable cable) {}
+
+  private final Map<Integer, Host> hosts = new ConcurrentHashMap<>();
+  private final FaultyLinks links;
+  private volatile boolean isClosed;
+
+  /** Creates a switch without hosts. The tables must have each node before it is plugged in. */
+  public PacketSwitch(FaultTables faults) {
+    links = new FaultyLinks(faults, this::deliver);
+  }
+
+  /**
+   * Gives a host {@code lo}, {@code eth0}, its {@link Addresses address} and its routes, and
+   * carries its packets until the switch is closed. The calling thread must be a platform thread in
+   * the host's new network namespace, with the capabilities of the user namespace that owns it. It
+   * must be able to start threads, which it cannot after {@code unshare(CLONE_NEWPID)}.
+   *
+   * @param id a node, or {@link NodeId#CLIENT}
+   */
+  public void plugIn(NodeId id) throws IOException {
+    int address = Addresses.bits(id);
+    if (hosts.containsKey(address)) {
+      throw new IllegalStateException(id + " is already plugged in");
+    }
+    Host host = new Host(id, HostNetwork.create(address));
+    hosts.put(address, host);
+    Thread.ofPlatform().daemon().name("switch-" + id).start(() -> pump(host));
+  }
+
+  private void pump(Host sender) {
+    Fragments fragments = new Fragments();
+    try (Cable cable = sender.cable();
+        Arena arena = Arena.ofConfined()) {
+      MemorySegment buffer = arena.allocate(Cable.MTU, Integer.BYTES);
+      while (!isClosed) {
+        int length = cable.receive(buffer);
+        if (length < Packet.MIN_BYTES || buffer.get(JAVA_BYTE, Packet.PROTOCOL_AT) == IGMP) {
+          continue;
+        }
+        MemorySegment bytes = buffer.asSlice(0, length);
+        for (Host receiver : receivers(sender, bytes.get(ADDRESS, Packet.DESTINATION_AT))) {
+          if (links.isClear(sender.id(), receiver.id())) {
+            receiver.cable().send(bytes);
+          } else {
+            Packet packet = fragments.withPorts(new Packet(bytes.toArray(JAVA_BYTE)));
+            links.carry(sender.id(), receiver.id(), packet);
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("the switch has lost the cable of " + sender.id(), e);
+    }
+  }
+
+  private List<Host> receivers(Host sender, int destination) {
+    if (Addresses.isForAll(destination)) {
+      return hosts.values().stream().filter(host -> !host.equals(sender)).toList();
+    }
+    Host receiver = hosts.get(destination);
+    return receiver == null ? List.of() : List.of(receiver);
+  }
+
+  FaultyLinks links() {
+    return links;
+  }
+
+  private void deliver(NodeId to, Packet packet) {
+    hosts.get(Addresses.bits(to)).cable().send(MemorySegment.ofArray(packet.array()));
+  }
+
+  /** Returns how many packets the kernel has dropped on the cable of each host that lost any. */
+  public Map<NodeId, Long> kernelDrops() {
+    Map<NodeId, Long> drops = new TreeMap<>();
+    hosts.values().forEach(host -> drops.put(host.id(), host.cable().dropped()));
+    drops.values().removeIf(count -> count == 0);
+    return drops;
+  }
+
+  @Override
+  public void requireSupported(List<FaultSpec> faults) {
+    for (FaultSpec fault : faults) {
+      if (!(fault.effect() instanceof NetworkEffect)) {
+        throw new IllegalArgumentException(
+            "the network of a sandbox cannot inject " + fault.effect().type());
+      }
+      if (!fault.messages().isEmpty()) {
+        throw new IllegalArgumentException(
+            "a sandbox cannot tell the messages of a program apart; select a port instead");
+      }
+    }
+  }
+
+  /** Returns at once. The cables are closed within a second. */
+  @Override
+  public void close() {
+    isClosed = true;
+    links.close();
+  }
+}
