@@ -50,7 +50,8 @@ public final class FakeSystem implements SystemUnderTest {
     STOPS_SERVING,
     BLOCKS_A_TOPIC_AFTER_A_FAULT,
     KEEPS_FAULTS_AT_FIRST,
-    N1_DOES_NOT_START_AGAIN
+    N1_DOES_NOT_START_AGAIN,
+    N2_CANNOT_BE_ADDED_AGAIN
   }
 
   private static final int NODES = 5;
@@ -86,6 +87,16 @@ public final class FakeSystem implements SystemUnderTest {
     this.keepsData = keepsData;
     this.bugs.addAll(List.of(bugs));
     this.failuresToClear = this.bugs.contains(Bug.KEEPS_FAULTS_AT_FIRST) ? 2 : 0;
+  }
+
+  @Override
+  public Set<NodeId> absent() {
+    return bugs.contains(Bug.N2_CANNOT_BE_ADDED_AGAIN) ? Set.of(new NodeId(2)) : Set.of();
+  }
+
+  @Override
+  public Optional<String> settle() {
+    return absent().stream().findFirst().map(node -> "cannot add " + node);
   }
 
   @Override

@@ -199,6 +199,11 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
     return Optional.empty();
   }
 
+  /** Returns the nodes that are missing through no fault of the system; see {@link Members}. */
+  default Set<NodeId> absent() {
+    return members().map(Members::absent).orElse(Set.of());
+  }
+
   /** Returns the admin API, if the system is mqnode. */
   default Optional<Admin> admin() {
     return Optional.empty();

@@ -156,7 +156,7 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
 
   /** Continues to bring back the nodes that will not come up by themselves. */
   private static Optional<String> absentMember(SystemUnderTest system) {
-    return system.members().filter(all -> !all.absent().isEmpty()).flatMap(_ -> system.settle());
+    return system.absent().isEmpty() ? Optional.empty() : system.settle();
   }
 
   private static boolean areAllDown(SystemUnderTest system) {

@@ -2,7 +2,6 @@ package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.chaos.faults.Members;
 import io.mq.ctl.chaos.faults.Need;
 import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.load.RunClock;
@@ -66,7 +65,7 @@ public record DiskFindings(
    */
   public static Map<NodeId, String> refusing(SystemUnderTest system, List<Nemesis.Result> faults) {
     Map<NodeId, String> refusing = new TreeMap<>();
-    Set<NodeId> absent = system.members().map(Members::absent).orElse(Set.of());
+    Set<NodeId> absent = system.absent();
     List<NodeId> suspects =
         faults.stream()
             .filter(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.FakeSystem;
+import io.mq.ctl.chaos.FakeSystem.Bug;
 import io.mq.ctl.chaos.load.Load;
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.load.WorkloadPlan;
@@ -20,7 +21,11 @@ import org.junit.jupiter.api.Test;
 class RecoveryTest {
 
   private static Recovery await(long timeoutMillis, LongSupplier lostMillis) throws Exception {
-    FakeSystem system = new FakeSystem(true, FakeSystem.Bug.STOPS_SERVING);
+    return await(new FakeSystem(true, Bug.STOPS_SERVING), timeoutMillis, lostMillis);
+  }
+
+  private static Recovery await(FakeSystem system, long timeoutMillis, LongSupplier lostMillis)
+      throws Exception {
     Generator workload = QueueWorkload.generator("", 2, 20);
     HistoryRecorder recorder = new HistoryRecorder(_ -> {});
     try (Load load =
@@ -48,6 +53,16 @@ class RecoveryTest {
 
     assertFalse(recovery.hasStalled());
     assertTrue(recovery.problem().contains("mqctl itself did not get to run"), recovery.problem());
+  }
+
+  @Test
+  void silence_while_mqctl_cannot_bring_a_member_back_is_no_stall() throws Exception {
+    FakeSystem system = new FakeSystem(true, Bug.STOPS_SERVING, Bug.N2_CANNOT_BE_ADDED_AGAIN);
+
+    Recovery recovery = await(system, 200, () -> 0);
+
+    assertFalse(recovery.hasStalled());
+    assertEquals("cannot add n2", recovery.problem());
   }
 
   @Test
