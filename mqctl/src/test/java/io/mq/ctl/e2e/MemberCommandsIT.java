@@ -56,7 +56,8 @@ class MemberCommandsIT {
       assertTrue(history.contains("n2 is no member"), history);
       assertFalse(Files.exists(folder.resolve("out-n2")));
 
-      Files.writeString(schedule, "duration: 6s\nfaults: [{at: 1s, kind: membership, change: add, nodes: new}]");
+      Files.writeString(
+          schedule, "duration: 6s\nfaults: [{at: 1s, kind: membership, change: add, nodes: new}]");
       Ended refused = mqctl.run(run.formatted(cluster, folder, schedule));
       assertEquals(2, refused.status(), refused.toString());
       assertTrue(refused.err().contains("no spare node to add"), refused.toString());
