@@ -3,6 +3,7 @@ package io.mq.ctl.chaos;
 import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.load.Connector;
 import io.mq.ctl.chaos.load.Load;
 import io.mq.ctl.chaos.load.RecordedClient;
 import io.mq.ctl.chaos.load.RunClock;
@@ -11,6 +12,8 @@ import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
+import io.mq.ctl.chaos.tests.TestHost;
+import io.mq.ctl.chaos.tests.TestRun;
 import io.mq.ctl.chaos.verdict.DiskFindings;
 import io.mq.ctl.chaos.verdict.InvariantChecker;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
@@ -109,6 +112,15 @@ public final class ChaosRun {
       return lines;
     }
 
+    /** Returns the same run with another verdict, and saves that in its folder. */
+    public Result replace(RunVerdict other) throws IOException {
+      Result result = new Result(folder, other, figures, version);
+      Map<String, Object> json = result.asMap();
+      json.put("run", Json.parse(Files.readString(folder.verdict())).object("run").fields());
+      Files.writeString(folder.verdict(), Json.writePretty(json) + "\n");
+      return result;
+    }
+
     /** Returns true if an interrupt ended the run early; the interrupt has been cleared. */
     public boolean wasInterrupted() {
       return verdict.facts().interrupted().isPresent();
@@ -119,6 +131,7 @@ public final class ChaosRun {
   private final Generator generator;
   private final Settings settings;
   private final Consumer<String> log;
+  private Optional<TestHost> testHost = Optional.empty();
 
   /**
    * Prepares one run.
@@ -131,6 +144,12 @@ public final class ChaosRun {
     this.generator = generator;
     this.settings = settings;
     this.log = log;
+  }
+
+  /** Sets where the user's own tests run, if the {@link RunSpec} has any. */
+  public ChaosRun withTestsOn(Optional<TestHost> host) {
+    testHost = host;
+    return this;
   }
 
   /**
@@ -154,14 +173,23 @@ public final class ChaosRun {
                 new BufferedOutputStream(Files.newOutputStream(folder.history())), header);
         Monitor monitor = new Monitor(system, clock, folder.events())) {
       HistoryRecorder recorder = new HistoryRecorder(history);
-      try (Load load = new Load(settings.workload(), system, generator, seed, clock, recorder)) {
-        facts = new Running(schedule, clock, load, monitor, recorder).run();
+      WorkloadPlan plan = settings.workload();
+      Optional<TestRun> tests =
+          spec.tests()
+              .map(own -> new TestRun(own, testHost.orElseThrow(), plan, seed, clock, recorder));
+      Connector connector = tests.isPresent() ? Connector.NONE : system;
+      try (Load load = new Load(plan, connector, generator, seed, clock, recorder)) {
+        facts = new Running(schedule, clock, load, tests, monitor, recorder).run();
       } finally {
-        if (!spec.startsCluster()) {
+        tests.ifPresent(TestRun::close);
+        if (!spec.startsCluster() && tests.isEmpty()) {
           Threads.finish(this::deleteKeys);
         }
       }
       system.keepLogs(folder.logs());
+      if (tests.isPresent()) {
+        tests.get().keepLog(folder.logs());
+      }
     }
     if (!facts.disks().records().isEmpty()) {
       Files.writeString(folder.syncs(), Json.write(facts.disks().syncs()) + "\n");
@@ -199,6 +227,10 @@ public final class ChaosRun {
     private final Schedule schedule;
     private final Target target;
     private final Load load;
+
+    /** They take the place of the load, which is then never started. */
+    private final Optional<TestRun> tests;
+
     private final Monitor monitor;
     private final Nemesis nemesis;
     private Optional<Recovery> recovery = Optional.empty();
@@ -206,12 +238,18 @@ public final class ChaosRun {
     private Optional<String> interrupted = Optional.empty();
 
     Running(
-        Schedule schedule, RunClock clock, Load load, Monitor monitor, HistoryRecorder recorder) {
+        Schedule schedule,
+        RunClock clock,
+        Load load,
+        Optional<TestRun> tests,
+        Monitor monitor,
+        HistoryRecorder recorder) {
       this.schedule = schedule;
       this.clock = clock;
       this.target =
           new Target(system, load, new Random(schedule.seed().orElse(1)), monitor::changeLinks);
       this.load = load;
+      this.tests = tests;
       this.monitor = monitor;
       this.nemesis =
           new Nemesis(
@@ -294,18 +332,25 @@ public final class ChaosRun {
       Thread progress = Thread.ofVirtual().name("progress").unstarted(this::logProgress);
       try {
         monitor.start();
-        if (!prepare()) {
+        if (!(tests.isPresent() ? tests.get().prepare(PREPARE_MILLIS) : prepare())) {
           return;
         }
         // Scripts that set a node up rarely sync, and are not on trial.
         system.disks().ifPresent(Disks::sync);
         progress.start();
-        load.start();
-        nemesis.run(settings.patience().idleMillis());
-        load.stop();
+        if (tests.isPresent()) {
+          tests.get().start();
+          nemesis.runUntil(tests.get()::isOver);
+          tests.get().stop();
+        } else {
+          load.start();
+          nemesis.run(settings.patience().idleMillis());
+          load.stop();
+        }
       } catch (InterruptedException e) {
         interrupted = Optional.of("interrupted while faults were injected");
         load.close();
+        tests.ifPresent(TestRun::close);
       } finally {
         progress.interrupt();
       }
@@ -347,6 +392,9 @@ public final class ChaosRun {
     private void recoverAndDrain(int earlierClients) {
       Patience patience = settings.patience();
       try {
+        if (tests.isPresent()) {
+          tests.get().await();
+        }
         Recovery result =
             Recovery.await(
                 system,
@@ -360,8 +408,11 @@ public final class ChaosRun {
         recovery = Optional.of(result);
         log(
             result.succeeded()
-                ? "recovered; reading what is left"
+                ? (tests.isPresent() ? "recovered" : "recovered; reading what is left")
                 : "did not recover: " + result.problem());
+        if (tests.isPresent() && result.succeeded()) {
+          tests.get().finish(convergeMillis());
+        }
         if (result.isServing()) {
           drained =
               Optional.of(
@@ -387,7 +438,10 @@ public final class ChaosRun {
       try {
         while (true) {
           TimeUnit.MILLISECONDS.sleep(PROGRESS_MILLIS);
-          log(load.counts() + ", " + monitor.leadership());
+          log(
+              tests.map(TestRun::progress).orElseGet(load.counts()::toString)
+                  + ", "
+                  + monitor.leadership());
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos;
 
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * @param nodes size of the cluster to start for the run, if any
  * @param file cluster file of the cluster to start for the run, if any
  * @param maelstrom command that starts a node written for Maelstrom, if the run tests such nodes
+ * @param tests the user's own tests, if they are the workload
  * @param environment the variables that the nodes and clients use
  */
 public record RunSpec(
@@ -28,6 +30,7 @@ public record RunSpec(
     Optional<Path> file,
     Optional<String> maelstrom,
     WorkloadPlan workload,
+    Optional<TestPlan> tests,
     List<Variable> environment) {
 
   /**
@@ -49,7 +52,7 @@ public record RunSpec(
       Optional<Path> file,
       Optional<String> maelstrom,
       WorkloadPlan workload) {
-    this(nodes, file, maelstrom, workload, List.of());
+    this(nodes, file, maelstrom, workload, Optional.empty(), List.of());
   }
 
   /** Creates the arguments of a run that tests a cluster. */
@@ -59,7 +62,12 @@ public record RunSpec(
 
   /** Returns a copy with the environment variables that the run has used. */
   public RunSpec with(List<Variable> variables) {
-    return new RunSpec(nodes, file, maelstrom, workload, variables);
+    return new RunSpec(nodes, file, maelstrom, workload, tests, variables);
+  }
+
+  /** Returns a copy with the user's own tests, if there are any. */
+  public RunSpec with(Optional<TestPlan> own) {
+    return new RunSpec(nodes, file, maelstrom, workload, own, environment);
   }
 
   /** Returns true if the run has a cluster of its own. */
@@ -76,7 +84,7 @@ public record RunSpec(
     file.ifPresent(path -> command.append(" -f ").append(quoted(path.toString())));
     maelstrom.ifPresent(node -> command.append(" --maelstrom ").append(quoted(node)));
     WorkloadPlan defaults = WorkloadPlan.DEFAULT;
-    if (!workload.kind().equals(defaults.kind())) {
+    if (tests.isEmpty() && !workload.kind().equals(defaults.kind())) {
       command.append(" --workload ").append(workload.kind());
     }
     workload
@@ -88,7 +96,7 @@ public record RunSpec(
                     .append(option.name())
                     .append(' ')
                     .append(quoted(String.valueOf(option.value()))));
-    if (workload.clients() != defaults.clients()) {
+    if (workload.clients() != tests.map(TestPlan::defaultClients).orElse(defaults.clients())) {
       command.append(" -c ").append(workload.clients());
     }
     if (workload.ratePerSecond() != defaults.ratePerSecond()) {
@@ -100,7 +108,13 @@ public record RunSpec(
     if (workload.sessions() != defaults.sessions()) {
       command.append(" --sessions ").append(workload.sessions().name().toLowerCase(Locale.ROOT));
     }
-    return command.append(" --schedule ").append(quoted(schedule)).toString();
+    command.append(" --schedule ").append(quoted(schedule));
+    tests.ifPresent(
+        plan -> {
+          command.append(plan.template().map(dir -> " --tests " + quoted(dir)).orElse(" --"));
+          plan.command().forEach(word -> command.append(' ').append(quoted(word)));
+        });
+    return command.toString();
   }
 
   /** Returns a text as one word of a POSIX shell. */
@@ -114,6 +128,7 @@ public record RunSpec(
     nodes.ifPresent(number -> map.put("nodes", number));
     file.ifPresent(path -> map.put("file", path.toAbsolutePath().toString()));
     maelstrom.ifPresent(node -> map.put("maelstrom", node));
+    tests.ifPresent(plan -> map.put("tests", plan.asMap()));
     map.put("environment", environment.stream().map(Json::fields).toList());
     map.put("workload", Json.fields(workload));
     // Release 00dd57ab had these outside of the workload, where its users still look for them.
@@ -148,6 +163,7 @@ public record RunSpec(
         run.has("file") ? Optional.of(Path.of(run.text("file"))) : Optional.empty(),
         Optional.ofNullable(run.text("maelstrom", null)),
         workload(run),
+        run.has("tests") ? Optional.of(TestPlan.read(run.object("tests"))) : Optional.empty(),
         environment);
   }
 

@@ -2,16 +2,22 @@ package io.mq.ctl.launch;
 
 import io.mq.ctl.chaos.ChaosRun;
 import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Need;
+import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.tests.TestHost;
+import io.mq.ctl.chaos.verdict.TestVerdict;
 import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.Description;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.report.Report;
 import io.mq.ctl.script.Words;
 import io.mq.ctl.support.ClusterException;
@@ -75,11 +81,47 @@ public final class ChaosLauncher {
   }
 
   /**
-   * Runs a schedule once.
+   * Runs a schedule. If one of the user's tests fails after a fault, runs the tests again on a new
+   * cluster without faults, so that the verdict can say whether the faults were needed.
    *
    * @throws InterruptedException if interrupted before the run recorded anything
    */
   public ChaosRun.Result run(long seed, Planner planner)
+      throws IOException, ConfigException, InterruptedException {
+    ChaosRun.Result result = runOnce(seed, planner);
+    Optional<TestVerdict> failure =
+        TestVerdict.of(result.verdict().history(), result.verdict().facts());
+    Optional<Long> millis = failure.flatMap(TestVerdict::controlMillis);
+    if (millis.isEmpty() || !spec.startsCluster() || result.wasInterrupted()) {
+      return result;
+    }
+    log.accept("A test has failed; running the tests again without faults.");
+    Schedule calm =
+        new Schedule(result.verdict().facts().schedule().seed(), millis.get(), List.of());
+    ChaosRun.Settings inFolder =
+        new ChaosRun.Settings("control", settings.workload(), 1, result.folder().path());
+    try {
+      ChaosRun.Result control =
+          new ChaosLauncher(clusters, selected, spec, file, inFolder, log).runOnce(seed, _ -> calm);
+      if (control.wasInterrupted()) {
+        throw new InterruptedException();
+      }
+      ChaosRun.Result judged =
+          result.replace(failure.get().verdict(control.verdict(), control.folder().path()));
+      Report.write(judged.folder());
+      return judged;
+    } catch (ClusterException e) {
+      log.accept("The run without faults failed: " + e.getMessage());
+      return result;
+    }
+  }
+
+  /**
+   * Runs a schedule once.
+   *
+   * @throws InterruptedException if interrupted before the run recorded anything
+   */
+  public ChaosRun.Result runOnce(long seed, Planner planner)
       throws IOException, ConfigException, InterruptedException {
     if (spec.maelstrom().isPresent()) {
       return runMaelstrom(spec.maelstrom().get(), seed, planner);
@@ -88,11 +130,13 @@ public final class ChaosLauncher {
         file.map(ClusterFile::temporary).or(() -> spec.nodes().map(ClusterFile::ofSize));
     if (temporary.isEmpty()) {
       Cluster cluster = selected.get();
+      requireClient(cluster.state().description());
       try (SystemUnderTest system = Systems.open(cluster, settings.workload().workload())) {
-        return run(system, plan(planner, system.traits()), texts(cluster));
+        return run(system, plan(planner, system.traits()), cluster);
       }
     }
     // Reports mistakes in the schedule before any node is started.
+    requireClient(temporary.get().description());
     Optional<ClusterFile> supervised = temporary.map(ClusterFile::supervised);
     Schedule schedule =
         plan(
@@ -115,7 +159,7 @@ public final class ChaosLauncher {
               START_MILLIS,
               Progress.NONE);
       try (SystemUnderTest system = Systems.open(cluster, settings.workload().workload())) {
-        return run(system, schedule, texts(cluster));
+        return run(system, schedule, cluster);
       }
     } catch (ClusterException e) {
       if (Thread.interrupted()) {
@@ -145,7 +189,7 @@ public final class ChaosLauncher {
             schedule.seed().orElse(seed),
             Latency.of(settings.workload().optionsByName()),
             schedule.needs(Need.DISKS))) {
-      return run(system, schedule, program);
+      return run(system, schedule, program, Optional.empty());
     }
   }
 
@@ -172,9 +216,25 @@ public final class ChaosLauncher {
     return words;
   }
 
-  private static Schedule plan(Planner planner, Traits system) throws ConfigException {
+  private void requireClient(Description cluster) {
+    if (spec.tests().isEmpty()
+        && cluster.find(Fields.READY).isPresent()
+        && cluster.find(Fields.CLIENT).isEmpty()) {
+      throw ClusterException.usage(
+          "the cluster file has no client for a built-in workload; run your own tests with --"
+              + " COMMAND or --tests DIR.");
+    }
+  }
+
+  private Schedule plan(Planner planner, Traits system) throws ConfigException {
     Schedule schedule = planner.plan(system);
     system.require(schedule.faults());
+    for (PlannedFault fault : schedule.faults()) {
+      if (spec.tests().isPresent() && fault.kind().has(Impact.CLIENTS)) {
+        throw ClusterException.usage(
+            "the fault " + fault.name() + " acts on built-in clients, and not on your own tests.");
+      }
+    }
     return schedule;
   }
 
@@ -191,7 +251,15 @@ public final class ChaosLauncher {
         .orElse(spec.startsCluster() ? List.of("MQNODE MQ_HEAP MQ_JAVA_OPTS") : List.of());
   }
 
-  private ChaosRun.Result run(SystemUnderTest system, Schedule schedule, List<String> texts)
+  private ChaosRun.Result run(SystemUnderTest system, Schedule schedule, Cluster cluster)
+      throws IOException {
+    List<String> texts = new ArrayList<>(texts(cluster));
+    spec.tests().ifPresent(tests -> texts.addAll(tests.texts()));
+    return run(system, schedule, texts, Optional.of(new ClusterTests(cluster)));
+  }
+
+  private ChaosRun.Result run(
+      SystemUnderTest system, Schedule schedule, List<String> texts, Optional<TestHost> host)
       throws IOException {
     // A cluster that keeps running may still have topics of earlier runs.
     String prefix = spec.startsCluster() ? "" : Long.toString(System.currentTimeMillis(), 36) + "-";
@@ -203,6 +271,7 @@ public final class ChaosLauncher {
                     prefix, plan.topics(), system.nodes().size(), spec.maelstrom().isEmpty()));
     ChaosRun.Result result =
         new ChaosRun(system, generator, settings, log)
+            .withTestsOn(host)
             .run(schedule, spec.with(UsedVariables.find(texts, System.getenv())));
     Report.write(result.folder());
     return result;

@@ -3,6 +3,7 @@ package io.mq.ctl.systems;
 import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.workload.QueueWorkload;
+import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cluster.Cluster;
@@ -33,11 +34,12 @@ public final class Systems {
 
   private static Traits traits(int nodes, NodeKind kind, Workload workload) {
     boolean isSqs = workload.equals(QueueWorkload.SQS);
+    boolean fitsQueues = workload.isOfQueues() || workload.name().equals(TestsWorkload.NAME);
     return switch (kind) {
       case NodeKind.WithClient other -> ClusterSystem.traitsOf(nodes, other.program());
-      case NodeKind.Rrmq other when workload.isOfQueues() && !isSqs ->
+      case NodeKind.Rrmq other when fitsQueues && !isSqs ->
           ClusterSystem.traitsOf(nodes, other.program());
-      case NodeKind.Mqnode _ when workload.isOfQueues() ->
+      case NodeKind.Mqnode _ when fitsQueues ->
           isSqs ? MqnodeSqs.traits(nodes) : Mqnode.traits(nodes);
       case NodeKind.Rrmq _, NodeKind.Mqnode _ ->
           throw ClusterException.usage(

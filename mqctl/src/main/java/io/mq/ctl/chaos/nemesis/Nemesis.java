@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -144,16 +145,27 @@ public final class Nemesis {
    */
   public void run(long stallMillis) throws InterruptedException {
     try (StarvationMeter meter = StarvationMeter.start()) {
-      run(stallMillis, meter);
+      run(stallMillis, () -> false, meter);
     }
   }
 
-  private void run(long stallMillis, StarvationMeter meter) throws InterruptedException {
+  /** Runs until the end of the schedule, or until more faults would show nothing. */
+  public void runUntil(BooleanSupplier isOver) throws InterruptedException {
+    try (StarvationMeter meter = StarvationMeter.start()) {
+      run(Long.MAX_VALUE, isOver, meter);
+    }
+  }
+
+  private void run(long stallMillis, BooleanSupplier isOver, StarvationMeter meter)
+      throws InterruptedException {
     RunClock scheduleClock = RunClock.startNow();
     long quietSinceMillis = 0;
     long lostBefore = 0;
     long disturbedMillis = 0;
     while (scheduleClock.millis() < schedule.durationMillis()) {
+      if (isOver.getAsBoolean()) {
+        return;
+      }
       disturbedMillis = active.isEmpty() ? disturbedMillis : clock.millis();
       target.load().adapt(clock.millis() - disturbedMillis > CALM_MILLIS);
       long servedMillis = target.load().counts().lastDoneNanos() / 1_000_000;

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.shared.check.Accounting;
 import io.mq.shared.check.CheckReport;
@@ -26,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A history file and the result of checking it. */
 public record HistoryVerdict(Path file, History history, CheckReport report) {
@@ -77,7 +79,7 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
   /** Returns the operations that prove the violation, and the faults that were active then. */
   public List<String> evidence() {
     if (worst().isEmpty()) {
-      return List.of();
+      return testOutput();
     }
     Violation violation = worst().get();
     List<String> lines = new ArrayList<>();
@@ -107,7 +109,15 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
     report.violations().stream()
         .filter(more -> named.add(more.kind()))
         .forEach(more -> lines.add("also " + more.kind() + ": " + more.explanation()));
+    lines.addAll(testOutput());
     return lines;
+  }
+
+  /** Returns the output of the user's test that has decided the verdict, if one has. */
+  private List<String> testOutput() {
+    return report.details().get(TestsWorkload.OUTPUT) instanceof List<?> lines
+        ? lines.stream().map(line -> "| " + line).toList()
+        : List.of();
   }
 
   private static String describe(FaultEvent fault) {
@@ -129,6 +139,11 @@ public record HistoryVerdict(Path file, History history, CheckReport report) {
    * only if neither is possible.
    */
   public String counts() {
+    if (report.details().get(TestsWorkload.COUNTS) instanceof Map<?, ?> tests) {
+      return tests.entrySet().stream()
+          .map(count -> count.getValue() + " " + count.getKey())
+          .collect(Collectors.joining(", ", "tests: ", ""));
+    }
     if (!isOfQueue()) {
       return "operations done: %d, refused: %d, unknown outcomes: %d"
           .formatted(count(Outcome.OK), count(Outcome.FAIL), count(Outcome.UNKNOWN));

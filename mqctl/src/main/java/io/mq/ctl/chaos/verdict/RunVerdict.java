@@ -10,6 +10,7 @@ import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Kind;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
 import io.mq.ctl.chaos.workload.Generator.Drained;
+import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.check.Violation;
@@ -188,6 +189,12 @@ public record RunVerdict(
       throws IOException {
     CheckSettings settings = CheckSettings.DEFAULT.withMinimum(minimumAcknowledged);
     HistoryVerdict history = HistoryVerdict.check(folder.history(), settings);
+    Optional<TestVerdict> ofTests = TestVerdict.of(history, facts);
+    return ofTests.isPresent() ? ofTests.get().verdict() : judge(folder, history, facts);
+  }
+
+  private static RunVerdict judge(RunFolder folder, HistoryVerdict history, Facts facts)
+      throws IOException {
     List<JsonObject> events = folder.readEvents();
     Timeline timeline = Timeline.of(events, history.history().faults());
     List<String> evidence = new ArrayList<>();
@@ -255,7 +262,7 @@ public record RunVerdict(
     if (doubt.isPresent()) {
       Summary summary = new Summary("This run proves nothing.", doubt.get());
       return new RunVerdict(
-          Status.UNDECIDED, doubt.get(), summary, List.of(), List.of(), history, facts);
+          Status.UNDECIDED, doubt.get(), summary, history.evidence(), List.of(), history, facts);
     }
     // A page has the numbers of the faults in a table.
     String checked = history.report().verdict().reason();
@@ -306,6 +313,11 @@ public record RunVerdict(
     if (facts.faults().stream().anyMatch(fault -> !fault.escape().isEmpty())) {
       return facts.unprovenFault(); // A node that cannot be restarted only follows from that.
     }
+    if (TestsWorkload.wrote(history.history())
+        && facts.faults().isEmpty()
+        && history.report().verdict() instanceof Verdict.Undecided(String reason)) {
+      return Optional.of(reason); // It says why the run ended before its faults.
+    }
     boolean isDataWhole =
         facts.drained().filter(each -> each.problem().isEmpty()).isPresent()
             && !(history.report().verdict() instanceof Verdict.Undecided);
@@ -329,7 +341,11 @@ public record RunVerdict(
       return facts.unprovenFault();
     }
     Optional<String> network = nodes == 1 ? Optional.empty() : facts.ineffectiveNetwork();
-    return facts.unprovenFault().or(() -> network).or(facts::ineffectiveFaults);
+    return facts
+        .unprovenFault()
+        .or(() -> network)
+        .or(facts::ineffectiveFaults)
+        .or(() -> TestVerdict.unmetFaults(history, facts));
   }
 
   private static String describe(Recovery recovery) {
@@ -343,7 +359,9 @@ public record RunVerdict(
 
   private static String remarks(HistoryVerdict history, Facts facts) {
     return facts.disks().summary().map(text -> "; " + text).orElse("")
-        + (!facts.schedule().faults().isEmpty() && history.history().doneDuringFaults() == 0
+        + (!facts.schedule().faults().isEmpty()
+                && history.history().doneDuringFaults() == 0
+                && !TestsWorkload.wrote(history.history())
             ? "; nothing was acknowledged while a fault was active"
             : "")
         + facts.recovery().map(it -> "; recovered in " + it.millis() + " ms").orElse("");
@@ -368,7 +386,7 @@ public record RunVerdict(
       lines.add(
           "and " + (network.size() - MAX_FAULT_LINES) + " more network faults in verdict.json");
     }
-    if (!facts.schedule().faults().isEmpty()) {
+    if (!facts.schedule().faults().isEmpty() && !TestsWorkload.wrote(history.history())) {
       lines.add("acknowledged while a fault was active: " + history.history().doneDuringFaults());
     }
     lines.addAll(facts.disks().counts());
@@ -402,6 +420,14 @@ public record RunVerdict(
     history.report().violations().forEach(each -> kinds.add(each.kind().name()));
     facts.breaches().forEach(each -> kinds.add(each.kind().name()));
     return kinds.stream().distinct().toList();
+  }
+
+  /** Returns the user's tests and assertions that have failed. */
+  public List<String> failures() {
+    return history.report().violations().stream()
+        .filter(_ -> TestsWorkload.wrote(history.history()))
+        .map(Violation::topic)
+        .toList();
   }
 
   /** Returns everything for programs. The names are stable. */

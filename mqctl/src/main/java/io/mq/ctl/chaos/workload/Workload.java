@@ -80,6 +80,11 @@ public interface Workload {
   /** Reports what is wrong with a history, or why that cannot be decided. */
   void check(History history, Findings findings);
 
+  /** Reports if too few requests succeeded. */
+  default void checkAvailability(History history, Findings findings) {
+    Availability.check(history, this, findings);
+  }
+
   /** Returns what a check without findings proves, such as {@code all ids unique}. */
   String promise();
 

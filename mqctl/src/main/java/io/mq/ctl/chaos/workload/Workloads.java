@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /** The table of all workloads. */
 public final class Workloads {
@@ -34,7 +35,14 @@ public final class Workloads {
               TransactionWorkload.RW_REGISTER,
               new LogWorkload(Map.of())));
 
+  /** Chosen by giving a command, so it is not among the {@link #names}. */
+  private static final Workload TESTS = new TestsWorkload();
+
   private Workloads() {}
+
+  private static Stream<Workload> known() {
+    return Stream.concat(ALL.stream(), Stream.of(TESTS));
+  }
 
   /** Adds a workload for a test, and returns what removes it. */
   static Runnable register(Workload workload) {
@@ -53,7 +61,7 @@ public final class Workloads {
    * @throws ClusterException if there is none of that name
    */
   public static Workload named(String name) {
-    return ALL.stream()
+    return known()
         .filter(each -> each.name().equalsIgnoreCase(name.replace('_', '-')))
         .findFirst()
         .orElseThrow(
@@ -68,7 +76,7 @@ public final class Workloads {
   }
 
   private static Optional<Workload> of(History.Header header) {
-    return ALL.stream().filter(each -> each.name().equals(header.workload())).findFirst();
+    return known().filter(each -> each.name().equals(header.workload())).findFirst();
   }
 
   /** Returns the {@link Workload#compactStore} for a history. */
@@ -104,7 +112,7 @@ public final class Workloads {
       return findings.report(history.operations(), "");
     }
     workload.get().check(history, findings);
-    Availability.check(history, workload.get(), findings);
+    workload.get().checkAvailability(history, findings);
     return findings.report(history.operations(), workload.get().promise());
   }
 

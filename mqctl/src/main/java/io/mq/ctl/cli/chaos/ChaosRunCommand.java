@@ -9,9 +9,11 @@ import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.chaos.schedule.ScheduleGenerator;
+import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.chaos.workload.QueueWorkload;
+import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
@@ -49,11 +51,13 @@ import picocli.CommandLine.Option;
       "and replicas that differ. Each run ends with all faults cleared, a recovery, a",
       "drain and a check, and leaves a folder with a report. A seed repeats the",
       "schedule of faults, not the exact run. Exit code 4 for a violation, 5 if",
-      "undecided."
+      "undecided. With -- COMMAND or --tests, your own tests are the load; see",
+      "docs/testing/your-tests.md."
     },
     footer = {
       "  mqctl chaos run -n 5 --faults kill,pause,partition --duration 60s --seed 1..3",
-      "  mqctl chaos run -n 5 --schedule runs/latest/schedule.yaml"
+      "  mqctl chaos run -n 5 --schedule runs/latest/schedule.yaml",
+      "  mqctl chaos run -f cluster.yaml -- pytest tests/"
     })
 final class ChaosRunCommand extends BaseCommand {
 
@@ -122,7 +126,9 @@ final class ChaosRunCommand extends BaseCommand {
   @Option(
       names = {"-c", "--clients"},
       paramLabel = "N",
-      description = "Number of clients (default: 8, and at least one for each node)")
+      description =
+          "Number of clients (default: 8, and at least one for each node; of your tests: 1, or 4"
+              + " with --tests)")
   int clients = 8;
 
   @Option(
@@ -155,7 +161,8 @@ final class ChaosRunCommand extends BaseCommand {
   @Option(
       names = "--minimum",
       paramLabel = "N",
-      description = "Acknowledged operations required for the verdict OK (default: 100)")
+      description =
+          "Acknowledged operations required for the verdict OK (default: 100; of your tests: 1)")
   int minimum = 100;
 
   @Option(
@@ -173,6 +180,8 @@ final class ChaosRunCommand extends BaseCommand {
   String converge;
 
   @Mixin WorkloadOptions workloadOptions;
+
+  @Mixin TestOptions testOptions;
 
   @Option(
       names = "--runs",
@@ -205,12 +214,18 @@ final class ChaosRunCommand extends BaseCommand {
   @Override
   protected ExitCode run() throws Exception {
     Optional<ClusterFile> parsed = ChaosCommand.read(this, Optional.ofNullable(file));
-    if (!isGiven("--workload") && maelstrom == null) {
+    Optional<TestPlan> tests = testOptions.plan(spec.commandLine().getParseResult());
+    if (tests.isPresent()) {
+      useDefaultsOf(tests.get());
+    } else if (Workloads.named(workload).name().equals(TestsWorkload.NAME)) {
+      throw ClusterException.usage("instead of --workload tests, give -- COMMAND or --tests DIR.");
+    } else if (!isGiven("--workload") && maelstrom == null) {
       workload = Systems.defaultWorkload(program(parsed)).name();
     }
     checkOptions();
     long[] seeds = seeds("--seed", seed);
     List<WorkloadPlan.Option> options = workloadOptions.of(workload, maelstrom != null);
+    options.addAll(testOptions.given());
     if (availability != null) {
       options.add(new WorkloadPlan.Option(Availability.OPTION, availability));
     }
@@ -224,17 +239,18 @@ final class ChaosRunCommand extends BaseCommand {
     if (converge != null) {
       options.add(new WorkloadPlan.Option(ChaosRun.CONVERGE, converge));
     }
-    if (!isGiven("--clients")) {
+    if (!isGiven("--clients") && tests.isEmpty()) {
       clients = Math.max(clients, size(parsed)); // Each client stays with one node.
     }
     WorkloadPlan plan =
         new WorkloadPlan(workload, clients, rate, topics, sessions, timeoutMillis, options);
     RunSpec spec =
         new RunSpec(
-            Optional.ofNullable(nodes),
-            Optional.ofNullable(file),
-            Optional.ofNullable(maelstrom),
-            plan);
+                Optional.ofNullable(nodes),
+                Optional.ofNullable(file),
+                Optional.ofNullable(maelstrom),
+                plan)
+            .with(tests);
     ChaosLauncher launcher =
         ChaosCommand.launcher(
             this, spec, parsed, new ChaosRun.Settings(name, plan, minimum, runs), this::note);
@@ -324,6 +340,17 @@ final class ChaosRunCommand extends BaseCommand {
       useDefaultsOfSdk();
     }
     requireSize(nodes, file);
+  }
+
+  private void useDefaultsOf(TestPlan tests) {
+    workload = TestsWorkload.NAME;
+    if (!isGiven("--clients")) {
+      clients = tests.defaultClients();
+    }
+    if (!isGiven("--minimum")) {
+      minimum = 1;
+    }
+    requireRange("-c", clients, 1, TestOptions.MAX_CLIENTS);
   }
 
   /** Each client is a process of its own, and always repeats its requests. */

@@ -14,12 +14,14 @@ import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -64,10 +66,17 @@ final class ChaosShrinkCommand extends BaseCommand {
     requireRange("--repeat", repeat, 1, Integer.MAX_VALUE);
     RunFolder folder = RunFolder.open(run.toRealPath());
     RunSpec spec = RunSpec.read(folder);
-    List<String> kinds = Json.parse(Files.readString(folder.verdict())).texts("kinds");
+    JsonObject verdict = Json.parse(Files.readString(folder.verdict()));
+    List<String> kinds = verdict.texts("kinds");
     if (kinds.isEmpty()) {
       throw ClusterException.usage(run + " has no violation; there is nothing to shrink.");
     }
+    // All of the user's tests fail with the same kind, so the one that failed has to fail again.
+    Optional<String> test =
+        verdict.objects("violations").stream()
+            .filter(_ -> spec.tests().isPresent())
+            .map(violation -> violation.text("topic", ""))
+            .findFirst();
     Schedule failing = ScheduleFile.read(folder.schedule());
     Path runs = Files.createDirectories(folder.path().resolve("shrink"));
     ChaosLauncher launcher =
@@ -80,7 +89,7 @@ final class ChaosShrinkCommand extends BaseCommand {
     ScheduleShrinker shrinker =
         new ScheduleShrinker(
             failing,
-            schedule -> fails(launcher, schedule, kinds),
+            schedule -> fails(launcher, schedule, kinds, test),
             tries,
             time.millis(),
             this::note);
@@ -109,13 +118,15 @@ final class ChaosShrinkCommand extends BaseCommand {
     return ExitCode.OK;
   }
 
-  private static boolean fails(ChaosLauncher launcher, Schedule schedule, List<String> kinds)
+  private static boolean fails(
+      ChaosLauncher launcher, Schedule schedule, List<String> kinds, Optional<String> test)
       throws Exception {
-    ChaosRun.Result result = launcher.run(schedule.seed().orElse(1), _ -> schedule);
+    ChaosRun.Result result = launcher.runOnce(schedule.seed().orElse(1), _ -> schedule);
     if (result.wasInterrupted()) {
       throw new InterruptedException();
     }
     return result.verdict().status() == Status.VIOLATION
-        && !Collections.disjoint(result.verdict().kinds(), kinds);
+        && !Collections.disjoint(result.verdict().kinds(), kinds)
+        && test.map(result.verdict().failures()::contains).orElse(true);
   }
 }

@@ -3,6 +3,8 @@ package io.mq.ctl.cluster.host;
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.shared.id.NodeId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -24,6 +26,13 @@ public final class ChildProcess {
         .flatMap(running -> ProcessHandle.of(running.pid()))
         .flatMap(LocalProcess::of)
         .map(ChildProcess::new);
+  }
+
+  /** Returns the command line that runs a command as the leader of a new process group. */
+  public static List<String> inNewSession(List<String> command) {
+    List<String> words = new ArrayList<>(DetachedProcess.newSession());
+    words.addAll(command);
+    return words;
   }
 
   public ProcessIdentity identity() {

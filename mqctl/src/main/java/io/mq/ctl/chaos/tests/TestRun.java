@@ -1,0 +1,254 @@
+package io.mq.ctl.chaos.tests;
+
+import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.tests.Template.Command;
+import io.mq.ctl.chaos.tests.Template.Kind;
+import io.mq.ctl.chaos.workload.Availability;
+import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.shared.history.HistoryRecorder;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+
+/**
+ * Decides which of the user's commands run when. One thread calls {@link #prepare}, {@link #start},
+ * {@link #stop}, {@link #await} and {@link #finish}, in this order; the drivers have threads of
+ * their own.
+ */
+public final class TestRun implements AutoCloseable {
+
+  /** Between two starts of a client, so that a quick command does not fill the history. */
+  private static final long MIN_INTERVAL_MILLIS = 100;
+
+  private static final long RETRY_MILLIS = 500;
+
+  private final TestPlan plan;
+  private final Map<String, String> options;
+  private final int clients;
+  private final long seed;
+  private final RunClock clock;
+  private final TestRecorder recorder;
+  private final TestRunner runner;
+  private final boolean mustAllPass;
+  private final ExecutorService threads =
+      Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("test-", 1).factory());
+
+  /** Parallel drivers share it, and a serial driver has it alone. */
+  private final ReadWriteLock turns = new ReentrantReadWriteLock(true);
+
+  private Template template;
+  private volatile boolean isStopping;
+
+  /** Whether more tests could not change the verdict. */
+  private volatile boolean isDecided;
+
+  /** Prepares the tests of one run. */
+  public TestRun(
+      TestPlan plan,
+      TestHost host,
+      WorkloadPlan workload,
+      long seed,
+      RunClock clock,
+      HistoryRecorder history) {
+    this.plan = plan;
+    this.options = workload.optionsByName();
+    this.clients = workload.clients();
+    this.seed = seed;
+    this.clock = clock;
+    this.recorder = new TestRecorder(history, clock);
+    this.runner = new TestRunner(plan, options, host, recorder, seed);
+    this.mustAllPass =
+        Availability.parse(options.getOrDefault(Availability.OPTION, "0"))
+            .filter(share -> share.compareTo(BigDecimal.ONE) == 0)
+            .isPresent();
+  }
+
+  /**
+   * Runs what comes before the faults.
+   *
+   * @param patienceMillis for the system to serve a single command
+   * @return false if that has failed, so that faults would show nothing
+   */
+  public boolean prepare(long patienceMillis) throws InterruptedException {
+    runner.start();
+    template = runner.template();
+    template.skipped().forEach(recorder::skip);
+    Optional<Command> first = template.first();
+    isDecided =
+        !awaitSetup()
+            || (first.isPresent()
+                && runAlone(first.get(), Phase.BEFORE, patienceMillis) != TestEnd.PASSED);
+    return !isOver();
+  }
+
+  private boolean awaitSetup() throws InterruptedException {
+    String limit = options.get(TestPlan.AWAIT_SETUP);
+    if (limit == null) {
+      return true;
+    }
+    long endMillis = clock.millis() + TestRunner.millis(TestPlan.AWAIT_SETUP, limit);
+    while (!recorder.isSetUp() && clock.millis() < endMillis) {
+      Thread.sleep(MIN_INTERVAL_MILLIS);
+    }
+    if (!recorder.isSetUp()) {
+      recorder.doubt("no node reported setup_complete within " + limit + ", so no test ran");
+    }
+    return recorder.isSetUp();
+  }
+
+  /**
+   * Repeats a single command while the system is unavailable, since nodes that are ready may still
+   * have to elect a leader. The commands of a template run once, and wait by themselves.
+   */
+  private TestEnd runAlone(Command command, Phase phase, long patienceMillis)
+      throws InterruptedException {
+    long endMillis = clock.millis() + patienceMillis;
+    while (true) {
+      boolean isLast = plan.template().isPresent() || clock.millis() >= endMillis;
+      TestEnd end = runner.run("c1", command, phase);
+      if (isLast || !end.isUnavailable() || end == TestEnd.HUNG) {
+        return end;
+      }
+      Thread.sleep(RETRY_MILLIS);
+    }
+  }
+
+  /** Starts the drivers and the {@code anytime_} commands. */
+  public void start() {
+    int drivers = template.drivers().isEmpty() ? 0 : template.isSingleton() ? 1 : clients;
+    for (int i = 1; i <= drivers; i++) {
+      startClient(i, template.drivers());
+    }
+    if (!template.anytime().isEmpty()) {
+      startClient(drivers + 1, template.anytime());
+    }
+  }
+
+  private void startClient(int number, List<Command> commands) {
+    Random random = new Random(seed * 1_000_003 + number);
+    threads.execute(
+        () -> {
+          try {
+            while (!isOver()) {
+              long nextMillis = clock.millis() + MIN_INTERVAL_MILLIS;
+              runInTurn("c" + number, commands.get(random.nextInt(commands.size())));
+              Thread.sleep(Math.max(0, nextMillis - clock.millis()));
+            }
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          } catch (RuntimeException e) {
+            recorder.doubt("the tests could not go on: " + e.getMessage());
+            isDecided = true;
+          }
+        });
+  }
+
+  private void runInTurn(String client, Command command) throws InterruptedException {
+    if (command.kind() == Kind.ANYTIME) {
+      run(client, command);
+      return;
+    }
+    Lock turn = command.kind() == Kind.PARALLEL_DRIVER ? turns.readLock() : turns.writeLock();
+    turn.lockInterruptibly();
+    try {
+      if (!isOver()) {
+        run(client, command);
+      }
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private void run(String client, Command command) throws InterruptedException {
+    TestEnd end = runner.run(client, command, Phase.DURING);
+    if (end == TestEnd.FAILED
+        || end == TestEnd.UNSTARTABLE
+        || (mustAllPass && end.isUnavailable())) {
+      isDecided = true;
+    }
+    if (command.kind() == Kind.SINGLETON_DRIVER) {
+      isStopping = true;
+    }
+  }
+
+  /** Returns true if more faults would show nothing: a test has failed, or none will start. */
+  public boolean isOver() {
+    return isStopping || hasFailed();
+  }
+
+  private boolean hasFailed() {
+    return isDecided || recorder.hasFailedAssertion();
+  }
+
+  /** Starts no more drivers. */
+  public void stop() {
+    isStopping = true;
+  }
+
+  /**
+   * Waits for the commands that still run, or kills them if an {@code eventually_} command follows.
+   * Called without faults, which might hold a command up until its time limit.
+   */
+  public void await() throws InterruptedException {
+    threads.shutdown();
+    boolean kills =
+        template.last().filter(last -> last.kind() == Kind.EVENTUALLY).isPresent()
+            && !template.isSingleton();
+    // A test with a failed assertion gets a moment to print why.
+    long graceMillis = recorder.hasFailedAssertion() ? 2 * RETRY_MILLIS : 0;
+    if (kills || hasFailed()) {
+      var _ = threads.awaitTermination(graceMillis, TimeUnit.MILLISECONDS);
+      threads.shutdownNow();
+    }
+    var _ = threads.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+  }
+
+  /**
+   * Runs what comes after the faults, once the nodes are up again.
+   *
+   * @param patienceMillis for the system to serve a single command again
+   */
+  public void finish(long patienceMillis) throws InterruptedException {
+    Optional<Command> last = template.last();
+    if (last.isEmpty() || hasFailed()) {
+      return;
+    }
+    if (last.get().kind() == Kind.FINALLY && recorder.has(TestEnd.HUNG)) {
+      recorder.doubt(last.get().name() + " did not run, because a test had to be killed");
+    } else {
+      var _ = runAlone(last.get(), Phase.AFTER, patienceMillis);
+    }
+  }
+
+  /** Returns a text such as {@code tests: 12 passed, 1 hung}. */
+  public String progress() {
+    return recorder.progress();
+  }
+
+  /** Writes the output of the commands to {@code tests.log} in a folder. */
+  public void keepLog(Path folder) throws IOException {
+    Files.writeString(folder.resolve("tests.log"), recorder.log());
+  }
+
+  /** Kills the commands that still run, and waits until everything has been recorded. */
+  @Override
+  public void close() {
+    isStopping = true;
+    threads.shutdownNow();
+    threads.close();
+    runner.close();
+  }
+}

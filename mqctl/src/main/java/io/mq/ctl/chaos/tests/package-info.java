@@ -1,0 +1,14 @@
+/**
+ * Job: runs the user's own commands as the workload of a chaos run, and records how they end and
+ * which assertions they and the nodes report.
+ *
+ * <p>Import rule: the JDK, {@code shared}, {@code chaos.load}, {@code chaos.workload}, {@code
+ * ctl.config}, {@code ctl.support}, {@code ctl.cluster.host} and {@code ctl.cluster.state}; nothing
+ * of faults.
+ *
+ * <p>{@link io.mq.ctl.chaos.tests.TestRun} decides what runs when, and a {@link
+ * io.mq.ctl.chaos.tests.TestHost} where. The prefixes of a {@link io.mq.ctl.chaos.tests.Template}
+ * and the lines of an {@link io.mq.ctl.chaos.tests.AssertionFile} follow the public conventions of
+ * Antithesis.
+ */
+package io.mq.ctl.chaos.tests;

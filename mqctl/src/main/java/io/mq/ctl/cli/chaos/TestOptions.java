@@ -1,0 +1,128 @@
+package io.mq.ctl.cli.chaos;
+
+import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.tests.TestPlan;
+import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.support.ClusterException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+
+/** The options of {@code chaos run} with which the user's own tests are the workload. */
+final class TestOptions {
+
+  /** Each is a process, with a buffer for its output. */
+  static final int MAX_CLIENTS = 64;
+
+  private static final long MIN_MILLIS = 100;
+  private static final long MAX_MILLIS = 24 * 3_600_000;
+
+  @Parameters(
+      paramLabel = "COMMAND",
+      arity = "0..*",
+      description = "Your test, after --: it runs again and again instead of a workload")
+  List<String> command = new ArrayList<>();
+
+  @Option(
+      names = "--tests",
+      paramLabel = "DIR",
+      description = "Run a folder of commands with the prefixes of Antithesis")
+  Path template;
+
+  @Option(
+      names = "--test-timeout",
+      paramLabel = "TIME",
+      description = "Time after which a test is killed (default: " + TestPlan.DEFAULT_TIMEOUT + ")")
+  TimeSpan timeout;
+
+  @Option(
+      names = "--tolerate",
+      paramLabel = "REGEX",
+      description = "Output with which a test may fail during faults")
+  String tolerate;
+
+  @Option(
+      names = "--await-setup",
+      paramLabel = "TIME",
+      description = "Wait this long for a node to report setup_complete")
+  TimeSpan awaitSetup;
+
+  /** Returns the tests, if there are any, after checking that the other options fit. */
+  Optional<TestPlan> plan(ParseResult parsed) {
+    if (command.isEmpty() && template == null) {
+      refuse(
+          parsed,
+          "needs --tests DIR or -- COMMAND",
+          "--test-timeout",
+          "--tolerate",
+          "--await-setup");
+      return Optional.empty();
+    }
+    List<String> words = parsed.originalArgs();
+    int dashes = words.indexOf("--");
+    // Otherwise a mistyped option value would be run as a program.
+    if (!command.isEmpty() && (dashes < 0 || words.size() - dashes - 1 != command.size())) {
+      throw ClusterException.usage(
+          "unexpected argument \"%s\"; a test command goes after --."
+              .formatted(command.getFirst()));
+    }
+    if (!command.isEmpty() && template != null) {
+      throw ClusterException.usage("--tests and -- COMMAND exclude each other.");
+    }
+    refuse(
+        parsed,
+        "does not apply to your own tests",
+        "--workload",
+        "--maelstrom",
+        "--rate",
+        "--topics",
+        "--sessions");
+    return Optional.of(
+        new TestPlan(
+            List.copyOf(command),
+            Optional.ofNullable(template).map(Path::toString),
+            Path.of("").toAbsolutePath()));
+  }
+
+  private static void refuse(ParseResult parsed, String why, String... options) {
+    for (String option : options) {
+      if (parsed.hasMatchedOption(option)) {
+        throw ClusterException.usage(option + " " + why + ".");
+      }
+    }
+  }
+
+  /** Returns the options that were given, after checking their values. */
+  List<WorkloadPlan.Option> given() {
+    List<WorkloadPlan.Option> given = new ArrayList<>();
+    addTime(given, TestPlan.TIMEOUT, timeout);
+    addTime(given, TestPlan.AWAIT_SETUP, awaitSetup);
+    if (tolerate != null) {
+      try {
+        var _ = Pattern.compile(tolerate);
+      } catch (PatternSyntaxException e) {
+        throw ClusterException.usage(
+            "--tolerate must be a regular expression; got \"%s\": %s."
+                .formatted(tolerate, e.getDescription()));
+      }
+      given.add(new WorkloadPlan.Option(TestPlan.TOLERATE, tolerate));
+    }
+    return given;
+  }
+
+  private static void addTime(List<WorkloadPlan.Option> given, String name, TimeSpan time) {
+    if (time == null) {
+      return;
+    }
+    if (time.millis() < MIN_MILLIS || time.millis() > MAX_MILLIS) {
+      throw ClusterException.usage("--%s must be from 100ms to 24h; got %s.".formatted(name, time));
+    }
+    given.add(new WorkloadPlan.Option(name, time.text()));
+  }
+}
