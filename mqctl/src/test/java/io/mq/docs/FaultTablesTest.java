@@ -68,7 +68,8 @@ class FaultTablesTest {
             kind.settings().stream()
                 .flatMap(each -> each.option().stream())
                 .map(Setting.Option::name));
-    return (kind.has(Impact.LINKS) ? "links" : "nodes") + (own.isEmpty() ? "" : ", " + own);
+    boolean selectsLinks = kind.has(Impact.LINKS) && !kind.has(Impact.CLIENT_LINKS);
+    return (selectsLinks ? "links" : "nodes") + (own.isEmpty() ? "" : ", " + own);
   }
 
   private static String code(Stream<String> words) {

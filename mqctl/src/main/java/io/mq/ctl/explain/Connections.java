@@ -2,7 +2,6 @@ package io.mq.ctl.explain;
 
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.shared.fault.Direction;
-import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
@@ -54,11 +53,7 @@ public final class Connections {
   private boolean blocks(NodeId node, Direction way, NodeId peer) {
     return faults.getOrDefault(node, List.of()).stream()
         .map(FaultView::spec)
-        .anyMatch(
-            fault ->
-                fault.effect() instanceof Block
-                    && fault.messages().isEmpty()
-                    && fault.touches(way, peer));
+        .anyMatch(fault -> fault.cutsAllTraffic() && fault.touches(way, peer));
   }
 
   /** Returns the groups of nodes that can reach each other, directly or not; largest first. */

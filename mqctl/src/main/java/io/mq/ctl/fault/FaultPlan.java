@@ -80,14 +80,18 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
 
   /**
    * Returns a plan for a network fault. Only senders inject it, so that delays do not add up. A
-   * block is injected by receivers too, so that it continues while the sender restarts.
+   * block is injected by receivers too, so that it continues while the sender restarts. The
+   * clients' host injects nothing, so the nodes inject the faults of both of its directions.
    */
   public static FaultPlan ofLinks(NetworkEffect effect, Collection<Link> links, Options options) {
     TreeMap<NodeId, TreeSet<NodeId>> outgoing = new TreeMap<>();
     TreeMap<NodeId, TreeSet<NodeId>> incoming = new TreeMap<>();
     for (Link link : links) {
-      outgoing.computeIfAbsent(link.from(), _ -> new TreeSet<>()).add(link.to());
-      if (effect instanceof Block) {
+      if (!link.from().equals(NodeId.CLIENT)) {
+        outgoing.computeIfAbsent(link.from(), _ -> new TreeSet<>()).add(link.to());
+      }
+      if (link.from().equals(NodeId.CLIENT)
+          || (effect instanceof Block && !link.to().equals(NodeId.CLIENT))) {
         incoming.computeIfAbsent(link.to(), _ -> new TreeSet<>()).add(link.from());
       }
     }
@@ -121,6 +125,13 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
         options.leaseMillis());
   }
 
+  /** Returns the same plan for the packets from or to one port; for all traffic if that is 0. */
+  public FaultPlan onPort(int port) {
+    TreeMap<NodeId, List<FaultSpec>> narrowed = new TreeMap<>(specs);
+    narrowed.replaceAll((_, faults) -> faults.stream().map(spec -> spec.onPort(port)).toList());
+    return new FaultPlan(narrowed);
+  }
+
   /**
    * Returns the directions between these nodes that the plan affects, such as {@code n1>n2}.
    *
@@ -138,7 +149,7 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
   private boolean affects(NodeId node, Direction way, NodeId peer, boolean cut) {
     return specs.getOrDefault(node, List.of()).stream()
         .filter(spec -> spec.touches(way, peer))
-        .anyMatch(spec -> cut == (spec.effect() instanceof Block && spec.messages().isEmpty()));
+        .anyMatch(spec -> cut == spec.cutsAllTraffic());
   }
 
   /**
@@ -153,6 +164,7 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
                     .anyMatch(
                         spec ->
                             !(spec.effect() instanceof Block)
+                                || spec.peers().contains(NodeId.CLIENT)
                                 || !Collections.disjoint(spec.peers(), failed)))
         .toList();
   }

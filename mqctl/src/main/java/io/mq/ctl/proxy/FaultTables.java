@@ -26,6 +26,7 @@ public final class FaultTables implements AutoCloseable {
 
   private final SystemTimers timers = new SystemTimers();
   private final Map<NodeId, FaultTable> tables = new TreeMap<>();
+  private final BiConsumer<NodeId, String> log;
 
   /**
    * Creates an empty table for each node.
@@ -33,6 +34,7 @@ public final class FaultTables implements AutoCloseable {
    * @param log called whenever a fault of a node begins or ends
    */
   public FaultTables(Collection<NodeId> nodes, BiConsumer<NodeId, String> log) {
+    this.log = log;
     for (NodeId node : nodes) {
       TreeSet<NodeId> peers = new TreeSet<>(nodes);
       peers.remove(node);
@@ -47,6 +49,11 @@ public final class FaultTables implements AutoCloseable {
   /** Returns the faults of a node. */
   public FaultTable of(NodeId node) {
     return tables.get(node);
+  }
+
+  /** Reports a disturbance that no fault has asked for, where faults are reported. */
+  public void report(NodeId host, String text) {
+    log.accept(host, text);
   }
 
   /** Registers a listener that runs after every change of any table. */

@@ -4,6 +4,8 @@ import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.txn.Transactions;
 import io.mq.ctl.chaos.workload.Workloads;
+import io.mq.shared.fault.FaultEvidence;
+import io.mq.shared.fault.PacketCount;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.HistoryReader;
@@ -70,6 +72,7 @@ record ReportData(String journal, String run) {
     run.put("version", verdict.text("system_version", ""));
     run.put("schedule", Files.exists(folder.schedule()) ? Files.readString(folder.schedule()) : "");
     run.put("counts", counts(verdict));
+    run.put("packets", packets(verdict));
     run.put("findings", findings.stream().map(ReportData::asMap).toList());
     run.put("messages", List.of(messages.sorted().size(), messages.total()));
     run.put(
@@ -112,6 +115,25 @@ record ReportData(String journal, String run) {
     map.put("members", members);
     map.put("operations", finding.operations().stream().map(Operation::op).toList());
     return map;
+  }
+
+  /** Returns the rows of the table of packets, which is empty outside a sandbox. */
+  private static List<List<Object>> packets(JsonObject verdict) throws IOException {
+    List<List<Object>> rows = new ArrayList<>();
+    for (JsonObject fault : verdict.objects("network_faults")) {
+      FaultEvidence evidence = fault.as(FaultEvidence.class);
+      String name =
+          "%s of %s at %s"
+              .formatted(
+                  fault.text("kind"), fault.text("nodes"), Operation.millis(fault.number("time")));
+      for (PacketCount link : evidence.links()) {
+        rows.add(List.of(name, link.link(), link.seen(), link.affected(), link.overflowed()));
+      }
+      if (evidence.missed() > 0) {
+        rows.add(List.of(name, "any, because the switch was too slow", "", "", evidence.missed()));
+      }
+    }
+    return rows;
   }
 
   private static Map<String, Object> counts(JsonObject verdict) throws IOException {

@@ -106,9 +106,10 @@ class CommandTreeTest {
                 Arrays.stream(Effect.Type.values())
                     .flatMap(
                         type -> Stream.concat(Stream.of(type.toString()), type.aliases().stream())),
-                Stream.of("truncate"))
+                Stream.of("truncate", "client-cut", "client-delay", "client-drop", "lost-reply"))
+            .sorted()
             .toList(),
-        List.copyOf(add.subcommands().keySet()));
+        add.subcommands().keySet().stream().sorted().toList());
   }
 
   private static boolean startsWith(List<String> words, String name) {

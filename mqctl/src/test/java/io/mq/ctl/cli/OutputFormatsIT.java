@@ -128,7 +128,9 @@ class OutputFormatsIT {
     DATA.put(
         "events -n 3", List.of("at", "node", "type", "text", "role", "term", "leader", "commit"));
     DATA.put("explain", List.of("serves", "verdict", "reasons"));
-    DATA.put("fault list", List.of("node", "id", "effect", "fault", "lease_ms", "remaining_ms"));
+    DATA.put(
+        "fault list",
+        List.of("node", "id", "effect", "fault", "lease_ms", "remaining_ms", "evidence"));
     DATA.put("select leader", List.of("nodes"));
     DATA.put("topic list", List.of("topic", "ready", "leased", "bytes"));
     DATA.put(

@@ -72,6 +72,24 @@ final class FaultPlanTest {
   }
 
   @Test
+  void a_node_injects_both_directions_of_its_link_to_the_clients() {
+    SortedSet<Link> links = Link.between(List.of(NodeId.CLIENT), List.of(N1), true);
+    FaultPlan slow = FaultPlan.ofLinks(new Delay(20, 0), links, TERMS);
+
+    assertEquals(Set.of(N1), slow.specs().keySet());
+    assertEquals("delay 20 ms both client", slow.specs().get(N1).getFirst().describe());
+    assertEquals(List.of(N1), FaultPlan.ofLinks(new Block(), links, TERMS).missing(Set.of(N1)));
+  }
+
+  @Test
+  void a_block_of_one_port_does_not_cut_its_link() {
+    FaultPlan plan = FaultPlan.ofLinks(new Block(), List.of(new Link(N1, N2)), TERMS).onPort(80);
+
+    assertEquals(List.of(), plan.directions(List.of(N1, N2), true));
+    assertEquals(List.of("n1>n2"), plan.directions(List.of(N1, N2), false));
+  }
+
+  @Test
   void a_block_needs_only_one_end_of_each_link() {
     List<NodeId> nodes = List.of(N1, N2, N3);
     FaultPlan cut = FaultPlan.ofLinks(new Block(), Link.between(List.of(N1), nodes, true), TERMS);

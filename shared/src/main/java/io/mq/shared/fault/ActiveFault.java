@@ -68,7 +68,8 @@ public final class ActiveFault {
         spec,
         Math.max(0, (endNanos - nowNanos) / 1_000_000),
         spec.effect() instanceof Effect.NetworkEffect
-            ? Optional.of(evidence.get().plus(FaultEvidence.of(List.copyOf(packets.values()))))
+            ? Optional.of(
+                evidence.get().plus(FaultEvidence.ofPackets(List.copyOf(packets.values()), 0)))
             : Optional.empty());
   }
 

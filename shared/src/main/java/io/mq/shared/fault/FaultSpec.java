@@ -99,20 +99,20 @@ public record FaultSpec(
         && (peers.isEmpty() ? !peer.equals(NodeId.CLIENT) : peers.contains(peer));
   }
 
-  /** Returns true if it selects a port or the clients, which only a sandbox can tell apart. */
-  public boolean needsSandbox() {
-    return port != 0 || peers.contains(NodeId.CLIENT);
+  /** Returns true if nothing passes on the links that it {@link #touches}. */
+  public boolean cutsAllTraffic() {
+    return effect instanceof Effect.Block && messages.isEmpty() && port == 0;
   }
 
   /**
-   * Rejects a fault that {@link #needsSandbox}.
+   * Rejects a fault that selects a port or the clients, which only a sandbox can tell apart.
    *
    * @throws IllegalArgumentException if it does
    */
   public void requireNoSandbox() {
-    if (needsSandbox()) {
+    if (port != 0 || peers.contains(NodeId.CLIENT)) {
       throw new IllegalArgumentException(
-          "a fault of one port or of the clients' links needs a cluster file with sandbox: true");
+          "a fault of one port or of the clients' links needs sandbox: true in the cluster file");
     }
   }
 

@@ -23,7 +23,7 @@ public record PacketCount(String from, String to, long seen, long affected, long
 
   /** Returns a text such as {@code n1>n2 12 of 40}. */
   public String describe() {
-    String lost = overflowed == 0 ? "" : " (" + overflowed + " lost in a full buffer)";
+    String lost = overflowed == 0 ? "" : " with " + overflowed + " lost in a full buffer";
     return link() + " " + affected + " of " + seen + lost;
   }
 }

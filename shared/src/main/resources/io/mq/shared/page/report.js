@@ -61,6 +61,9 @@ class Report {
     document.body.classList.toggle('broken', run.verdict === 'VIOLATION');
     byId('counts').innerHTML = Object.entries(run.counts).map(([name, count]) =>
       `<div><dt>${escape(name)}</dt><dd>${count.toLocaleString('en')}</dd></div>`).join('');
+    byId('packets').hidden = !run.packets.length;
+    byId('links').innerHTML = run.packets.map((cells) =>
+      `<tr>${cells.map((cell) => `<td>${escape(inSeconds(cell.toLocaleString('en')))}`).join('')}`).join('');
     byId('version').hidden = !run.version;
     byId('version').textContent = `Version of the system: ${run.version}`;
     byId('command').textContent = run.command;

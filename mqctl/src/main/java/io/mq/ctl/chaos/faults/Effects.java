@@ -36,11 +36,14 @@ final class Effects {
   static final Setting<List<NodeId>> PEERS =
       Setting.list(
           "peers",
-          "nodes such as n2",
-          word -> NodeId.parseFromZero(word).orElseThrow(IllegalArgumentException::new));
+          "nodes such as n2, or client",
+          word -> NodeId.parseHost(word).orElseThrow(IllegalArgumentException::new));
 
   static final Setting<List<MessageType>> MESSAGES =
       Setting.list("messages", "types of messages", MessageType::new);
+
+  /** 0 stands for all traffic. */
+  static final Setting<Integer> PORT = Setting.number("port", 1, FaultSpec.MAX_PORT).orElse(0);
 
   /** Fields of the admin API. A schedule may have them, but the run chooses their values. */
   private static final List<String> IGNORED = List.of("seed", "leaseMillis");
@@ -64,13 +67,16 @@ final class Effects {
   }
 
   private static FaultSpec spec(FaultKind kind, Settings settings) {
-    return new FaultSpec(
-        kind.effect().orElseThrow().apply(settings),
-        settings.get(DIRECTION),
-        selected(settings, PEERS),
-        selected(settings, MESSAGES),
-        OptionalLong.empty(),
-        SystemUnderTest.LEASE_MILLIS);
+    FaultSpec spec =
+        new FaultSpec(
+            kind.effect().orElseThrow().apply(settings),
+            settings.get(DIRECTION),
+            selected(settings, PEERS),
+            selected(settings, MESSAGES),
+            settings.get(PORT),
+            OptionalLong.empty(),
+            SystemUnderTest.LEASE_MILLIS);
+    return kind.links().apply(spec);
   }
 
   private static <T> SortedSet<T> selected(Settings settings, Setting<List<T>> setting) {
@@ -98,8 +104,23 @@ final class Effects {
     FaultSpec spec = spec(fault.kind(), fault.settings());
     FaultSpec seeded = spec.effect().isRandom() ? spec.seeded(target.random().nextLong()) : spec;
     List<NodeId> nodes = victims.get();
+    String where = spec.peers().contains(NodeId.CLIENT) ? " with the clients" : "";
     return target.inject(
-        FaultPlan.of(seeded, nodes, target.all()), nodes, spec.effect().describe());
+        FaultPlan.of(seeded, nodes, target.all()),
+        nodes,
+        spec.effect().describe() + where + describePort(fault));
+  }
+
+  /** Returns the end of a sentence about a fault, such as {@code " (port 80)"}. */
+  static String describePort(PlannedFault fault) {
+    return fault.settings().has(PORT) ? " (port " + fault.settings().get(PORT) + ")" : "";
+  }
+
+  /** Returns true if the settings of a fault select a port or the clients. */
+  static boolean needsSandbox(PlannedFault fault) {
+    return (fault.kind().settings().contains(PORT) && fault.settings().has(PORT))
+        || (fault.kind().settings().contains(PEERS)
+            && fault.settings().get(PEERS).contains(NodeId.CLIENT));
   }
 
   /**

@@ -1,7 +1,10 @@
 package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.power.FileDamage;
+import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect;
+import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -9,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * The definition of one way to break a system. Commands, schedules, verdicts and the manual take
@@ -20,6 +24,7 @@ import java.util.function.Function;
  * @param example arguments for the example in the help of {@code fault add}
  * @param planner chooses victims, settings and duration at random; empty if schedules cannot use it
  * @param effect what the nodes do until a lease expires, if the fault consists of that
+ * @param links narrows the effect to the links that this kind is about
  * @param damage what it does to the files of a stopped node, if anything
  */
 public record FaultKind(
@@ -33,6 +38,7 @@ public record FaultKind(
     Evidence evidence,
     Optional<Function<RandomFault, PlannedFault>> planner,
     Optional<Function<Settings, Effect>> effect,
+    UnaryOperator<FaultSpec> links,
     Optional<FileDamage> damage,
     Injector injector) {
 
@@ -50,6 +56,8 @@ public record FaultKind(
     LINKS,
     /** It cuts links between all nodes, whichever nodes it is named after. */
     ALL_LINKS,
+    /** It disturbs the links between its victims and the clients, and no others. */
+    CLIENT_LINKS,
     /** It acts on the clients, not on the nodes. */
     CLIENTS
   }
@@ -135,6 +143,7 @@ public record FaultKind(
     private Evidence evidence = Evidence.CONFIRMATION;
     private Optional<Function<RandomFault, PlannedFault>> planner = Optional.empty();
     private Optional<Function<Settings, Effect>> effect = Optional.empty();
+    private UnaryOperator<FaultSpec> links = UnaryOperator.identity();
     private Optional<FileDamage> damage = Optional.empty();
     private Injector injector = Effects::inject;
 
@@ -164,12 +173,21 @@ public record FaultKind(
       return this;
     }
 
-    /** Makes it a fault of the network that can be limited to a direction, peers and messages. */
+    /** Makes it a fault of the network that can be limited to some links and some traffic. */
     public Builder onLinks() {
       return needs(Need.NETWORK)
           .impacts(Impact.LINKS)
           .evidence(Evidence.TRAFFIC)
-          .settings(Effects.DIRECTION, Effects.PEERS, Effects.MESSAGES);
+          .settings(Effects.DIRECTION, Effects.PEERS, Effects.MESSAGES, Effects.PORT);
+    }
+
+    /** Makes it a fault between nodes and the clients, in a direction as seen from the nodes. */
+    Builder onClientLinks(Direction way) {
+      links = spec -> spec.between(List.of(NodeId.CLIENT)).with(way);
+      return needs(Need.SANDBOX)
+          .impacts(Impact.LINKS, Impact.CLIENT_LINKS)
+          .evidence(Evidence.TRAFFIC)
+          .settings(Effects.PORT);
     }
 
     /** Lets schedules use the fault. */
@@ -212,6 +230,7 @@ public record FaultKind(
           evidence,
           planner,
           effect,
+          links,
           damage,
           injector);
     }

@@ -12,7 +12,10 @@ public enum Need {
   NETWORK,
 
   /** A network that can copy and reorder traffic. A proxy of a byte stream cannot. */
-  PACKETS,
+  PACKETS("it needs mqnode, or sandbox: true in the cluster file"),
+
+  /** A network that tells ports apart, and also carries the traffic of the clients. */
+  SANDBOX("it needs sandbox: true in the cluster file"),
 
   /** Control of the writes and syncs of a running node. */
   DISKS(

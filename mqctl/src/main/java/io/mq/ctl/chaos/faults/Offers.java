@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.faults;
 
+import io.mq.ctl.support.ClusterException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,16 @@ public record Offers(Map<Need, String> lacking) {
     more.putAll(lacking);
     List.of(needs).forEach(need -> more.put(need, reason));
     return new Offers(more);
+  }
+
+  /** Throws a {@link ClusterException} if a fault selects traffic that only a sandbox can. */
+  void requireSelectable(PlannedFault fault) {
+    if (Effects.needsSandbox(fault) && lacking.containsKey(Need.SANDBOX)) {
+      throw ClusterException.usage(
+          fault.describe()
+              + ": a fault of one port or of the clients' links needs sandbox: true in the cluster"
+              + " file.");
+    }
   }
 
   /** Returns why the cluster does not support a fault, or nothing if it does. */

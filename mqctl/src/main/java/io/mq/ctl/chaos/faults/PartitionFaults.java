@@ -64,7 +64,16 @@ final class PartitionFaults {
     return FaultKind.named(name, summary)
         .needs(Need.NETWORK)
         .impacts(Impact.LINKS)
-        .evidence(Evidence.TRAFFIC);
+        .evidence(Evidence.TRAFFIC)
+        .settings(Effects.PORT);
+  }
+
+  private static Injected inject(
+      PlannedFault fault, Target target, FaultPlan plan, List<NodeId> victims, String detail) {
+    return target.inject(
+        plan.onPort(fault.settings().get(Effects.PORT)),
+        victims,
+        detail + Effects.describePort(fault));
   }
 
   private static FaultKind.Builder shaped(String name, Shape shape, String summary) {
@@ -75,7 +84,9 @@ final class PartitionFaults {
 
   private static Injected partition(PlannedFault fault, Target target) {
     Partition partition = Partition.parse(fault.nodes(), target.all(), target::select);
-    return target.inject(
+    return inject(
+        fault,
+        target,
         partition.plan(LEASE_MILLIS),
         partition.groups().getFirst(),
         "separated (" + partition.describe() + ")");
@@ -88,7 +99,7 @@ final class PartitionFaults {
             new Block(),
             shape.links(nodes, target.all(), target.random()),
             FaultPlan.Options.lease(LEASE_MILLIS));
-    return target.inject(cut, nodes, shape.effect());
+    return inject(fault, target, cut, nodes, shape.effect());
   }
 
   /** A node can send but not receive, or receive but not send (lesson 8). */
@@ -98,7 +109,9 @@ final class PartitionFaults {
     FaultSpec block = FaultSpec.network(new Block(), LEASE_MILLIS).with(way).only(types);
     List<NodeId> nodes = target.select(fault.nodes());
     String lost = types.isEmpty() ? "nothing" : "no " + Setting.format(types);
-    return target.inject(
+    return inject(
+        fault,
+        target,
         FaultPlan.of(block, nodes, target.all()),
         nodes,
         (way == Direction.IN ? "receives " : "sends ") + lost);

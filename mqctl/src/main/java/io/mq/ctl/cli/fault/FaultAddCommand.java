@@ -20,8 +20,10 @@ import io.mq.ctl.fault.Shape;
 import io.mq.ctl.power.FileDamage;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
+import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.NetworkEffect;
+import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
@@ -62,14 +64,19 @@ final class FaultAddCommand extends CommandGroup {
     CommandLine add = new CommandLine(new FaultAddCommand());
     for (FaultKind kind : FaultCatalog.all()) {
       if (kind.effect().isPresent()) {
-        boolean isOnLinks = kind.has(Impact.LINKS);
-        add.addSubcommand(
-            kind.name(), spec(kind, isOnLinks ? new OnLinks(kind) : new OnNodes(kind)));
+        add.addSubcommand(kind.name(), spec(kind, command(kind)));
       } else if (kind.damage().isPresent()) {
         add.addSubcommand(kind.name(), spec(kind, new OnFiles(kind)));
       }
     }
     return add;
+  }
+
+  private static Add command(FaultKind kind) {
+    if (kind.has(Impact.CLIENT_LINKS)) {
+      return new OnClientLinks(kind);
+    }
+    return kind.has(Impact.LINKS) ? new OnLinks(kind) : new OnNodes(kind);
   }
 
   private static CommandSpec spec(FaultKind kind, Object command) {
@@ -232,22 +239,88 @@ final class FaultAddCommand extends CommandGroup {
     return ExitCode.OK;
   }
 
-  /** A fault of the messages between nodes. */
+  /** A fault of the network. */
+  private abstract static class OnNetwork extends Add {
+
+    @Option(
+        names = "--port",
+        paramLabel = "PORT",
+        description = "Affect only this TCP or UDP port (needs a sandbox)")
+    Integer port;
+
+    OnNetwork(FaultKind kind) {
+      super(kind);
+    }
+
+    /** Returns the port, or 0 for all traffic. */
+    final int port() throws ConfigException {
+      if (port != null && (port < 1 || port > FaultSpec.MAX_PORT)) {
+        throw new ConfigException("--port must be 1 to " + FaultSpec.MAX_PORT + "; got " + port);
+      }
+      return port == null ? 0 : port;
+    }
+
+    final ExitCode injectOn(
+        Cluster cluster, SortedSet<Link> links, NetworkEffect effect, FaultPlan.Options options)
+        throws ConfigException {
+      if (links.isEmpty()) {
+        throw ClusterException.usage("--from and --to match no link between two nodes.");
+      }
+      String where =
+          links.size() > 3
+              ? count(links.size(), "link")
+              : String.join(", ", links.stream().map(Link::toString).toList());
+      return inject(
+          cluster,
+          FaultPlan.ofLinks(effect, links, options).onPort(port()),
+          "Injected "
+              + effect.describe()
+              + " on "
+              + where
+              + (port == null ? "" : ", port " + port + ","));
+    }
+  }
+
+  /** A fault of the packets between nodes and the clients. */
   @Command
-  private static final class OnLinks extends Add {
+  private static final class OnClientLinks extends OnNetwork {
+
+    @Parameters(arity = "1..*", paramLabel = "NODE", description = NodesCommand.SELECTORS)
+    List<String> nodes;
+
+    OnClientLinks(FaultKind kind) {
+      super(kind);
+    }
+
+    @Override
+    protected ExitCode run() throws ConfigException {
+      NetworkEffect effect = (NetworkEffect) effect();
+      FaultSpec narrowed =
+          kind.links().apply(FaultSpec.network(effect, FaultSpec.DEFAULT_LEASE_MILLIS));
+      Cluster cluster = cluster();
+      SortedSet<Link> links =
+          Link.between(
+              select(cluster, nodes), narrowed.peers(), narrowed.direction() == Direction.BOTH);
+      return injectOn(cluster, links, effect, options(Set.of()));
+    }
+  }
+
+  /** A fault of the messages on any links. */
+  @Command
+  private static final class OnLinks extends OnNetwork {
 
     @Option(
         names = "--from",
         split = ",",
         paramLabel = "NODE",
-        description = "Senders: nodes or selectors (default: all)")
+        description = "Senders: nodes, selectors or client (default: all)")
     List<String> from = List.of("all");
 
     @Option(
         names = "--to",
         split = ",",
         paramLabel = "NODE",
-        description = "Receivers: nodes or selectors (default: all)")
+        description = "Receivers: nodes, selectors or client (default: all)")
     List<String> to = List.of("all");
 
     @Option(names = "--both", description = "Affect both directions")
@@ -279,18 +352,7 @@ final class FaultAddCommand extends CommandGroup {
       NetworkEffect effect = (NetworkEffect) effect();
       FaultPlan.Options options = options(messageTypes());
       Cluster cluster = cluster();
-      SortedSet<Link> links = links(cluster);
-      if (links.isEmpty()) {
-        throw ClusterException.usage("--from and --to match no link between two nodes.");
-      }
-      String where =
-          links.size() > 3
-              ? count(links.size(), "link")
-              : String.join(", ", links.stream().map(Link::toString).toList());
-      return inject(
-          cluster,
-          FaultPlan.ofLinks(effect, links, options),
-          "Injected " + effect.describe() + " on " + where);
+      return injectOn(cluster, links(cluster), effect, options);
     }
 
     private SortedSet<Link> links(Cluster cluster) {
@@ -301,7 +363,19 @@ final class FaultAddCommand extends CommandGroup {
         return shape.links(List.of(), all, random);
       }
       NodeSelector selectors = selectors(cluster);
-      return Link.between(selectors.resolve(from), selectors.resolve(to), both);
+      return Link.between(hosts(selectors, from), hosts(selectors, to), both);
+    }
+
+    /** Resolves selectors, and the name of the clients' host, which {@code all} leaves out. */
+    private static List<NodeId> hosts(NodeSelector selectors, List<String> words) {
+      List<String> ofNodes = new ArrayList<>(words);
+      boolean hasClient = ofNodes.removeIf(NodeId.CLIENT.toString()::equals);
+      List<NodeId> hosts =
+          new ArrayList<>(hasClient && ofNodes.isEmpty() ? List.of() : selectors.resolve(ofNodes));
+      if (hasClient) {
+        hosts.add(NodeId.CLIENT);
+      }
+      return hosts;
     }
 
     private Set<MessageType> messageTypes() throws ConfigException {

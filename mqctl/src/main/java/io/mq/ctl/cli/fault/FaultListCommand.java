@@ -4,22 +4,37 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.fault.Faults;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultView;
+import io.mq.shared.fault.PacketCount;
 import io.mq.shared.id.NodeId;
+import java.util.function.BiConsumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code mqctl fault list}. */
 @Command(
     name = "list",
     description = "List active faults, as reported by the nodes",
-    footer = {"  mqctl fault list", "  mqctl fault list -o json"})
+    footer = {"  mqctl fault list", "  mqctl fault list --links -o json"})
 final class FaultListCommand extends BaseCommand {
+
+  @Option(names = "--links", description = "List the packets on each link of a sandbox instead")
+  boolean byLink;
+
   @Override
   protected ExitCode run() {
-    Table table = new Table("node", "id", "effect", "fault", "lease_ms", "remaining_ms");
+    Table table =
+        byLink
+            ? new Table("node", "id", "effect", "from", "to", "seen", "affected", "overflowed")
+            : new Table("node", "id", "effect", "fault", "lease_ms", "remaining_ms", "evidence");
+    BiConsumer<NodeId, FaultView> add =
+        byLink
+            ? (node, view) -> addLinks(table, node, view)
+            : (node, view) -> add(table, node, view);
     try (Faults faults = new Faults(cluster().currentState())) {
       Faults.Outcome result = faults.list();
-      result.succeeded().forEach((node, views) -> views.forEach(view -> add(table, node, view)));
+      result.succeeded().forEach((node, views) -> views.forEach(view -> add.accept(node, view)));
       printer().rows(table);
       result.failed().forEach((node, why) -> warn("cannot reach " + node + ": " + why + "."));
       return result.succeeded().isEmpty() ? ExitCode.UNREACHABLE : ExitCode.OK;
@@ -33,6 +48,21 @@ final class FaultListCommand extends BaseCommand {
         fault.spec().effect().type().toString(),
         fault.spec().describe(),
         fault.spec().leaseMillis(),
-        fault.remainingMillis());
+        fault.remainingMillis(),
+        fault.evidence().map(FaultEvidence::describe).orElse(null));
+  }
+
+  private static void addLinks(Table table, NodeId node, FaultView fault) {
+    for (PacketCount link : fault.evidence().orElse(FaultEvidence.NONE).links()) {
+      table.add(
+          node.toString(),
+          fault.id(),
+          fault.spec().effect().type().toString(),
+          link.from(),
+          link.to(),
+          link.seen(),
+          link.affected(),
+          link.overflowed());
+    }
   }
 }

@@ -37,11 +37,13 @@ public final class PacketSwitch implements Network {
 
   private final Map<Integer, Host> hosts = new ConcurrentHashMap<>();
   private final FaultyLinks links;
+  private final MissedPackets missed;
   private volatile boolean isClosed;
 
   /** Creates a switch without hosts. The tables must have each node before it is plugged in. */
   public PacketSwitch(FaultTables faults) {
     links = new FaultyLinks(faults, this::deliver);
+    missed = new MissedPackets(faults, this::kernelDrops);
   }
 
   /**
@@ -103,11 +105,9 @@ public final class PacketSwitch implements Network {
     hosts.get(Addresses.bits(to)).cable().send(MemorySegment.ofArray(packet.array()));
   }
 
-  /** Returns how many packets the kernel has dropped on the cable of each host that lost any. */
-  public Map<NodeId, Long> kernelDrops() {
+  private Map<NodeId, Long> kernelDrops() {
     Map<NodeId, Long> drops = new TreeMap<>();
     hosts.values().forEach(host -> drops.put(host.id(), host.cable().dropped()));
-    drops.values().removeIf(count -> count == 0);
     return drops;
   }
 
@@ -130,5 +130,6 @@ public final class PacketSwitch implements Network {
   public void close() {
     isClosed = true;
     links.close();
+    missed.close();
   }
 }

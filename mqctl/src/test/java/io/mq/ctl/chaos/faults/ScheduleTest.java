@@ -133,7 +133,7 @@ class ScheduleTest {
 
       ClusterException refused =
           assertThrows(ClusterException.class, () -> program.require(schedule.faults()), kind);
-      assertTrue(refused.getMessage().endsWith("got \"" + kind + "\"."), refused.getMessage());
+      assertTrue(refused.getMessage().contains("got \"" + kind + "\""), refused.getMessage());
     }
     Schedule restricted =
         ScheduleFile.parse(
@@ -143,6 +143,36 @@ class ScheduleTest {
     assertTrue(refused.getMessage().contains("the system does not support the setting messages"));
     List<String> kinds = program.faults();
     program.require(ScheduleGenerator.generate(1, kinds, program, 1_000, 60_000).faults());
+  }
+
+  @Test
+  void faults_of_clients_and_ports_reach_the_nodes_as_they_were_written() throws ConfigException {
+    Schedule schedule =
+        ScheduleFile.parse(
+            """
+            duration: 9s
+            faults:
+              - {kind: lost-reply, nodes: n1}
+              - {kind: client-cut, nodes: n1, port: 80}
+              - {kind: drop, nodes: n1, peers: [n2, client], direction: in}
+              - {kind: isolate, nodes: n1, port: 2380}
+            """);
+    List<FaultPlan> active = new ArrayList<>();
+    Target target =
+        new Target(
+            new FakeSystem(false), null, new Random(1), plans -> active.add(plans.getLast()));
+
+    schedule.faults().forEach(fault -> fault.inject(target));
+
+    assertEquals(
+        List.of(
+            "reset 100% out client",
+            "block both client port 80",
+            "drop 100% in n2 client",
+            "block both n2 n3 n4 n5 port 2380"),
+        active.stream()
+            .map(plan -> plan.specs().get(new NodeId(1)).getFirst().describe())
+            .toList());
   }
 
   @Test

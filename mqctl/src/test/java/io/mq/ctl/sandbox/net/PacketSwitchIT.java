@@ -195,7 +195,7 @@ class PacketSwitchIT {
     waitFor("every packet to be blocked or counted as missed")
         .until(
             () -> {
-              long kept = sent - network.packetSwitch.kernelDrops().getOrDefault(N1, 0L);
+              long kept = sent - network.evidence(N1).missed();
               return kept < sent
                   && network.counts(N1).equals(List.of(new PacketCount("n1", "n2", kept, kept, 0)));
             });

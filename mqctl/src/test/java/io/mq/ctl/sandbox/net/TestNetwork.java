@@ -2,6 +2,7 @@ package io.mq.ctl.sandbox.net;
 
 import io.mq.ctl.linux.Linux;
 import io.mq.ctl.proxy.FaultTables;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.fault.PacketCount;
@@ -30,7 +31,7 @@ final class TestNetwork implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 60_000;
 
   final FaultTables tables = new FaultTables(List.of(N1, N2, N3), (_, _) -> {});
-  final PacketSwitch packetSwitch = new PacketSwitch(tables);
+  private final PacketSwitch packetSwitch = new PacketSwitch(tables);
   private final Map<NodeId, ExecutorService> threads = new HashMap<>();
 
   TestNetwork() throws Exception {
@@ -87,8 +88,12 @@ final class TestNetwork implements AutoCloseable {
   }
 
   /** Returns what the active faults of a node have met. */
+  FaultEvidence evidence(NodeId node) {
+    return FaultView.total(tables.of(node).list()).orElseThrow();
+  }
+
   List<PacketCount> counts(NodeId node) {
-    return FaultView.total(tables.of(node).list()).orElseThrow().links();
+    return evidence(node).links();
   }
 
   @Override
