@@ -75,6 +75,11 @@ public final class ChaosLauncher {
     this.settings = settings;
   }
 
+  /** Returns a launcher of the same runs that reports its progress elsewhere. */
+  public ChaosLauncher withLog(Consumer<String> other) {
+    return new ChaosLauncher(clusters, selected, spec, file, settings, other);
+  }
+
   /** Creates the schedule of a run. */
   public interface Planner {
     Schedule plan(Traits system) throws ConfigException;

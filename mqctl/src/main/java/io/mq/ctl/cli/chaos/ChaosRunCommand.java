@@ -17,7 +17,6 @@ import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
-import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.state.ProgramState;
@@ -28,7 +27,6 @@ import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.systems.Systems;
 import io.mq.shared.config.ConfigException;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.LongStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -61,7 +58,6 @@ import picocli.CommandLine.Option;
     })
 final class ChaosRunCommand extends BaseCommand {
 
-  private static final int MAX_SEEDS = 10_000;
   private static final long MIN_INTERVAL_MILLIS = 100;
   private static final long DEFAULT_DURATION_MILLIS = 60_000;
 
@@ -93,11 +89,7 @@ final class ChaosRunCommand extends BaseCommand {
       description = "Duration of the load (default: that of the schedule, else 60s)")
   TimeSpan duration;
 
-  @Option(
-      names = "--seed",
-      paramLabel = "N|A..B",
-      description = "Seed of the faults and clients; A..B runs once for each (default: 1)")
-  String seed = "1";
+  @Mixin SeedOptions seeds;
 
   @Option(
       names = "--schedule",
@@ -195,6 +187,8 @@ final class ChaosRunCommand extends BaseCommand {
       description = "Part of the folder's name (default: chaos)")
   String name = "chaos";
 
+  @Mixin JunitOption junit;
+
   private int timeoutMillis = WorkloadPlan.DEFAULT.timeoutMillis();
 
   /** The values of --faults, for help and completion. */
@@ -213,6 +207,10 @@ final class ChaosRunCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() throws Exception {
+    return junit.around("chaos run", this::runSeeds);
+  }
+
+  private ExitCode runSeeds() throws Exception {
     Optional<ClusterFile> parsed = ChaosCommand.read(this, Optional.ofNullable(file));
     Optional<TestPlan> tests = testOptions.plan(spec.commandLine().getParseResult());
     if (tests.isPresent()) {
@@ -223,7 +221,6 @@ final class ChaosRunCommand extends BaseCommand {
       workload = Systems.defaultWorkload(program(parsed)).name();
     }
     checkOptions();
-    long[] seeds = seeds("--seed", seed);
     List<WorkloadPlan.Option> options = workloadOptions.of(workload, maelstrom != null);
     options.addAll(testOptions.given());
     if (availability != null) {
@@ -251,22 +248,13 @@ final class ChaosRunCommand extends BaseCommand {
                 Optional.ofNullable(maelstrom),
                 plan)
             .with(tests);
+    seeds.check(spec, parsed);
     ChaosLauncher launcher =
         ChaosCommand.launcher(
             this, spec, parsed, new ChaosRun.Settings(name, plan, minimum, runs), this::note);
-    ExitCode worst = ExitCode.OK;
-    try (ShutdownGuard _ = new ShutdownGuard()) {
-      for (long each : seeds) {
-        ChaosRun.Result result = launcher.run(each, system -> schedule(each, system));
-        print(result);
-        worst = ChaosCommand.worse(worst, ExitCode.valueOf(result.verdict().status().name()));
-        if (result.wasInterrupted()) {
-          note("Interrupted; " + result.folder().path() + " has what was recorded.");
-          throw new InterruptedException();
-        }
-      }
-    }
-    return worst;
+    SeedRuns.Launch launch =
+        (seed, log) -> launcher.withLog(log).run(seed, system -> schedule(seed, system));
+    return new SeedRuns(this, seeds, junit, launch, this::print).runAll();
   }
 
   /** Returns the program of the cluster under test, unless that is mqnode. */
@@ -387,27 +375,11 @@ final class ChaosRunCommand extends BaseCommand {
     return spec.commandLine().getParseResult().hasMatchedOption(option);
   }
 
-  /** Parses a seed or a range of them. */
-  static long[] seeds(String option, String text) {
-    String[] ends = text.split("\\.\\.", 2);
-    try {
-      long first = Long.parseLong(ends[0]);
-      long last = Long.parseLong(ends[ends.length - 1]);
-      if (first <= last && last - first < MAX_SEEDS) {
-        return LongStream.rangeClosed(first, last).toArray();
-      }
-    } catch (NumberFormatException e) {
-      // Reported below.
-    }
-    throw ClusterException.usage(
-        option + " must be a number or a range such as 1..3; got " + text + ".");
-  }
-
   private Schedule schedule(long seedOfRun, Traits system) throws ConfigException {
     Optional<Long> millis = Optional.ofNullable(duration).map(TimeSpan::millis);
     if (schedule != null) {
       Schedule read = ScheduleFile.read(schedule);
-      read = isGiven("--seed") ? read.withSeed(seedOfRun) : read;
+      read = seeds.areChosen() ? read.withSeed(seedOfRun) : read;
       return millis.map(read::withDuration).orElse(read);
     }
     if (maelstrom != null
@@ -431,7 +403,7 @@ final class ChaosRunCommand extends BaseCommand {
         millis.orElse(DEFAULT_DURATION_MILLIS));
   }
 
-  private void print(ChaosRun.Result result) throws IOException {
+  private void print(ChaosRun.Result result) {
     RunVerdict verdict = result.verdict();
     String folder = result.folder().path().toString();
     if (!isTable()) {
@@ -443,10 +415,7 @@ final class ChaosRunCommand extends BaseCommand {
     }
     out().println(folder + ": " + verdict.status() + " " + style().text(verdict.reason()));
     if (!isQuiet()) {
-      verdict.evidence().forEach(line -> out().println("  " + style().text(line)));
-      verdict.hints().forEach(line -> out().println("  " + style().text(line)));
-      result.counts().forEach(line -> out().println("  " + line));
-      out().println("  report: " + result.folder().report());
+      SeedRuns.details(result).forEach(line -> out().println("  " + style().text(line)));
     }
     out().flush();
   }

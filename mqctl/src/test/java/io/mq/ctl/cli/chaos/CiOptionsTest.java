@@ -77,6 +77,32 @@ class CiOptionsTest {
     assertEquals("nothing was tested", JunitXml.read(junit()).getFirst().message());
   }
 
+  @Test
+  void jobs_that_would_collide_are_refused_and_the_file_says_why() throws Exception {
+    Path file = Files.writeString(folder.resolve("c.yaml"), "nodes: [{port: 4001}]");
+
+    assertRefused("--jobs needs a cluster for each run", "--jobs", 2, "-c", 1);
+    assertRefused("they would share port 4001", "--jobs", 2, "-f", file);
+    assertRefused("--jobs must be 1 to 64; got 0", "--jobs", 0, "-n", 1);
+    assertRefused("--budget must be more than zero", "--budget", "0s", "-n", 1);
+    assertRefused("--seed must be", "--seed=" + Long.MIN_VALUE + ".." + Long.MAX_VALUE, "-n", 1);
+  }
+
+  @Test
+  void a_run_that_cannot_start_is_one_error_of_its_seed() throws Exception {
+    assertRefused("kil", "-n", 1, "--faults", "kil", "--seed", 7, "--budget", "1h");
+
+    assertEquals(List.of("seed 7"), JunitXml.read(junit()).stream().map(JunitXml::name).toList());
+  }
+
+  private void assertRefused(String reason, Object... arguments) throws Exception {
+    assertEquals(ExitCode.USAGE, chaos("run", arguments));
+    assertEquals(List.of("error ERROR"), JunitXml.results(junit()));
+    String message = JunitXml.read(junit()).getFirst().message();
+    assertTrue(message.contains(reason), message);
+    assertTrue(err.toString().endsWith("mqctl: " + message + "\n"), err.toString());
+  }
+
   private Path junit() {
     return folder.resolve("junit.xml");
   }
