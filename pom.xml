@@ -16,6 +16,7 @@
   <modules>
     <module>shared</module>
     <module>mqnode</module>
+    <module>junit</module>
     <module>mqctl</module>
   </modules>
 
@@ -91,6 +92,12 @@
         <groupId>io.mq</groupId>
         <artifactId>mq-shared</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mq</groupId>
+        <artifactId>mq-junit</artifactId>
+        <version>${project.version}</version>
+        <scope>test</scope>
       </dependency>
       <!-- These two decide the order of the modules, and add nothing to a class path. -->
       <dependency>

@@ -62,6 +62,11 @@
       <type>pom</type>
     </dependency>
     <dependency>
+      <!-- For end-to-end tests. It also has the jar built before the archive is made. -->
+      <groupId>io.mq</groupId>
+      <artifactId>mq-junit</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jetbrains.pty4j</groupId>
       <artifactId>pty4j</artifactId>
       <scope>test</scope>

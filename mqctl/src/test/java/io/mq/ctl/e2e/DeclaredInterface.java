@@ -192,6 +192,10 @@ final class DeclaredInterface implements AutoCloseable {
     for (String name : JAVA_API) {
       javaType(type("shared.client." + name), seen);
     }
+    // The other types of mq-junit are in their signatures.
+    for (String name : List.of("MqCluster", "Refused", "MqException")) {
+      javaType(type("junit." + name), seen);
+    }
   }
 
   private void javaType(Class<?> type, Set<Class<?>> seen) throws ReflectiveOperationException {

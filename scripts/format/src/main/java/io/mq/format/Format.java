@@ -85,7 +85,8 @@ final class Format {
 
   private static List<Path> javaFiles(Path root) throws Exception {
     List<Path> found = new ArrayList<>();
-    for (String module : List.of("shared", "mqnode", "mqnode/page", "mqctl", "scripts/format")) {
+    for (String module :
+        List.of("shared", "mqnode", "mqnode/page", "mqctl", "junit", "scripts/format")) {
       try (Stream<Path> files = Files.walk(root.resolve(module).resolve("src"))) {
         files.filter(file -> file.toString().endsWith(".java")).sorted().forEach(found::add);
       }

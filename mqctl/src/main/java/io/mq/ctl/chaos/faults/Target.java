@@ -45,6 +45,14 @@ public final class Target {
     this.onChange = onChange;
   }
 
+  /**
+   * Returns the target of a test that injects faults one by one. It has no load, and stops all
+   * nodes that the test names, even if the system loses its data that way.
+   */
+  public static Target ofTest(SystemUnderTest system) {
+    return new Target(system, null, RandomGenerator.getDefault(), _ -> {});
+  }
+
   /** Returns the system under test. */
   public SystemUnderTest system() {
     return system;
@@ -122,9 +130,10 @@ public final class Target {
     return catchUp;
   }
 
-  /** Stops nodes, but only a minority if they do not keep their data. */
+  /** Stops nodes. Under load, stops only a minority if they do not keep their data. */
   List<NodeId> stop(List<NodeId> nodes, boolean gracefully) {
-    int most = system.traits().keepsData() ? nodes.size() : Minority.of(all().size());
+    boolean mayStopAll = system.traits().keepsData() || load == null;
+    int most = mayStopAll ? nodes.size() : Minority.of(all().size());
     List<NodeId> ended = system.stop(nodes.subList(0, Math.min(most, nodes.size())), gracefully);
     stopped.addAll(ended);
     lookForEscape(ended);

@@ -83,6 +83,7 @@ public final class ErrorHandler implements IExecutionExceptionHandler, IParamete
       case ClusterException e -> e.getMessage();
       case RequestException e -> e.getMessage();
       case ScriptException e -> e.getMessage();
+      case ParameterException e -> parseError(e);
       case ConfigException e -> e.getMessage() + ".";
       case NoSuchFileException e -> e.getMessage() + " does not exist.";
       case InvalidPathException e -> "invalid file name: " + e.getMessage() + ".";

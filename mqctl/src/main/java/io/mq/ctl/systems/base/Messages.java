@@ -32,7 +32,7 @@ public final class Messages {
   private Messages() {}
 
   /** Returns the body of a request to a client program. */
-  static Map<String, Object> toClient(Request request) {
+  public static Map<String, Object> toClient(Request request) {
     return body(request, Optional.of(request.key()));
   }
 
@@ -74,7 +74,7 @@ public final class Messages {
   }
 
   /** Returns what the answer of a client program says. */
-  static Reply fromClient(Call call, String node, JsonObject answer) {
+  public static Reply fromClient(Call call, String node, JsonObject answer) {
     Reply reply = fromNode(call, node, answer);
     if (reply.value() == null) {
       return reply;

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * A client of a system whose followers refuse requests. It asks its own node first each time, so
  * that a stale leader, or a follower that answers after all, is still found out.
  */
-final class LeaderClient implements Client {
+public final class LeaderClient implements Client {
 
   /** How {@code Messages} begins the error <i>unavailable</i>. */
   static final String UNAVAILABLE = "error 11:";
@@ -28,7 +28,8 @@ final class LeaderClient implements Client {
    *
    * @param clients returns a client of a node; all of them share one program
    */
-  LeaderClient(String node, Function<String, Client> clients, Supplier<Optional<String>> leader) {
+  public LeaderClient(
+      String node, Function<String, Client> clients, Supplier<Optional<String>> leader) {
     this.node = node;
     this.clients = clients;
     this.leader = leader;
