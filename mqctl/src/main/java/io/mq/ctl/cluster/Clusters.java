@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Needs;
 import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.cluster.host.Owner;
 import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterAccess.Tls;
 import io.mq.ctl.cluster.state.ClusterFolder;
@@ -12,6 +13,7 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.DataFolder;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeSetup;
+import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.ClusterFile;
@@ -81,6 +83,10 @@ public final class Clusters {
         NodeProgram.find(environment, file.flatMap(ClusterFile::program));
         file.flatMap(ClusterFile::program).ifPresent(Needs::requireModules);
         ClusterFile settings = file.orElse(ClusterFile.ofSize(DEFAULT_SIZE));
+        if (settings.description().get(Fields.SANDBOX)) {
+          Needs.requireSandbox();
+          var _ = NodeUser.inSandbox(settings.program().orElseThrow());
+        }
         ClusterState state =
             folder
                 .tls()
@@ -94,6 +100,9 @@ public final class Clusters {
         ClusterUsers.prepare(folder, state);
         file.ifPresent(folder::writeInitial);
         backup.ifPresent(folder::keepBackup);
+        if (state.isSandboxed()) {
+          Owner.set(folder, settings.isTemporary());
+        }
         folder.write(state);
       }
       Cluster cluster = open(folder);

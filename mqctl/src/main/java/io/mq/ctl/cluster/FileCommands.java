@@ -3,8 +3,8 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Signal;
+import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.NodeProgram;
-import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
@@ -59,7 +59,7 @@ public final class FileCommands {
       if (!Threads.await(
           POLL_MILLIS,
           timeoutMillis,
-          () -> !Host.of(state).isAlive(node) || ThisMachine.mayListen(state, node, node.port()))) {
+          () -> !Host.of(state).isAlive(node) || Inside.listens(cluster.folder(), state, node))) {
         throw ClusterException.unreachable(
             "setup cannot run: %s did not listen on {port}, %s, within %s ms.%s"
                 .formatted(node.id(), node.port(), timeoutMillis, tail(cluster.log(node.id()))));
@@ -138,7 +138,7 @@ public final class FileCommands {
     Path log = folder.resolve(name + ".log");
     ClusterFolder.writePrivately(log, "");
     ProcessBuilder builder =
-        new ProcessBuilder(command)
+        new ProcessBuilder(Inside.onClients(cluster.folder(), cluster.state(), command))
             .directory(folder.toFile())
             .redirectInput(Path.of("/dev/null").toFile())
             .redirectErrorStream(true)

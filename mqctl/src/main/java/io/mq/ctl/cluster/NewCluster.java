@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.host.FreePorts;
+import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.state.ClusterAccess;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -13,6 +14,7 @@ import io.mq.ctl.config.ClusterFile.NodeOverrides;
 import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherProgram.PeerPort;
+import io.mq.ctl.sandbox.net.Addresses;
 import io.mq.shared.id.NodeId;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -49,7 +51,7 @@ public final class NewCluster {
     Set<Integer> taken = pinned(home);
     file.description().find(Fields.SHARED_PORT).ifPresent(taken::add);
     Set<String> ips = new TreeSet<>(Set.of(ProgramState.CONTROL_IP));
-    for (ClusterFile.Node node : file.nodes()) {
+    for (ClusterFile.Node node : isSandboxed(file) ? List.<ClusterFile.Node>of() : file.nodes()) {
       node.port().ifPresent(taken::add);
       node.internalPort().ifPresent(taken::add);
       ips.add(node.ip());
@@ -85,6 +87,10 @@ public final class NewCluster {
         ClusterAccess.PLAIN);
   }
 
+  private static boolean isSandboxed(ClusterFile file) {
+    return file.description().get(Fields.SANDBOX);
+  }
+
   /** Returns whether all nodes are mqnodes at one address. */
   private static boolean sharesPort(ClusterFile file) {
     return switch (NodeKind.of(file.program())) {
@@ -99,12 +105,15 @@ public final class NewCluster {
     List<NodeRecord> nodes = new ArrayList<>();
     for (ClusterFile.Node node : file.nodes()) {
       NodeId id = new NodeId(nodes.size() + 1);
+      boolean isInside = isSandboxed(file);
+      Optional<Integer> port = node.port().or(() -> file.description().find(Fields.PORT));
       nodes.add(
           new NodeRecord(
               id,
-              node.ip(),
-              node.port().orElseGet(freePorts),
-              node.internalPort().orElseGet(freePorts),
+              isInside ? Addresses.of(id) : node.ip(),
+              port.orElseGet(isInside ? () -> Inside.defaultPort(id) : freePorts),
+              node.internalPort()
+                  .orElseGet(isInside ? () -> Inside.defaultInternalPort(id) : freePorts),
               program.map(each -> each.adminUrl(id)),
               overrides(id, node, file),
               Optional.empty()));
@@ -133,7 +142,7 @@ public final class NewCluster {
       OtherProgram program, ClusterFile file, Iterator<Integer> free) {
     int controlPort = free.next();
     List<ProgramState.Proxy> proxies = new ArrayList<>();
-    for (int from = 1; from <= file.nodes().size(); from++) {
+    for (int from = 1; from <= file.nodes().size() && !isSandboxed(file); from++) {
       if (program.system().isPresent()) {
         NodeId id = new NodeId(from);
         for (PeerPort port : program.peersDial().each()) {

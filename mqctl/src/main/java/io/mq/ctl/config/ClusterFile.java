@@ -11,8 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A parsed cluster file: the description of the cluster, and the nodes with which it starts. */
-public record ClusterFile(Description description, List<Node> nodes) {
+/**
+ * A parsed cluster file: the description of the cluster, and the nodes with which it starts.
+ *
+ * @param isTemporary whether the cluster is removed by the mqctl that starts it
+ */
+public record ClusterFile(Description description, List<Node> nodes, boolean isTemporary) {
 
   /** The values of the field {@code tls}: false, true and mutual. */
   public enum Tls {
@@ -106,6 +110,11 @@ public record ClusterFile(Description description, List<Node> nodes) {
     nodes = List.copyOf(nodes);
   }
 
+  /** Creates the settings of a cluster that stays. */
+  public ClusterFile(Description description, List<Node> nodes) {
+    this(description, nodes, false);
+  }
+
   /** Returns a cluster with default settings. */
   public static ClusterFile ofSize(int nodes) {
     return new ClusterFile(Description.DEFAULT, Collections.nCopies(nodes, Node.ANY));
@@ -132,18 +141,21 @@ public record ClusterFile(Description description, List<Node> nodes) {
   }
 
   /**
-   * Returns the settings for a temporary cluster. It has a data folder and a shared port of its
-   * own, because those that the file names may belong to a cluster that is in use.
+   * Returns the settings for a temporary cluster. It has a data folder and ports of its own,
+   * because those that the file names may belong to a cluster that is in use.
    */
   public ClusterFile temporary() {
+    List<PublishedPort> ports =
+        description.get(Fields.PUBLISH).stream().map(PublishedPort::anywhere).toList();
     return new ClusterFile(
-        description.without(field -> field.is(Field.Trait.EXCLUSIVE)),
-        nodes.stream().map(node -> node.withData(Optional.empty())).toList());
+        description.without(field -> field.is(Field.Trait.EXCLUSIVE)).with(Fields.PUBLISH, ports),
+        nodes.stream().map(node -> node.withData(Optional.empty())).toList(),
+        true);
   }
 
   /** Returns a copy with another value of a field. */
   public <T> ClusterFile with(Field<T> field, T value) {
-    return new ClusterFile(description.with(field, value), nodes);
+    return new ClusterFile(description.with(field, value), nodes, isTemporary);
   }
 
   /** Returns a copy in which another program runs under the supervisor. */

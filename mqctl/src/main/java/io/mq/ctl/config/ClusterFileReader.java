@@ -6,6 +6,7 @@ import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import io.mq.shared.config.InitialState;
 import io.mq.shared.config.NodeConfigReader;
+import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -105,7 +106,23 @@ public final class ClusterFileReader {
       throw new ConfigException(
           root.place() + "command and log exclude each other: only mqnode can start with a log");
     }
+    requireKnownNodes(root, file);
     return file;
+  }
+
+  private static void requireKnownNodes(ConfigValue root, ClusterFile file) throws ConfigException {
+    Description description = file.description();
+    Optional<NodeId> unknown =
+        Stream.concat(
+                description.get(Fields.PER_NODE).keySet().stream(),
+                description.get(Fields.PUBLISH).stream().flatMap(port -> port.node().stream()))
+            .filter(id -> id.number() > file.nodes().size())
+            .findFirst();
+    if (unknown.isPresent()) {
+      throw new ConfigException(
+          "%spublish or per_node names %s, but the last node is n%d"
+              .formatted(root.place(), unknown.get(), file.nodes().size()));
+    }
   }
 
   private List<Node> nodes(ConfigValue root) throws ConfigException {
@@ -124,8 +141,9 @@ public final class ClusterFileReader {
     }
     List<Node> read = new ArrayList<>();
     Set<String> taken = new HashSet<>();
+    boolean isSandboxed = Fields.SANDBOX.read(root, warnings).orElseThrow();
     for (ConfigValue element : list.elements()) {
-      read.add(node(element, addresses.isPresent(), taken));
+      read.add(node(element, addresses.isPresent(), isSandboxed ? new HashSet<>() : taken));
     }
     return read;
   }

@@ -34,13 +34,22 @@ public final class Description {
     boolean hasCommand = root.field(Fields.COMMAND.name()).isPresent();
     boolean isReady = root.field(Fields.READY.name()).isPresent();
     boolean isSystem = isReady || root.field(Fields.CLIENT.name()).isPresent();
+    boolean isSandboxed = Fields.SANDBOX.read(root, warnings).orElseThrow();
+    if (isSandboxed && !(hasCommand && isSystem)) {
+      throw new ConfigException(
+          root.field(Fields.SANDBOX.name()).orElseThrow().place()
+              + "requires the field command, and client or ready; mqnode and programs with the"
+              + " RRMQ API get their faults without a sandbox");
+    }
     Description read = DEFAULT;
     for (Field<?> field : Fields.all()) {
       Optional<ConfigValue> found = root.field(field.name());
-      if (found.isEmpty()) {
+      if (found.isEmpty() || (field.equals(Fields.SANDBOX) && !isSandboxed)) {
         continue;
       }
-      if (field.scope().needsCommand() && !hasCommand) {
+      if (field.scope() == Scope.SANDBOX && !isSandboxed) {
+        warnings.accept(found.get().place() + "requires sandbox: true, ignored.");
+      } else if (field.scope().needsCommand() && !hasCommand) {
         throw new ConfigException(found.get().place() + "requires the field command");
       } else if (field.scope() == Scope.MQNODE && hasCommand) {
         warnings.accept(found.get().place() + "applies to mqnode only, ignored.");
@@ -135,6 +144,7 @@ public final class Description {
       case MQNODE -> !values.containsKey(Fields.COMMAND);
       case PROGRAM -> values.containsKey(Fields.COMMAND);
       case CLIENT -> isSystem();
+      case SANDBOX -> get(Fields.SANDBOX);
     };
   }
 

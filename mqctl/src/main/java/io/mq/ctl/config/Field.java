@@ -26,11 +26,13 @@ public final class Field<T> {
      * As {@link #PROGRAM}, and files with neither {@code client} nor {@code ready} ignore the
      * field, with a warning.
      */
-    CLIENT;
+    CLIENT,
+    /** As {@link #PROGRAM}, and files without a sandbox ignore the field, with a warning. */
+    SANDBOX;
 
     /** Returns true if the field describes another program than mqnode. */
     public boolean needsCommand() {
-      return this == PROGRAM || this == CLIENT;
+      return this == PROGRAM || this == CLIENT || this == SANDBOX;
     }
   }
 

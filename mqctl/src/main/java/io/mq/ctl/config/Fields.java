@@ -14,6 +14,7 @@ import io.mq.ctl.config.Field.Trait;
 import io.mq.ctl.config.OtherProgram.PeerPort;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
+import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,15 @@ public final class Fields {
       optional("converge", Scope.CLIENT, Syntaxes.TIME_TO_CONVERGE);
   public static final Field<MemberCommands> MEMBERS =
       optional("members", Scope.CLIENT, MemberCommands.SYNTAX);
+
+  public static final Field<Boolean> SANDBOX = field("sandbox", Scope.CLIENT, Syntaxes.FLAG, false);
+  public static final Field<Integer> PORT = optional("port", Scope.SANDBOX, Syntaxes.PORT);
+  public static final Field<String> DATA_PATH =
+      optional("data_path", Scope.SANDBOX, Syntaxes.MOUNT_POINT);
+  public static final Field<List<PublishedPort>> PUBLISH =
+      field("publish", Scope.SANDBOX, PublishedPort.SYNTAX, List.of());
+  public static final Field<Map<NodeId, NodeExtras>> PER_NODE =
+      field("per_node", Scope.SANDBOX, NodeExtras.SYNTAX, Map.of());
 
   private Fields() {}
 

@@ -1,6 +1,9 @@
 package io.mq.ctl.config;
 
+import io.mq.shared.id.NodeId;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,9 +56,20 @@ public record OtherProgram(Description description) {
     return description.get(Fields.COMMAND);
   }
 
-  /** Returns the command with all placeholders replaced. */
-  public List<String> command(Map<String, String> values) {
-    return command().stream().map(word -> fill(word, values)).toList();
+  /** Returns the command of a node with all placeholders replaced. */
+  public List<String> command(NodeId node, Map<String, String> values) {
+    List<String> own = extras(node).command();
+    return (own.isEmpty() ? command() : own).stream().map(word -> fill(word, values)).toList();
+  }
+
+  /** Returns what sets a node of a sandbox apart from the others. */
+  public NodeExtras extras(NodeId node) {
+    return description.get(Fields.PER_NODE).getOrDefault(node, NodeExtras.NONE);
+  }
+
+  /** Returns true if each node has a machine of its own in a sandbox. */
+  public boolean isSandboxed() {
+    return description.get(Fields.SANDBOX);
   }
 
   /** Returns the prefix of each {@code ip} in its configuration, such as {@code http://}. */
@@ -81,9 +95,35 @@ public record OtherProgram(Description description) {
     return description.get(Fields.KEEPS_DATA);
   }
 
-  /** Returns the templates of files in a node's data folder, by name. */
+  /** Returns the templates of files, by their path or their name in a node's data folder. */
   public Map<String, String> files() {
     return description.get(Fields.FILES);
+  }
+
+  /** Returns the files that mqctl writes itself, by their name relative to the data folder. */
+  public Map<String, String> filesInData() {
+    Map<String, String> files = new LinkedHashMap<>();
+    files().forEach((name, text) -> inData(name).ifPresent(known -> files.put(known, text)));
+    return files;
+  }
+
+  /** Returns the files that exist only in a node's sandbox, by their absolute path. */
+  public Map<String, String> filesOutsideData() {
+    Map<String, String> files = new LinkedHashMap<>(files());
+    files.keySet().removeIf(name -> inData(name).isPresent());
+    return files;
+  }
+
+  private Optional<String> inData(String name) {
+    if (!isSandboxed() || !name.startsWith("/")) {
+      return Optional.of(name);
+    }
+    Path file = Path.of(name).normalize();
+    return description
+        .find(Fields.DATA_PATH)
+        .map(Path::of)
+        .filter(file::startsWith)
+        .map(data -> data.relativize(file).toString());
   }
 
   /** Returns the programs and files that must exist, and how to get them. */
@@ -103,6 +143,7 @@ public record OtherProgram(Description description) {
   /** Returns the words of all its commands, and the texts of its files. */
   public List<String> texts() {
     List<String> texts = new ArrayList<>(command());
+    description.get(Fields.PER_NODE).values().forEach(node -> texts.addAll(node.command()));
     texts.addAll(files().values());
     system()
         .ifPresent(

@@ -39,6 +39,10 @@ final class Syntaxes {
       matching("[1-9][0-9]*[kmgKMG]", "expected a size such as 512m or 2g");
   static final Syntax<String> USER_NAME =
       matching("[A-Za-z_][A-Za-z0-9._-]{0,31}", "expected the name of a user");
+  static final Syntax<String> MOUNT_POINT =
+      matching(
+          "(?!/(proc|sys|dev)(/|$))(?!.*/\\.\\.?(/|$))(/[^/\\x00]{1,255}){1,32}/?",
+          "expected an absolute path outside /proc, /sys and /dev, such as /var/lib/redis");
   static final Syntax<List<String>> JVM_FLAGS = listOf((value, _) -> jvmFlag(value));
   static final Syntax<List<String>> HOST_NAMES =
       listOf(matching("[A-Za-z0-9_.-]{1,253}", "expected a host name without scheme and port"));

@@ -2,6 +2,7 @@ package io.mq.ctl.launch;
 
 import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -19,7 +20,7 @@ record ClusterTests(Cluster cluster) implements TestHost {
 
   @Override
   public List<String> commandLine(List<String> command) {
-    return command;
+    return Inside.onClients(cluster.folder(), cluster.state(), command);
   }
 
   @Override

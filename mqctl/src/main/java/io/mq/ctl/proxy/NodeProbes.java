@@ -20,8 +20,9 @@ import java.util.regex.Pattern;
  *
  * @param host to which a port belongs
  * @param leader empty if the system has no leader, or does not say which node it is
+ * @param launcherWords how many words before a command only take it into a sandbox
  */
-public record NodeProbes(String host, List<String> ready, List<String> leader) {
+public record NodeProbes(String host, List<String> ready, List<String> leader, int launcherWords) {
 
   private static final int NETWORK_MILLIS = 700;
 
@@ -48,21 +49,21 @@ public record NodeProbes(String host, List<String> ready, List<String> leader) {
    *
    * @throws IOException if the node is not ready
    */
-  String role(Http http) throws IOException {
+  String role(Http http, Hosts hosts) throws IOException {
     try {
-      require(ready, http);
+      require(ready, http, hosts);
     } catch (IOException e) {
       throw new IOException("not ready: " + e.getMessage(), e);
     }
     try {
-      require(leader, http);
+      require(leader, http, hosts);
       return "LEADER";
     } catch (IOException e) {
       return "FOLLOWER";
     }
   }
 
-  private void require(List<String> probe, Http http) throws IOException {
+  private void require(List<String> probe, Http http, Hosts hosts) throws IOException {
     if (probe.isEmpty()) {
       return;
     }
@@ -72,7 +73,7 @@ public record NodeProbes(String host, List<String> ready, List<String> leader) {
     } else if (url.matches()) {
       get(url, http);
     } else {
-      connect(Integer.parseInt(probe.getFirst()));
+      connect(Integer.parseInt(probe.getFirst()), hosts);
     }
   }
 
@@ -90,18 +91,18 @@ public record NodeProbes(String host, List<String> ready, List<String> leader) {
     }
   }
 
-  private void connect(int port) throws IOException {
+  private void connect(int port, Hosts hosts) throws IOException {
     if (port > MAX_PORT) {
       throw new IOException(port + " is not a port");
     }
-    try (Socket socket = new Socket()) {
+    try (Socket socket = hosts.openSocket().socket()) {
       socket.connect(new InetSocketAddress(host, port), NETWORK_MILLIS);
     } catch (IOException e) {
       throw new IOException("port " + port + ": " + e.getMessage(), e);
     }
   }
 
-  private static void run(List<String> command) throws IOException {
+  private void run(List<String> command) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectInput(new File("/dev/null"))
@@ -109,7 +110,7 @@ public record NodeProbes(String host, List<String> ready, List<String> leader) {
             .redirectOutput(Redirect.DISCARD);
     builder.environment().put(ProxyConfig.CLIENT_VARIABLE, "mqctl");
     Process process = builder.start();
-    String line = String.join(" ", command);
+    String line = String.join(" ", command.subList(launcherWords, command.size()));
     try {
       if (!process.waitFor(COMMAND_MILLIS, TimeUnit.MILLISECONDS)) {
         throw new IOException(line + " did not end within " + COMMAND_MILLIS + " ms");

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  */
 public final class Sidecar implements AutoCloseable {
 
-  private static final int CONNECT_TIMEOUT_MILLIS = 300;
+  static final int CONNECT_TIMEOUT_MILLIS = 300;
   private static final int MAX_IDLE_CONNECTIONS = 8;
 
   private final Consumer<String> log;
@@ -27,14 +27,16 @@ public final class Sidecar implements AutoCloseable {
   private final Map<NodeId, WatchedNode> nodes = new ConcurrentHashMap<>();
   private final FaultTables faults;
   private final SupervisedDisks disks;
+  private final Hosts hosts;
   private Network network;
   private ControlServer control;
 
-  private Sidecar(ProxyConfig config, Consumer<String> log) {
+  private Sidecar(ProxyConfig config, Hosts hosts, Consumer<String> log) {
+    this.hosts = hosts;
     this.log = log;
     faults =
         new FaultTables(config.nodes().stream().map(ProxyConfig.Node::id).toList(), this::logFault);
-    disks = new SupervisedDisks(config.nodes(), faults, this::logFault);
+    disks = new SupervisedDisks(config.nodes(), hosts, faults, this::logFault);
   }
 
   /**
@@ -43,9 +45,10 @@ public final class Sidecar implements AutoCloseable {
    * @param log receives a line for every fault that begins or ends
    * @throws IOException if either fails; nothing keeps running then
    */
-  public static Sidecar start(ProxyConfig config, Network.Factory network, Consumer<String> log)
+  public static Sidecar start(
+      ProxyConfig config, Network.Factory network, Hosts hosts, Consumer<String> log)
       throws IOException {
-    Sidecar sidecar = new Sidecar(config, log);
+    Sidecar sidecar = new Sidecar(config, hosts, log);
     try {
       sidecar.network = network.open(config, sidecar.faults);
       config.nodes().forEach(node -> sidecar.nodes.put(node.id(), sidecar.watch(config, node)));
@@ -59,7 +62,7 @@ public final class Sidecar implements AutoCloseable {
 
   private WatchedNode watch(ProxyConfig config, ProxyConfig.Node node) {
     if (node.probes().isPresent()) {
-      return WatchedNode.of(node, node.probes().get(), http);
+      return WatchedNode.of(node, node.probes().get(), hosts);
     }
     if (config.client().isEmpty()) {
       return WatchedNode.ofRrmq(node, http);
@@ -113,6 +116,7 @@ public final class Sidecar implements AutoCloseable {
       control.close();
     }
     disks.close();
+    hosts.close();
     nodes.values().forEach(WatchedNode::close);
     if (network != null) {
       network.close();

@@ -98,6 +98,13 @@ public final class Sockets {
     }
   }
 
+  /** Returns the TCP ports that are open in the network namespace of a process. */
+  public static Stream<Integer> listeningPorts(Path process) {
+    return entries(process + "/net/tcp", process + "/net/tcp6").stream()
+        .filter(Entry::isListening)
+        .map(Entry::localPort);
+  }
+
   /** Returns the TCP sockets that some process has open. */
   static List<Entry> all() {
     return entries("net/tcp", "net/tcp6");

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
@@ -21,14 +22,19 @@ final class SupervisedDisks implements AutoCloseable {
 
   private final Map<NodeId, Path> folders = new TreeMap<>();
   private final Map<NodeId, Supervisor> supervisors = new TreeMap<>();
+  private final Hosts hosts;
   private final FaultTables faults;
   private final BiConsumer<NodeId, String> log;
 
   SupervisedDisks(
-      List<ProxyConfig.Node> nodes, FaultTables faults, BiConsumer<NodeId, String> log) {
+      List<ProxyConfig.Node> nodes,
+      Hosts hosts,
+      FaultTables faults,
+      BiConsumer<NodeId, String> log) {
     nodes.stream()
         .filter(node -> node.folder() != null)
         .forEach(node -> folders.put(node.id(), Path.of(node.folder())));
+    this.hosts = hosts;
     this.faults = faults;
     this.log = log;
   }
@@ -38,7 +44,7 @@ final class SupervisedDisks implements AutoCloseable {
     Path file = folders.get(node).resolve(NodeStart.FILE);
     NodeStart start = Json.parse(Files.readString(file)).as(NodeStart.class);
     Files.delete(file);
-    if (!supervisors.containsKey(node)) {
+    if (!start.isUnsupervised() && !supervisors.containsKey(node)) {
       supervisors.put(
           node,
           new Supervisor(
@@ -58,7 +64,8 @@ final class SupervisedDisks implements AutoCloseable {
       String[] parts = variable.split("=", 2);
       builder.environment().put(parts[0], parts[1]);
     }
-    return supervisors.get(node).start(builder).pid();
+    Optional<Supervisor> supervisor = Optional.ofNullable(supervisors.get(node));
+    return hosts.start(node, builder, supervisor.map(each -> each::start)).pid();
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.mq.ctl.proxy;
 
+import io.mq.shared.client.Credentials;
+import io.mq.shared.client.Dialer;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
 import io.mq.shared.client.HttpResponse;
@@ -78,9 +80,11 @@ final class WatchedNode implements AutoCloseable {
   }
 
   /** Returns a node whose status the probes of its cluster file tell. */
-  static WatchedNode of(ProxyConfig.Node node, NodeProbes probes, Http http) {
+  static WatchedNode of(ProxyConfig.Node node, NodeProbes probes, Hosts hosts) {
+    Dialer dialer = (host, port) -> hosts.route(node.id(), host, port);
+    Http http = new Http(Sidecar.CONNECT_TIMEOUT_MILLIS, 1, Credentials.NONE, dialer);
     return new WatchedNode(
-        node, () -> new Status(probes.role(http), 0, Optional.empty()), () -> {});
+        node, () -> new Status(probes.role(http, hosts), 0, Optional.empty()), http::close);
   }
 
   /** Returns a node that speaks the RRMQ API. */

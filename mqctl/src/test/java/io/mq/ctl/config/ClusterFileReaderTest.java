@@ -11,6 +11,7 @@ import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.InitialState;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
+import io.mq.shared.id.NodeId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -200,7 +201,9 @@ class ClusterFileReaderTest {
             .with(Fields.IP_PREFIX, "http://")
             .with(Fields.PEERS_DIAL, PeerPort.BOTH),
         line.description());
-    assertEquals(List.of("node", "2", "4001"), line.command(Map.of("index", "2", "port", "4001")));
+    assertEquals(
+        List.of("node", "2", "4001"),
+        line.command(new NodeId(3), Map.of("index", "2", "port", "4001")));
   }
 
   @Test

@@ -81,7 +81,7 @@ class SidecarTest {
     List<ProxyConfig.Node> nodes =
         List.of(new ProxyConfig.Node(N1, url), new ProxyConfig.Node(N2, url));
     ProxyConfig config = new ProxyConfig("token", port, nodes, List.of(), List.of(), null);
-    sidecar = Sidecar.start(config, network::open, _ -> {});
+    sidecar = Sidecar.start(config, network::open, Hosts.THIS_MACHINE, _ -> {});
     Optional<String> control = Optional.of("http://127.0.0.1:" + port + "/n1");
     n1 = new NodeRecord(N1, "127.0.0.1", 0, 0, control, NodeOverrides.NONE, Optional.empty());
   }

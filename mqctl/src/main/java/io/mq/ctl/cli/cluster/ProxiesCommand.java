@@ -2,9 +2,16 @@ package io.mq.ctl.cli.cluster;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cluster.host.Owner;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.proxy.Hosts;
 import io.mq.ctl.proxy.ProxyConfig;
 import io.mq.ctl.proxy.ProxyNetwork;
 import io.mq.ctl.proxy.Sidecar;
+import io.mq.ctl.sandbox.Sandbox;
+import io.mq.ctl.support.Progress;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -31,11 +38,36 @@ public final class ProxiesCommand extends BaseCommand {
   @Override
   protected ExitCode run() throws Exception {
     ProxyConfig plan = ProxyConfig.parse(Files.readString(file));
-    try (Sidecar _ = Sidecar.start(plan, ProxyNetwork::new, this::log)) {
+    ClusterFolder folder = new ClusterFolder(file.toAbsolutePath().getParent());
+    if (folder.read().filter(ClusterState::isSandboxed).isPresent()) {
+      return runSandbox(plan, folder);
+    }
+    try (Sidecar _ = Sidecar.start(plan, ProxyNetwork::new, Hosts.THIS_MACHINE, this::log)) {
       log(plan.links().size() + " proxies, control port " + plan.controlPort());
       new CountDownLatch(1).await(); // Runs until the process is terminated.
     }
     return ExitCode.OK;
+  }
+
+  private ExitCode runSandbox(ProxyConfig plan, ClusterFolder folder)
+      throws IOException, InterruptedException {
+    Sandbox sandbox = new Sandbox(folder.path());
+    try (Sidecar _ = Sidecar.start(plan, sandbox::open, sandbox, this::log)) {
+      // The processes inside would end anyway, but only a moment after this one.
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> close(sandbox), "close sandbox"));
+      log("a sandbox with " + plan.nodes().size() + " nodes, control port " + plan.controlPort());
+      Owner.awaitEnd(folder);
+    }
+    folder.delete(Progress.NONE);
+    return ExitCode.OK;
+  }
+
+  private void close(Sandbox sandbox) {
+    try {
+      sandbox.close();
+    } catch (IOException e) {
+      log(e.getMessage());
+    }
   }
 
   private void log(String line) {

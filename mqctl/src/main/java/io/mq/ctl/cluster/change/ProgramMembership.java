@@ -161,7 +161,7 @@ public final class ProgramMembership {
     cluster.kill(List.of(node));
     try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
       ClusterState state = cluster.state();
-      if (DetachedServer.serves(state.node(node))) {
+      if (DetachedServer.serves(state, node)) {
         throw ClusterException.failed(
             "the server of %s kept running, because it has detached from its command; run it in the foreground."
                 .formatted(node));

@@ -2,9 +2,11 @@ package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.proxy.Sockets;
 import io.mq.ctl.support.Threads;
+import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +31,10 @@ public final class DetachedServer {
   private DetachedServer() {}
 
   /** Returns true if the node's port accepts connections, but no process of the node has it. */
-  public static boolean serves(NodeRecord node) {
+  public static boolean serves(ClusterState state, NodeId id) {
+    NodeRecord node = state.node(id);
     return !node.servesAdminApi()
+        && !state.isSandboxed()
         && !Threads.await(
             POLL_MILLIS,
             END_MILLIS,

@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Nodes as processes of this machine. */
-final class LocalHost implements Host, NodeRunner {
+sealed class LocalHost implements Host, NodeRunner permits SandboxHost {
 
   static final Host INSTANCE = new LocalHost();
 
   private static final long POLL_MILLIS = 25;
   private static final long PORT_RELEASE_MILLIS = 2_000;
 
-  private LocalHost() {}
+  LocalHost() {}
 
   @Override
   public String name() {

@@ -9,8 +9,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A process of this machine, which may have ended. */
@@ -100,8 +103,18 @@ record LocalProcess(ProcessIdentity identity) {
     if (tree.isEmpty()) {
       return false;
     }
-    boolean sent = send(signal, tree.getFirst());
-    tree.stream().skip(1).forEach(child -> send(signal, child));
+    boolean sent = send(signal, List.of(tree.getFirst()));
+    Set<ProcessHandle> reached = new HashSet<>(List.of(tree.getFirst()));
+    List<ProcessHandle> rest = tree.subList(1, tree.size());
+    while (!rest.isEmpty()) {
+      send(signal, rest);
+      reached.addAll(rest);
+      // A process may have started another one before it was stopped.
+      rest =
+          signal == Signal.STOP
+              ? tree().stream().filter(each -> !reached.contains(each)).toList()
+              : List.of();
+    }
     return sent;
   }
 
@@ -113,11 +126,13 @@ record LocalProcess(ProcessIdentity identity) {
     kill(Signal.KILL, "-" + pid());
   }
 
-  private static boolean send(Signal signal, ProcessHandle process) {
+  private static boolean send(Signal signal, List<ProcessHandle> processes) {
+    Stream<ProcessHandle> all = processes.stream();
     return switch (signal) {
-      case TERM -> process.destroy();
-      case KILL -> process.destroyForcibly();
-      case STOP, CONT -> kill(signal, Long.toString(process.pid()));
+      case TERM -> all.map(ProcessHandle::destroy).reduce(true, Boolean::logicalAnd);
+      case KILL -> all.map(ProcessHandle::destroyForcibly).reduce(true, Boolean::logicalAnd);
+      case STOP, CONT ->
+          kill(signal, all.map(each -> "" + each.pid()).collect(Collectors.joining(" ")));
     };
   }
 

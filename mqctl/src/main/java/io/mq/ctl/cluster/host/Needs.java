@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.power.Requirements;
+import io.mq.ctl.sandbox.Obstacle;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,6 +89,18 @@ public final class Needs {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw ClusterException.failed("interrupted while importing " + module + ".");
+    }
+  }
+
+  /**
+   * Checks that this system can run a sandbox.
+   *
+   * @throws ClusterException naming the cause and the remedy
+   */
+  public static void requireSandbox() {
+    Optional<Obstacle> obstacle = Obstacle.find();
+    if (obstacle.isPresent()) {
+      throw ClusterException.failed(obstacle.get().cause() + "; " + obstacle.get().remedy() + ".");
     }
   }
 

@@ -7,6 +7,7 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.cluster.state.ProcessIdentity;
+import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherProgram.PeerPort;
 import io.mq.ctl.proxy.ProxyConfig;
@@ -58,7 +59,7 @@ public interface NodeProgram {
     if (!node.servesAdminApi()) {
       variables.put(DetachedServer.MARK, DetachedServer.mark(folder, node));
     }
-    if (state.disks().isSupervised()) {
+    if (state.disks().isSupervised() || state.isSandboxed()) {
       return SupervisorClient.start(folder, state, node, command, variables);
     }
     return DetachedProcess.start(
@@ -184,7 +185,7 @@ public interface NodeProgram {
     @Override
     public List<String> command(
         ClusterFolder folder, ClusterState state, NodeRecord node, List<String> restoreOptions) {
-      return new ArrayList<>(program.command(values(folder, state, node)));
+      return new ArrayList<>(program.command(node.id(), values(folder, state, node)));
     }
 
     /** Returns the values of all placeholders. */
@@ -234,8 +235,13 @@ public interface NodeProgram {
       return values;
     }
 
+    /** A sandbox needs no proxies, so there this is the port itself. */
     private static Optional<Integer> proxy(ClusterState state, NodeRecord node, PeerPort reaches) {
-      return state.program().flatMap(other -> other.port(node.id(), node.id(), reaches));
+      ProgramState other = state.program().orElseThrow();
+      if (state.isSandboxed() && other.program().peersDial().each().contains(reaches)) {
+        return Optional.of(reaches == PeerPort.PORT ? node.port() : node.internalPort());
+      }
+      return other.port(node.id(), node.id(), reaches);
     }
 
     /** Writes the files of the cluster file before the first start. */
@@ -248,9 +254,12 @@ public interface NodeProgram {
       Path data = folder.dataFolder(node.id());
       Map<String, String> values = values(folder, state, node);
       program
-          .files()
+          .filesInData()
           .forEach((name, text) -> writeOnce(data.resolve(name), OtherProgram.fill(text, values)));
       NodeUser.of(program).ifPresent(user -> user.own(data, program.files().keySet()));
+      if (state.isSandboxed()) {
+        new SandboxFiles(folder, state).writeNode(node, values);
+      }
       return NodeProgram.super.start(folder, state, node);
     }
 
@@ -271,6 +280,14 @@ public interface NodeProgram {
     @Override
     public Map<String, String> environment(ClusterState state, NodeRecord node) {
       Map<String, String> variables = new LinkedHashMap<>(program.env());
+      if (state.isSandboxed()) {
+        variables.putIfAbsent("TMPDIR", "/tmp");
+        variables.putIfAbsent("XDG_RUNTIME_DIR", "/run");
+        NodeUser.inSandbox(program)
+            .ifPresent(
+                user ->
+                    List.of("USER", "LOGNAME").forEach(name -> variables.putIfAbsent(name, user)));
+      }
       if (program.system().isPresent()) {
         variables.put(ProxyConfig.NODE_VARIABLE, node.id().toString());
         variables.put(ProxyConfig.NODE_URL_VARIABLE, node.clientUrl());

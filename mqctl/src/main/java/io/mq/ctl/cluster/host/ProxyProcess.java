@@ -35,6 +35,10 @@ public final class ProxyProcess {
   /** Delays buffer up to 64 MiB, and each direction of a connection up to 256 KiB. */
   private static final long HEAP_MIB = 192;
 
+  /** In a sandbox, the JVM would leave its statistics in the folder of another user. */
+  private static final String JVM_FLAGS =
+      "-XX:-UsePerfData -XX:+ExitOnOutOfMemoryError -Xms16m -Xmx";
+
   private static final String NEEDS_LINUX =
       "they need Linux, whose /proc tells which node has opened a connection";
 
@@ -59,18 +63,26 @@ public final class ProxyProcess {
     ClusterFolder.writePrivately(folder.proxyConfigFile(), config().write());
     NodeLog log = new NodeLog(folder.proxyLogFile());
     long offset = log.size();
+    List<String> command =
+        List.of(
+            NodeProgram.installed("mqctl").toString(),
+            "proxies",
+            folder.proxyConfigFile().toString());
+    if (state.isSandboxed()) {
+      Needs.requireSandbox();
+      new SandboxFiles(folder, state).writeShared();
+      command = SandboxHost.userNamespace(state.program().get().program()).command(command);
+    }
     LocalProcess process =
         DetachedProcess.start(
             "the proxy process",
-            List.of(
-                NodeProgram.installed("mqctl").toString(),
-                "proxies",
-                folder.proxyConfigFile().toString()),
-            Map.of("MQ_JAVA_OPTS", "-Xms16m -Xmx" + heapMib() + "m -XX:+ExitOnOutOfMemoryError"),
+            command,
+            Map.of("MQ_JAVA_OPTS", JVM_FLAGS + heapMib() + "m"),
             folder.path(),
             folder.proxyLogFile());
     folder.save(state.withProxies(Optional.of(process.identity())));
-    progress.note("Starting the proxies between the nodes, pid " + process.pid() + ".");
+    String name = state.isSandboxed() ? "the sandbox" : "the proxies between the nodes";
+    progress.note("Starting " + name + ", pid " + process.pid() + ".");
     int port = state.program().get().controlPort();
     var _ =
         Threads.await(
@@ -79,9 +91,11 @@ public final class ProxyProcess {
             () -> !process.isAlive() || FreePorts.isListening(ProgramState.CONTROL_IP, port));
     if (!process.isAlive() || !FreePorts.isListening(ProgramState.CONTROL_IP, port)) {
       throw ClusterException.failed(
-          "the proxies between the nodes %s. Their output:\n  %s"
+          "%s %s. %s output:\n  %s"
               .formatted(
+                  name,
                   process.isAlive() ? "did not start in time" : "exited during startup",
+                  state.isSandboxed() ? "Its" : "Their",
                   String.join("\n  ", log.tail(offset, LOG_LINES))));
     }
   }
@@ -110,7 +124,7 @@ public final class ProxyProcess {
         noNetworkFaults.isPresent()
             ? List.of()
             : program.proxies().stream().map(this::link).toList(),
-        system.map(OtherSystem::client).orElse(List.of()),
+        Inside.onClients(folder, state, system.map(OtherSystem::client).orElse(List.of())),
         noNetworkFaults
             .or(() -> system.filter(_ -> !Sockets.areVisible()).map(_ -> NEEDS_LINUX))
             .orElse(null));
@@ -125,13 +139,15 @@ public final class ProxyProcess {
                 new NodeProbes(
                     node.host(),
                     probe(ready, node),
-                    probe(state.description().get(Fields.LEADER), node)));
+                    probe(state.description().get(Fields.LEADER), node),
+                    Inside.onClients(folder, state, ready).size() - ready.size()));
   }
 
   private List<String> probe(List<String> words, NodeRecord node) {
     Map<String, String> values =
         new NodeProgram.Other(state.program().orElseThrow().program()).values(folder, state, node);
-    return words.stream().map(word -> OtherProgram.fill(word, values)).toList();
+    List<String> probe = words.stream().map(word -> OtherProgram.fill(word, values)).toList();
+    return NodeProbes.isCommand(probe) ? Inside.onClients(folder, state, probe) : probe;
   }
 
   private ProxyConfig.Link link(ProgramState.Proxy proxy) {

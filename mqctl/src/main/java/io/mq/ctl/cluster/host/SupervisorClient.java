@@ -31,18 +31,20 @@ public final class SupervisorClient {
   /** Longer than the supervisor waits for killed processes. */
   private static final int TIMEOUT_MILLIS = 60_000;
 
+  /** A sandbox writes the file itself, because its nodes know only their pids inside it. */
   private static final String SCRIPT = "umask 077; echo $$ > pid; exec \"$0\" \"$@\"";
 
   private SupervisorClient() {}
 
-  /** Has the supervisor start a node, as {@link DetachedProcess} would. */
+  /** Has the sidecar start a node, as {@link DetachedProcess} would. */
   static ProcessIdentity start(
       ClusterFolder folder,
       ClusterState state,
       NodeRecord node,
       List<String> command,
       Map<String, String> variables) {
-    List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT));
+    List<String> words =
+        new ArrayList<>(state.isSandboxed() ? List.of() : List.of("/bin/sh", "-c", SCRIPT));
     words.addAll(command);
     Map<String, String> environment = new LinkedHashMap<>(System.getenv());
     environment.putAll(variables);
@@ -55,7 +57,8 @@ public final class SupervisorClient {
                 .toList(),
             folder.dataFolder(node.id()).toAbsolutePath().toString(),
             log.toAbsolutePath().toString(),
-            state.disks().isStrict());
+            state.disks().isStrict(),
+            !state.disks().isSupervised());
     ClusterFolder.writePrivately(
         folder.nodeFolder(node.id()).resolve(NodeStart.FILE), Json.write(Json.fields(start)));
     try {

@@ -109,7 +109,7 @@ public final class ThisMachine {
 
   /** Returns false if a node runs on this machine and does not listen on one of its ports yet. */
   public static boolean mayListen(ClusterState cluster, NodeRecord node, int port) {
-    return !runs(cluster) || FreePorts.isListening(node.host(), port);
+    return !runs(cluster) || cluster.isSandboxed() || FreePorts.isListening(node.host(), port);
   }
 
   /** A port at which a stopped node or proxy could not listen again. */
@@ -126,7 +126,8 @@ public final class ThisMachine {
 
   /** Returns who uses a port; empty if it is free, or if the cluster runs elsewhere. */
   public static Optional<BusyPort> busyPort(ClusterState cluster, String ip, int port) {
-    return !runs(cluster) || FreePorts.isFree(ip, port)
+    boolean isInside = cluster.isSandboxed() && !ip.equals(ProgramState.CONTROL_IP);
+    return !runs(cluster) || isInside || FreePorts.isFree(ip, port)
         ? Optional.empty()
         : Optional.of(new BusyPort(port, PortOwners.find(port)));
   }

@@ -34,6 +34,9 @@ import java.util.stream.Stream;
  * proxies.log      their output
  * pid              their pid
  * setup.log        output of the setup command; setup.done exists once that has succeeded
+ * sandbox.json     the published ports of a sandbox; hosts is its /etc/hosts
+ * owner.json       the mqctl with which the sandbox of a temporary cluster ends
+ * client/          the clients' machine in a sandbox, with files like those of a node
  * tls/             {@link TlsFolder}, if the cluster has TLS
  * n1/              working directory of node n1
  * n1/config.json   its configuration
@@ -42,6 +45,8 @@ import java.util.stream.Stream;
  * n1/data-origin   whether the target of that link was created, empty or shared
  * n1/log           its output, of all starts
  * n1/pid           its pid, written by the shell that starts it
+ * n1/machine.json  what its machine in a sandbox sees
+ * n1/root/         the files that only this machine has, such as root/var/log
  * </pre>
  */
 public final class ClusterFolder {

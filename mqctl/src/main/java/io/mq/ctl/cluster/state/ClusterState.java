@@ -246,6 +246,11 @@ public record ClusterState(
     return NodeKind.of(program.map(ProgramState::program));
   }
 
+  /** Returns true if each node has a machine of its own in a sandbox. */
+  public boolean isSandboxed() {
+    return description().get(Fields.SANDBOX);
+  }
+
   /** Returns what the cluster file says about disks. */
   public DiskSettings disks() {
     return program.map(other -> other.program().disks()).orElse(DiskSettings.NONE);

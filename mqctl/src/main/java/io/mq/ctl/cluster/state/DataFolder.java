@@ -187,7 +187,15 @@ public final class DataFolder {
       deleteFrom(elsewhere.get(), report);
     }
     deleteTree(path);
+    deleteSandboxFiles();
     Files.deleteIfExists(originFile);
+  }
+
+  /** In a sandbox, a node may also keep data in its own {@code /var/lib} or {@code /tmp}. */
+  private void deleteSandboxFiles() throws IOException {
+    if (state.isSandboxed()) {
+      deleteTree(path.resolveSibling("root"));
+    }
   }
 
   /**
@@ -201,7 +209,7 @@ public final class DataFolder {
       List<Path> given =
           Stream.concat(
                   Stream.of(CONFIG),
-                  state.program().orElseThrow().program().files().keySet().stream())
+                  state.program().orElseThrow().program().filesInData().keySet().stream())
               .map(name -> folder.resolve(name).normalize())
               .toList();
       if (!holdsOtherFiles(folder, given)) {
@@ -232,6 +240,7 @@ public final class DataFolder {
           deleteTree(entry);
         }
       }
+      deleteSandboxFiles();
     } catch (IOException e) {
       throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
     }

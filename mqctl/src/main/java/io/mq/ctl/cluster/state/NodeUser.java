@@ -22,6 +22,9 @@ public record NodeUser(UserPrincipal principal) {
   /** The programs that {@link #launcher} runs, and how to get them. */
   public static final Map<String, String> NEEDS = Map.of("setpriv", "install util-linux");
 
+  /** Many servers refuse to run as root. */
+  private static final String INSTEAD_OF_ROOT = "nobody";
+
   /** Every user can enter it, unlike the cluster's folder, and it survives a reboot. */
   private static final Path SHARED_FOLDER = Path.of("/var/tmp");
 
@@ -31,7 +34,7 @@ public record NodeUser(UserPrincipal principal) {
           + " exec setpriv --reuid \"$0\" --regid \"$(id -g \"$0\")\" --init-groups \"$@\"";
 
   /**
-   * Returns the user that a cluster file names, if mqctl runs as root.
+   * Returns the user that a cluster file names, if mqctl runs as root and there is no sandbox.
    *
    * @throws ClusterException if there is no such user
    */
@@ -39,8 +42,31 @@ public record NodeUser(UserPrincipal principal) {
     return program
         .system()
         .flatMap(OtherSystem::user)
-        .filter(_ -> System.getProperty("user.name").equals("root"))
+        .filter(_ -> isRoot() && !program.isSandboxed())
         .map(NodeUser::named);
+  }
+
+  /**
+   * Returns the user that the processes of a sandbox appear to be, unless that is mqctl's own. Only
+   * root must have the user that a file names: other users have always run the nodes as themselves.
+   *
+   * @throws ClusterException if there is no such user
+   */
+  public static Optional<String> inSandbox(OtherProgram program) {
+    Optional<String> named = program.system().flatMap(OtherSystem::user);
+    try {
+      named.ifPresent(NodeUser::named);
+      return isRoot() ? named.or(() -> Optional.of(INSTEAD_OF_ROOT)) : named;
+    } catch (ClusterException e) {
+      if (isRoot()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isRoot() {
+    return System.getProperty("user.name").equals("root");
   }
 
   private static NodeUser named(String name) {

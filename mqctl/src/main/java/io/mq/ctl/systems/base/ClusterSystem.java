@@ -12,6 +12,7 @@ import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.host.DetachedServer;
 import io.mq.ctl.cluster.host.Host.Ability;
+import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.PauseGuard;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeLog;
@@ -66,6 +67,9 @@ public abstract class ClusterSystem implements SystemUnderTest {
   /** Returns the traits of a cluster that runs another program. */
   public static Traits traitsOf(int nodes, OtherProgram program) {
     Offers offers = Offers.of(Need.PROCESSES, Need.PAUSE, Need.NETWORK);
+    if (program.isSandboxed()) {
+      offers = offers.with(Need.PACKETS, Need.SANDBOX);
+    }
     Optional<String> noNetworkFaults = program.system().flatMap(OtherSystem::noNetworkFaults);
     if (noNetworkFaults.isPresent()) {
       offers = offers.without(noNetworkFaults.get(), Need.NETWORK);
@@ -88,7 +92,12 @@ public abstract class ClusterSystem implements SystemUnderTest {
   /** Starts a client program whose standard error is kept with the logs of the nodes. */
   protected final ClientProgram startClient(
       String name, List<String> command, List<ProxyConfig.Node> addresses) {
-    ClientProgram program = ClientProgram.of(name, command, addresses, clientLogs.of(name));
+    ClientProgram program =
+        ClientProgram.of(
+            name,
+            Inside.onClients(cluster.folder(), cluster.state(), command),
+            addresses,
+            clientLogs.of(name));
     try {
       program.start();
     } catch (IOException e) {
@@ -158,7 +167,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final boolean hasEscaped(NodeId node) {
-    return nodes().contains(node) && DetachedServer.serves(cluster.state().node(node));
+    return nodes().contains(node) && DetachedServer.serves(cluster.state(), node);
   }
 
   @Override

@@ -1,0 +1,120 @@
+package io.mq.ctl.cluster.host;
+
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.NodeUser;
+import io.mq.ctl.config.Fields;
+import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.config.PublishedPort;
+import io.mq.ctl.sandbox.MachineSpec;
+import io.mq.ctl.sandbox.MachineSpec.File;
+import io.mq.ctl.sandbox.MachineSpec.Mount;
+import io.mq.ctl.sandbox.SandboxConfig;
+import io.mq.ctl.sandbox.SandboxConfig.Port;
+import io.mq.ctl.sandbox.SharedPaths;
+import io.mq.ctl.sandbox.net.Addresses;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Tells the sidecar, through files in the cluster's folder, what the sandbox looks like. */
+final class SandboxFiles {
+
+  private final ClusterFolder folder;
+  private final ClusterState state;
+  private final OtherProgram program;
+
+  SandboxFiles(ClusterFolder folder, ClusterState state) {
+    this.folder = folder;
+    this.state = state;
+    program = state.program().orElseThrow().program();
+  }
+
+  /** Writes what the sidecar reads when it starts. */
+  void writeShared() {
+    ClusterFolder.writePrivately(folder.path().resolve(SandboxConfig.HOSTS), hosts());
+    try {
+      new SandboxConfig(ports()).write(folder.path());
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot write " + e.getMessage() + ".");
+    }
+    write(NodeId.CLIENT, Optional.empty(), List.of());
+  }
+
+  /** A node may take the name of the clients' host. */
+  private String hosts() {
+    StringBuilder text = new StringBuilder("127.0.0.1 localhost\n::1 ip6-localhost\n");
+    boolean isClientTaken = false;
+    for (NodeId id : state.nodeIds()) {
+      List<String> names = names(id);
+      isClientTaken |= names.contains(NodeId.CLIENT.toString());
+      text.append(Addresses.of(id)).append(' ').append(String.join(" ", names)).append('\n');
+    }
+    return isClientTaken
+        ? text.toString()
+        : text + Addresses.of(NodeId.CLIENT) + " " + NodeId.CLIENT + "\n";
+  }
+
+  private List<String> names(NodeId id) {
+    return Stream.concat(program.extras(id).names().stream(), Stream.of(id.toString()))
+        .distinct()
+        .toList();
+  }
+
+  private List<Port> ports() {
+    List<Port> ports = new ArrayList<>();
+    for (PublishedPort port : program.description().get(Fields.PUBLISH)) {
+      List<NodeId> ids = port.node().map(List::of).orElse(state.nodeIds());
+      for (NodeId id : ids) {
+        int outside = port.outside().map(first -> first + ids.indexOf(id)).orElse(0);
+        ports.add(new Port(id, port.inside().orElse(state.node(id).port()), outside));
+      }
+    }
+    return ports;
+  }
+
+  /** Writes what the sidecar reads when it starts a node. */
+  void writeNode(NodeRecord node, Map<String, String> placeholders) {
+    String data = NodeUser.realPath(folder.dataFolder(node.id())).toString();
+    write(
+        node.id(),
+        program.description().find(Fields.DATA_PATH).map(path -> new Mount(data, path)),
+        program.filesOutsideData().entrySet().stream()
+            .map(file -> new File(file.getKey(), OtherProgram.fill(file.getValue(), placeholders)))
+            .toList());
+  }
+
+  private void write(NodeId id, Optional<Mount> data, List<File> files) {
+    List<Path> needed = new ArrayList<>(List.of(folder.path()));
+    state.nodeIds().forEach(node -> needed.add(NodeUser.realPath(folder.dataFolder(node))));
+    program.cwd().map(Path::of).ifPresent(needed::add);
+    List<String> texts = new ArrayList<>(program.texts());
+    texts.addAll(program.env().values());
+    texts.addAll(program.description().find(Fields.READY).orElse(List.of()));
+    texts.addAll(program.description().get(Fields.LEADER));
+    program
+        .description()
+        .find(Fields.MEMBERS)
+        .ifPresent(members -> Stream.of(members.add(), members.remove()).forEach(texts::addAll));
+    SharedPaths shared = SharedPaths.ofThisProcess(needed, texts);
+    MachineSpec spec =
+        new MachineSpec(
+            names(id).getFirst(),
+            shared.writable(),
+            shared.visible(),
+            SharedPaths.stateOfServices(),
+            shared.home().filter(_ -> !id.equals(NodeId.CLIENT)),
+            data,
+            files);
+    ClusterFolder.writePrivately(
+        folder.nodeFolder(id).resolve(MachineSpec.FILE), Json.writePretty(Json.fields(spec)));
+  }
+}

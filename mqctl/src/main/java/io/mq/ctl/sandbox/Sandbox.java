@@ -1,0 +1,88 @@
+package io.mq.ctl.sandbox;
+
+import io.mq.ctl.proxy.FaultTables;
+import io.mq.ctl.proxy.Hosts;
+import io.mq.ctl.proxy.Network;
+import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.ctl.sandbox.SandboxConfig.Port;
+import io.mq.ctl.sandbox.net.Addresses;
+import io.mq.ctl.sandbox.net.PacketSwitch;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The machines of one cluster, in a sidecar that has a {@link UserNamespace}. Thread-safe. */
+public final class Sandbox implements Hosts {
+
+  private final Path folder;
+  private final Map<NodeId, Machine> machines = new ConcurrentHashMap<>();
+  private final Map<Port, PortForwarder> forwarders = new HashMap<>();
+
+  /** Creates the sandbox of the cluster in a folder. {@link #open} starts it. */
+  public Sandbox(Path folder) {
+    this.folder = folder;
+  }
+
+  /** Creates the network and its machines, boots that of the clients, and publishes the ports. */
+  public Network open(ProxyConfig config, FaultTables faults) throws IOException {
+    PacketSwitch network = new PacketSwitch(faults);
+    List<NodeId> ids = new ArrayList<>(List.of(NodeId.CLIENT));
+    config.nodes().forEach(node -> ids.add(node.id()));
+    for (NodeId id : ids) {
+      machines.put(id, new Machine(folder.resolve(id.toString()), () -> network.plugIn(id)));
+    }
+    machines.get(NodeId.CLIENT).boot();
+    List<Port> published = new ArrayList<>();
+    for (Port port : SandboxConfig.read(folder).ports()) {
+      published.add(new Port(port.node(), port.inside(), forward(port).getPort()));
+    }
+    new SandboxConfig(published).write(folder);
+    return network;
+  }
+
+  private synchronized InetSocketAddress forward(Port port) throws IOException {
+    if (!forwarders.containsKey(port)) {
+      InetSocketAddress target = new InetSocketAddress(Addresses.of(port.node()), port.inside());
+      forwarders.put(port, new PortForwarder(port.outside(), target, this));
+    }
+    return forwarders.get(port).address();
+  }
+
+  @Override
+  public Process start(NodeId node, ProcessBuilder command, Optional<Starter> supervisor)
+      throws IOException {
+    return machines.get(node).start(command, supervisor);
+  }
+
+  @Override
+  public SocketChannel openSocket() throws IOException {
+    return machines
+        .get(NodeId.CLIENT)
+        .inNetwork(() -> SocketChannel.open(StandardProtocolFamily.INET));
+  }
+
+  /** Ignores the host: whatever it is called, this machine can only reach it through its node. */
+  @Override
+  public InetSocketAddress route(NodeId node, String host, int port) throws IOException {
+    return forward(new Port(node, port, 0));
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    for (PortForwarder forwarder : forwarders.values()) {
+      forwarder.close();
+    }
+    for (Machine machine : machines.values()) {
+      machine.close();
+    }
+  }
+}
