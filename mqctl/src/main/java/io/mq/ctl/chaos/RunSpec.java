@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos;
 
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.load.Connector;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.support.ClusterException;
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param file cluster file of the cluster to start for the run, if any
  * @param maelstrom command that starts a node written for Maelstrom, if the run tests such nodes
  * @param tests the user's own tests, if they are the workload
+ * @param junit the test that has asked for the run, if any
  * @param environment the variables that the nodes and clients use
  */
 public record RunSpec(
@@ -31,6 +33,7 @@ public record RunSpec(
     Optional<String> maelstrom,
     WorkloadPlan workload,
     Optional<TestPlan> tests,
+    Optional<JunitTest> junit,
     List<Variable> environment) {
 
   /**
@@ -52,7 +55,7 @@ public record RunSpec(
       Optional<Path> file,
       Optional<String> maelstrom,
       WorkloadPlan workload) {
-    this(nodes, file, maelstrom, workload, Optional.empty(), List.of());
+    this(nodes, file, maelstrom, workload, Optional.empty(), Optional.empty(), List.of());
   }
 
   /** Creates the arguments of a run that tests a cluster. */
@@ -62,12 +65,22 @@ public record RunSpec(
 
   /** Returns a copy with the environment variables that the run has used. */
   public RunSpec with(List<Variable> variables) {
-    return new RunSpec(nodes, file, maelstrom, workload, tests, variables);
+    return new RunSpec(nodes, file, maelstrom, workload, tests, junit, variables);
   }
 
   /** Returns a copy with the user's own tests, if there are any. */
   public RunSpec with(Optional<TestPlan> own) {
-    return new RunSpec(nodes, file, maelstrom, workload, own, environment);
+    return new RunSpec(nodes, file, maelstrom, workload, own, junit, environment);
+  }
+
+  /** Returns a copy with the JUnit test that has asked for the run, if there is one. */
+  public RunSpec askedBy(Optional<JunitTest> test) {
+    return new RunSpec(nodes, file, maelstrom, workload, tests, test, environment);
+  }
+
+  /** Returns the clients that take the place of the system's, if there are any. */
+  public Optional<Connector> clients() {
+    return junit.flatMap(JunitTest::clients);
   }
 
   /** Returns true if the run has a cluster of its own. */
@@ -77,6 +90,10 @@ public record RunSpec(
 
   /** Returns the command that repeats the run with a schedule file. */
   public String command(String schedule) {
+    if (junit.isPresent()) {
+      return "// In the JUnit test, instead of faults() and seed(): .options(\"--schedule\", %s)"
+          .formatted(Json.write(schedule));
+    }
     StringBuilder command = new StringBuilder();
     environment.forEach(variable -> command.append(variable.assignment()).append(' '));
     command.append("mqctl chaos run");
@@ -129,6 +146,7 @@ public record RunSpec(
     file.ifPresent(path -> map.put("file", path.toAbsolutePath().toString()));
     maelstrom.ifPresent(node -> map.put("maelstrom", node));
     tests.ifPresent(plan -> map.put("tests", plan.asMap()));
+    junit.ifPresent(_ -> map.put("junit", true));
     map.put("environment", environment.stream().map(Json::fields).toList());
     map.put("workload", Json.fields(workload));
     // Release 00dd57ab had these outside of the workload, where its users still look for them.
@@ -143,7 +161,7 @@ public record RunSpec(
   /**
    * Reads the arguments of an earlier run.
    *
-   * @throws ClusterException if the run has no verdict
+   * @throws ClusterException if the run has no verdict, or mqctl cannot repeat it
    * @throws IOException if the verdict cannot be read
    */
   public static RunSpec read(RunFolder folder) throws IOException {
@@ -151,6 +169,13 @@ public record RunSpec(
       throw ClusterException.usage(folder.path() + " has no verdict.json: the run did not finish.");
     }
     JsonObject run = Json.parse(Files.readString(folder.verdict())).object("run");
+    if (run.has("junit")) {
+      // Its arguments name no cluster, so they would break the one that the user has selected.
+      throw ClusterException.usage(
+          folder.path()
+              + " is the run of a JUnit test, and only that test can repeat it; pass it an edited"
+              + " schedule.yaml with the option --schedule.");
+    }
     List<Variable> environment = new ArrayList<>();
     for (JsonObject variable : run.objects("environment")) {
       if (!variable.text("name").matches("\\w+")) {
@@ -164,6 +189,7 @@ public record RunSpec(
         Optional.ofNullable(run.text("maelstrom", null)),
         workload(run),
         run.has("tests") ? Optional.of(TestPlan.read(run.object("tests"))) : Optional.empty(),
+        Optional.empty(),
         environment);
   }
 

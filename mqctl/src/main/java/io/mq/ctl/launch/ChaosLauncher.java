@@ -12,6 +12,7 @@ import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.chaos.verdict.TestVerdict;
 import io.mq.ctl.chaos.workload.Generator;
+import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
@@ -136,7 +137,10 @@ public final class ChaosLauncher {
     if (temporary.isEmpty()) {
       Cluster cluster = selected.get();
       requireClient(cluster.state().description());
-      try (SystemUnderTest system = Systems.open(cluster, settings.workload().workload())) {
+      // All systems can be opened for queues, and other clients need nothing more from them.
+      Workload workload =
+          spec.clients().isPresent() ? QueueWorkload.QUEUE : settings.workload().workload();
+      try (SystemUnderTest system = Systems.open(cluster, workload)) {
         return run(system, plan(planner, system.traits()), cluster);
       }
     }
@@ -223,11 +227,14 @@ public final class ChaosLauncher {
 
   private void requireClient(Description cluster) {
     if (spec.tests().isEmpty()
+        && spec.clients().isEmpty()
         && cluster.find(Fields.READY).isPresent()
         && cluster.find(Fields.CLIENT).isEmpty()) {
       throw ClusterException.usage(
-          "the cluster file has no client for a built-in workload; run your own tests with --"
-              + " COMMAND or --tests DIR.");
+          "the cluster file has no client for a built-in workload; "
+              + (spec.junit().isPresent()
+                  ? "give the workload one with client() or clients()."
+                  : "run your own tests with -- COMMAND or --tests DIR."));
     }
   }
 

@@ -83,16 +83,21 @@ final class StepFaults {
 
   /** Cuts links in one direction. */
   Map<String, Object> block(String from, String to) {
-    var _ = system.traits().fault("partition");
     requireRoom();
-    List<NodeId> senders = nodes.select(from);
     FaultPlan plan =
         FaultPlan.ofLinks(
             new Block(),
-            Link.between(senders, nodes.select(to), false),
+            Link.between(hosts(from), hosts(to), false),
             FaultPlan.Options.lease(SystemUnderTest.LEASE_MILLIS));
     String name = "block from " + from + " to " + to;
     return begin(name, target.inject(plan, List.copyOf(plan.specs().keySet()), name));
+  }
+
+  /** Returns one end of some links, if the cluster has faults for them. */
+  private List<NodeId> hosts(String selectors) {
+    boolean isClient = selectors.equals(NodeId.CLIENT.toString());
+    var _ = system.traits().fault(isClient ? "client-cut" : "partition");
+    return isClient ? List.of(NodeId.CLIENT) : nodes.select(selectors);
   }
 
   private void requireRoom() {

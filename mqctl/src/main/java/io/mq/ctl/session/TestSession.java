@@ -1,9 +1,10 @@
 package io.mq.ctl.session;
 
+import io.mq.ctl.chaos.ChaosRun;
+import io.mq.ctl.chaos.JunitTest;
 import io.mq.ctl.chaos.faults.SystemUnderTest;
-import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.load.Connector;
-import io.mq.ctl.chaos.schedule.ScheduleFile;
+import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
@@ -13,7 +14,6 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
 import io.mq.ctl.systems.Systems;
-import io.mq.shared.config.ConfigException;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -21,6 +21,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,17 +68,14 @@ public final class TestSession {
   private static final long STOP_MILLIS = 5_000;
   private static final long CANCEL_SECONDS = 30;
   private static final int MAX_REQUESTS = 256;
+  private static final List<Status> WORST_FIRST =
+      List.of(Status.VIOLATION, Status.UNDECIDED, Status.OK);
 
   /** Runs {@code mqctl chaos run}. */
   public interface ChaosRuns {
-    /**
-     * Returns the result as JSON.
-     *
-     * @param clients replace those of the cluster
-     * @throws ClusterException if the run has no verdict
-     */
-    JsonObject run(Cluster cluster, List<String> options, Optional<Connector> clients)
-        throws IOException;
+    /** Returns the result of each seed; at least one. */
+    List<ChaosRun.Result> run(Cluster cluster, List<String> options, JunitTest test)
+        throws Exception;
   }
 
   /** What exists once the cluster has started. */
@@ -165,7 +163,7 @@ public final class TestSession {
         case "keep-logs" -> keepLogs(Path.of(request.text("folder")));
         default -> changeFaults(request);
       };
-    } catch (IOException | ConfigException | RuntimeException e) {
+    } catch (Exception e) {
       return Map.of("error", messages.apply(e));
     }
   }
@@ -226,7 +224,7 @@ public final class TestSession {
     }
   }
 
-  private Map<String, Object> run(JsonObject request) throws IOException, ConfigException {
+  private Map<String, Object> run(JsonObject request) throws Exception {
     Nodes nodes = started().nodes();
     Optional<Connector> clients =
         request.truth("own_client", false)
@@ -241,11 +239,14 @@ public final class TestSession {
       isInRun = true;
     }
     try {
-      JsonObject result = runs.run(nodes.cluster(), request.texts("options"), clients);
-      RunFolder folder = RunFolder.open(Path.of(result.text("folder")).toAbsolutePath());
-      Map<String, Object> answer = new LinkedHashMap<>(result.fields());
-      answer.put("seed", ScheduleFile.read(folder.schedule()).seed().orElse(1));
-      answer.put("report", folder.report().toString());
+      ChaosRun.Result worst =
+          runs.run(nodes.cluster(), request.texts("options"), new JunitTest(clients)).stream()
+              .min(
+                  Comparator.comparingInt(result -> WORST_FIRST.indexOf(result.verdict().status())))
+              .orElseThrow();
+      Map<String, Object> answer = worst.asMap();
+      answer.put("seed", worst.verdict().facts().schedule().seed().orElse(1));
+      answer.put("report", worst.folder().report().toAbsolutePath().toString());
       return answer;
     } finally {
       synchronized (this) {

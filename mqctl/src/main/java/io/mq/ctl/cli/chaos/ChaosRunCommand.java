@@ -1,6 +1,7 @@
 package io.mq.ctl.cli.chaos;
 
 import io.mq.ctl.chaos.ChaosRun;
+import io.mq.ctl.chaos.JunitTest;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -207,10 +209,22 @@ final class ChaosRunCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() throws Exception {
-    return junit.around("chaos run", this::runSeeds);
+    return junit.around("chaos run", () -> runSeeds(Optional.empty(), this::print));
   }
 
-  private ExitCode runSeeds() throws Exception {
+  /** Runs the command on the cluster of a JUnit test, and returns the result of each seed. */
+  List<ChaosRun.Result> runFor(JunitTest test) throws Exception {
+    if (nodes != null || file != null || maelstrom != null || isClusterNamed()) {
+      throw ClusterException.usage(
+          "a workload runs on the cluster of its test; omit -n, -f, --maelstrom and --cluster.");
+    }
+    List<ChaosRun.Result> results = new ArrayList<>();
+    var _ = junit.around("chaos run", () -> runSeeds(Optional.of(test), results::add));
+    return results;
+  }
+
+  private ExitCode runSeeds(Optional<JunitTest> test, Consumer<ChaosRun.Result> results)
+      throws Exception {
     Optional<ClusterFile> parsed = ChaosCommand.read(this, Optional.ofNullable(file));
     Optional<TestPlan> tests = testOptions.plan(spec.commandLine().getParseResult());
     if (tests.isPresent()) {
@@ -247,14 +261,15 @@ final class ChaosRunCommand extends BaseCommand {
                 Optional.ofNullable(file),
                 Optional.ofNullable(maelstrom),
                 plan)
-            .with(tests);
+            .with(tests)
+            .askedBy(test);
     seeds.check(spec, parsed);
     ChaosLauncher launcher =
         ChaosCommand.launcher(
             this, spec, parsed, new ChaosRun.Settings(name, plan, minimum, runs), this::note);
     SeedRuns.Launch launch =
         (seed, log) -> launcher.withLog(log).run(seed, system -> schedule(seed, system));
-    return new SeedRuns(this, seeds, junit, launch, this::print).runAll();
+    return new SeedRuns(this, seeds, junit, launch, results).runAll();
   }
 
   /** Returns the program of the cluster under test, unless that is mqnode. */
