@@ -25,7 +25,7 @@ final class PartitionFaults {
   static final FaultKind PARTITION =
       cutting("partition", "Split the nodes into groups")
           .impacts(Impact.ALL_LINKS)
-          .planner(random -> random.lasting(random.oneOf(GROUPS)))
+          .planner(random -> random.lasting(groups(random)))
           .injector(PartitionFaults::partition)
           .build();
 
@@ -59,6 +59,12 @@ final class PartitionFaults {
       shaped("random-cut", Shape.RANDOM, "Cut half of the links at random").build();
 
   private PartitionFaults() {}
+
+  /** Two nodes have no minority, and only one way to be split. */
+  private static String groups(RandomFault random) {
+    String chosen = random.oneOf(GROUPS);
+    return random.system().nodes() == 2 ? "leader | rest" : chosen;
+  }
 
   private static FaultKind.Builder cutting(String name, String summary) {
     return FaultKind.named(name, summary)

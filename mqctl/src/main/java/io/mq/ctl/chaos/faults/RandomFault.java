@@ -61,7 +61,7 @@ public record RandomFault(
 
   /** Returns a fault of one node or a minority. */
   public PlannedFault onNodes() {
-    return onOneOf(List.of("leader", "", "minority"));
+    return onOneOf(List.of("leader", "", minority()));
   }
 
   /** Returns a fault of the links of one node or all, with the settings that a function adds. */
@@ -82,9 +82,14 @@ public record RandomFault(
       return node();
     }
     if (chance < 85) {
-      return "minority";
+      return minority();
     }
     return chance < 95 ? "majority" : "all";
+  }
+
+  /** The minority of two nodes is empty, so a fault of it would do nothing. */
+  private String minority() {
+    return system.nodes() == 2 ? "random" : "minority";
   }
 
   /** Returns the leader or any node. */

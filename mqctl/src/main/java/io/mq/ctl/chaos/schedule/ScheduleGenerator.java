@@ -31,9 +31,7 @@ public final class ScheduleGenerator {
         at + MAELSTROM_MILLIS / 4 <= durationMillis;
         at += 2 * MAELSTROM_MILLIS) {
       PlannedFault shape = plan("partition", random, system, at, MAELSTROM_MILLIS);
-      String groups =
-          system.nodes() == 2 ? "leader | rest" : shape.nodes(); // Two have no minority.
-      faults.add(PlannedFault.at(at, shape.name(), groups, MAELSTROM_MILLIS));
+      faults.add(PlannedFault.at(at, shape.name(), shape.nodes(), MAELSTROM_MILLIS));
     }
     return new Schedule(OptionalLong.of(seed), durationMillis, faults);
   }

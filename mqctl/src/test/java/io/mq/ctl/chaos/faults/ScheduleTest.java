@@ -59,6 +59,17 @@ class ScheduleTest {
   }
 
   @Test
+  void two_nodes_get_no_fault_of_their_empty_minority() {
+    Traits two = Systems.traits(2, Optional.empty(), QueueWorkload.QUEUE);
+    List<String> kinds = List.of("partition", "kill", "pause", "slow-force");
+
+    for (PlannedFault fault : ScheduleGenerator.generate(1, kinds, two, 500, 200_000).faults()) {
+      assertTrue(
+          fault.nodes().matches("leader( \\| rest)?|random|majority|all|n[12]"), fault.nodes());
+    }
+  }
+
+  @Test
   void only_network_faults_are_restricted_to_messages() {
     Schedule schedule = ScheduleGenerator.generate(1, KINDS, FIVE, 500, 200_000);
 
