@@ -8,6 +8,7 @@ import io.mq.ctl.cli.base.Root;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.chaos.ChaosCommand;
 import io.mq.ctl.cli.chaos.MaelstromCommand;
+import io.mq.ctl.cli.chaos.SessionCommand;
 import io.mq.ctl.cli.cluster.ClusterCommand;
 import io.mq.ctl.cli.cluster.ProxiesCommand;
 import io.mq.ctl.cli.cluster.TlsCommand;
@@ -83,7 +84,7 @@ public final class CommandTree implements Commands {
                + " logs events explain doctor kill pause resume power-loss crash-loop wipe elect"
                + " transfer-leader kill-leader pause-leader isolate-leader isolate partition fault"
                + " heal chaos maelstrom bench playground run repl wait when select help man"
-               + " completion complete values proxies version")
+               + " completion complete values proxies session version")
               .split(" "));
 
   private final Context context;
@@ -147,6 +148,7 @@ public final class CommandTree implements Commands {
       case "complete" -> new CompleteCommand();
       case "values" -> new ValuesCommand();
       case "proxies" -> new ProxiesCommand();
+      case "session" -> new SessionCommand();
       case "version" -> new VersionCommand();
       case "help" -> new HelpCommand();
       default -> throw new IllegalArgumentException(name);

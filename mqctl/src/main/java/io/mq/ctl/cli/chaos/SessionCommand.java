@@ -1,0 +1,82 @@
+package io.mq.ctl.cli.chaos;
+
+import io.mq.ctl.chaos.ChaosRun;
+import io.mq.ctl.chaos.JunitTest;
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.base.ErrorHandler;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.ShutdownGuard;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.Clusters;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.session.TestSession;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code mqctl session}, which {@code mq-junit} starts for each cluster. */
+@Command(
+    name = "session",
+    hidden = true,
+    description = {
+      "Serve a test that uses mq-junit",
+      "",
+      "Answers requests on stdin, and removes its temporary cluster when they end."
+    },
+    footer = "  mqctl session -f cluster.yaml")
+public final class SessionCommand extends BaseCommand {
+
+  @Option(
+      names = {"-n", "--nodes"},
+      paramLabel = "N",
+      description = "Number of mqnodes (default: 3)")
+  Integer nodes;
+
+  @Option(
+      names = {"-f", "--file"},
+      paramLabel = "FILE",
+      description = "Cluster file")
+  Path file;
+
+  @Option(names = "--supervised", description = "Prepare for faults of disks and clocks")
+  boolean supervised;
+
+  @Override
+  protected ExitCode run() throws Exception {
+    requireSize(nodes, file);
+    ClusterFile settings =
+        ChaosCommand.read(this, Optional.ofNullable(file))
+            .orElseGet(
+                () -> ClusterFile.ofSize(Objects.requireNonNullElse(nodes, Clusters.DEFAULT_SIZE)));
+    try (ShutdownGuard _ = new ShutdownGuard()) {
+      new TestSession(
+              context().clusters(),
+              supervised ? settings.supervised() : settings,
+              this::chaosRun,
+              out(),
+              ErrorHandler::message)
+          .serve(context().in());
+    }
+    return ExitCode.OK;
+  }
+
+  private List<ChaosRun.Result> chaosRun(Cluster cluster, List<String> options, JunitTest test)
+      throws Exception {
+    List<String> words = new ArrayList<>(List.of("chaos", "run"));
+    words.addAll(options);
+    try (Context context = context().copy(cluster)) {
+      CommandLine root = commands(context).model(words).commandLine();
+      root.setOut(err()); // The test reads the standard output.
+      root.setErr(err());
+      ChaosRunCommand command =
+          root.parseArgs(words.toArray(String[]::new)).asCommandLineList().getLast().getCommand();
+      return command.runFor(test);
+    }
+  }
+}
