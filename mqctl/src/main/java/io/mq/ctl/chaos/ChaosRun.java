@@ -177,7 +177,7 @@ public final class ChaosRun {
       Optional<TestRun> tests =
           spec.tests()
               .map(own -> new TestRun(own, testHost.orElseThrow(), plan, seed, clock, recorder));
-      Connector connector = tests.isPresent() ? Connector.NONE : system;
+      Connector connector = tests.isPresent() ? Connector.NONE : spec.clients().orElse(system);
       try (Load load = new Load(plan, connector, generator, seed, clock, recorder)) {
         facts = new Running(schedule, clock, load, tests, monitor, recorder).run();
       } finally {
