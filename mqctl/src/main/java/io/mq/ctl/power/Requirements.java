@@ -1,10 +1,13 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.clock.ClockTracing;
 import io.mq.ctl.linux.Linux;
+import io.mq.ctl.power.Supervisor.Job;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,7 +18,13 @@ public final class Requirements {
 
   private Requirements() {}
 
-  /** Returns a sentence that names what this system lacks, if anything. */
+  /** Returns a sentence that names what this system lacks for some jobs, if anything. */
+  public static Optional<String> missing(Set<Job> jobs) {
+    Optional<String> ofClock = jobs.contains(Job.CLOCK) ? ClockTracing.missing() : Optional.empty();
+    return ofClock.or(Requirements::missing);
+  }
+
+  /** Returns a sentence that names what this system lacks for any job, if anything. */
   public static Optional<String> missing() {
     return missing(
             System.getProperty("os.name"),

@@ -1,5 +1,8 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.clock.ClockRecord;
+import io.mq.ctl.clock.ClockTracing;
+import io.mq.ctl.linux.Bpf;
 import io.mq.ctl.linux.Linux;
 import io.mq.ctl.power.DiskRecord.Syncs;
 import io.mq.ctl.power.FileCall.AsynchronousIo;
@@ -14,6 +17,7 @@ import io.mq.ctl.power.Tracer.Answer;
 import io.mq.ctl.power.Tracer.Held;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.BitFlip;
+import io.mq.shared.fault.Effect.ClockEffect;
 import io.mq.shared.fault.Effect.DiskEffect;
 import io.mq.shared.fault.FaultTable;
 import java.io.IOException;
@@ -29,15 +33,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * The disk of one node: starts the node's program, follows what it writes to its data folder, and
- * injects faults. It outlives the program, as a page cache does. Thread-safe.
+ * injects faults. It outlives the program, as a page cache does. It can also give the program a
+ * wall clock of its own; see {@link ClockTracing}. Thread-safe.
  */
 public final class Supervisor implements AutoCloseable {
 
@@ -49,18 +57,32 @@ public final class Supervisor implements AutoCloseable {
   private static final int MAX_NOTES = 16;
   private static final Answer RUN = new Answer.Run(false);
 
+  /** What a supervisor can do for a node. Each job makes some system calls slower. */
+  public enum Job {
+    /** Faults of the disk. */
+    DISK,
+    /** With {@link #DISK}: names are lost too if their directory was not synced. */
+    NAMES,
+    /** Faults of the wall clock. */
+    CLOCK
+  }
+
   /** A descriptor that has yet to learn that an fsync of its file failed. */
   private record Unreported(long process, Path descriptor, Object file) {}
 
   private final DataFolder folder;
-  private final boolean isStrict;
+  private final Set<Job> jobs;
+  private final Optional<ClockTracing> clock;
   private final DiskFaults faults;
   private final Consumer<String> log;
   private final Architecture architecture;
   private final PageCache cache;
   private final UnsyncedNames names;
   private final RunningCalls running;
-  private final List<Tracer> launches = new ArrayList<>();
+
+  /** Read without the lock when the clock moves. */
+  private final List<Tracer> launches = new CopyOnWriteArrayList<>();
+
   private final Set<Unreported> unreported = new HashSet<>();
   private final Deque<Syncs> syncs = new ArrayDeque<>();
   private final Deque<PowerLoss> losses = new ArrayDeque<>();
@@ -96,31 +118,68 @@ public final class Supervisor implements AutoCloseable {
    * Creates the disk of a node.
    *
    * @param folder the data folder; nothing outside is ever changed
-   * @param isStrict whether names are lost too if their directory was not synced
-   * @param table the node's faults, of which those of the disk are applied
-   * @param log receives a line for each loss
+   * @param table the node's faults, of which those of its jobs are applied
+   * @param log receives a line for each loss and each doubt
    * @throws IOException if this system lacks the means
    */
-  public Supervisor(Path folder, boolean isStrict, FaultTable table, Consumer<String> log)
+  public Supervisor(Path folder, Set<Job> jobs, FaultTable table, Consumer<String> log)
       throws IOException {
-    Optional<String> lack = Requirements.missing();
+    Optional<String> lack = Requirements.missing(jobs);
     if (lack.isPresent()) {
       throw new IOException(lack.get());
     }
     architecture = Architecture.named(System.getProperty("os.arch")).orElseThrow();
     this.folder = new DataFolder(folder, this::note);
-    this.isStrict = isStrict;
+    this.jobs = Set.copyOf(jobs);
+    clock = has(Job.CLOCK) ? Optional.of(new ClockTracing(table, log)) : Optional.empty();
     this.log = log;
     faults = new DiskFaults(table);
     cache = new PageCache(this.folder, this::note);
     names = new UnsyncedNames(this.folder, this::note);
-    running = new RunningCalls(cache, isStrict ? Optional.of(names) : Optional.empty());
+    running = new RunningCalls(cache, has(Job.NAMES) ? Optional.of(names) : Optional.empty());
     var _ = timer.scheduleWithFixedDelay(() -> tidy(cache::forgetUnused), 1, 1, TimeUnit.SECONDS);
+    clock.ifPresent(each -> table.onChange(() -> moveClock(each)));
   }
 
-  /** Returns true for the effects that a supervisor injects. */
+  /** Creates a supervisor of the disk alone. */
+  public Supervisor(Path folder, boolean isStrict, FaultTable table, Consumer<String> log)
+      throws IOException {
+    this(folder, isStrict ? Set.of(Job.DISK, Job.NAMES) : Set.of(Job.DISK), table, log);
+  }
+
+  /** Returns true for the effects that a supervisor of the disk injects. */
   public static boolean injects(Effect effect) {
-    return effect instanceof DiskEffect && !(effect instanceof BitFlip);
+    return jobFor(effect).equals(Optional.of(Job.DISK));
+  }
+
+  /** Returns true if it has that job. */
+  public boolean has(Job job) {
+    return jobs.contains(job);
+  }
+
+  /** Returns the job that injects an effect, if a supervisor can do that. */
+  public static Optional<Job> jobFor(Effect effect) {
+    return switch (effect) {
+      case BitFlip _ -> Optional.empty();
+      case DiskEffect _ -> Optional.of(Job.DISK);
+      case ClockEffect _ -> Optional.of(Job.CLOCK);
+      default -> Optional.empty();
+    };
+  }
+
+  private void moveClock(ClockTracing moved) {
+    if (moved.applyFaults(this::processes)) {
+      launches.forEach(Tracer::clockMoved);
+    }
+  }
+
+  private Set<Long> processes() {
+    return launches.stream().flatMap(each -> each.processes().stream()).collect(Collectors.toSet());
+  }
+
+  /** Returns what has happened to the clock. The supervisor must have that job. */
+  public ClockRecord clockRecord() {
+    return clock.orElseThrow().record();
   }
 
   /**
@@ -132,7 +191,7 @@ public final class Supervisor implements AutoCloseable {
 
   /** Starts the program as {@link ProcessBuilder#start} would, in a session of its own. */
   public Process start(ProcessBuilder builder) throws IOException {
-    Tracer launch = new Tracer(builder, architecture, handler);
+    Tracer launch = new Tracer(builder, architecture, handler, clock);
     synchronized (this) {
       noteEnd(newest);
       newest = launch;
@@ -146,7 +205,16 @@ public final class Supervisor implements AutoCloseable {
       unreported.clear();
       launches.add(launch);
     }
-    return launch.start(Syscall.filter(architecture, isStrict));
+    return launch.start(filter());
+  }
+
+  private long[] filter() {
+    return LongStream.concat(
+            clock.stream().flatMap(_ -> ClockTracing.filter().stream()).mapToLong(Long::longValue),
+            has(Job.DISK)
+                ? LongStream.of(Syscall.filter(architecture, has(Job.NAMES)))
+                : LongStream.of(Bpf.ALLOW))
+        .toArray();
   }
 
   private synchronized void noteEnd(Tracer launch) {
@@ -452,5 +520,6 @@ public final class Supervisor implements AutoCloseable {
     for (Tracer launch : launches) {
       launch.kill();
     }
+    clock.ifPresent(ClockTracing::close);
   }
 }

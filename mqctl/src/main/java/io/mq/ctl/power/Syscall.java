@@ -1,5 +1,6 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.linux.Bpf;
 import io.mq.ctl.linux.Linux;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,17 +61,7 @@ enum Syscall {
   private static final int MAP_SHARED = 1;
   private static final List<Syscall> ALL = List.of(values());
 
-  // Instructions of classic BPF, and offsets in struct seccomp_data.
-  private static final int LOAD = 0x20;
-  private static final int IF_EQUAL = 0x15;
-  private static final int IF_AT_LEAST = 0x35;
-  private static final int IF_ANY_BIT = 0x45;
-  private static final int RETURN = 0x06;
-  private static final int NUMBER_OFFSET = 0;
-  private static final int ARCHITECTURE_OFFSET = 4;
-  private static final int ARGUMENTS_OFFSET = 16;
-  private static final long ALLOW = instruction(RETURN, 0, 0, 0x7fff0000);
-  private static final long TRACE = instruction(RETURN, 0, 0, 0x7ff00000);
+  private static final long TRACE = Bpf.trace(0);
 
   /** Calls of the x32 ABI have this bit in their numbers. */
   private static final int X32 = 0x40000000;
@@ -103,18 +94,18 @@ enum Syscall {
    */
   static long[] filter(Architecture architecture, boolean withNames) {
     List<Long> code = new ArrayList<>();
-    code.add(instruction(LOAD, 0, 0, ARCHITECTURE_OFFSET));
-    code.addAll(List.of(instruction(IF_EQUAL, 1, 0, architecture.abi()), TRACE));
-    code.add(instruction(LOAD, 0, 0, NUMBER_OFFSET));
-    code.addAll(List.of(instruction(IF_AT_LEAST, 0, 1, X32), TRACE));
+    code.add(Bpf.LOAD_ARCHITECTURE);
+    code.addAll(List.of(Bpf.ifEqual(architecture.abi(), 1, 0), TRACE));
+    code.add(Bpf.LOAD_NUMBER);
+    code.addAll(List.of(Bpf.ifAtLeast(X32, 0, 1), TRACE));
     for (Syscall call : ALL) {
       if (call.number(architecture) >= 0) {
         List<Long> decision = call.decision(withNames);
-        code.add(instruction(IF_EQUAL, 0, decision.size(), call.number(architecture)));
+        code.add(Bpf.ifEqual(call.number(architecture), 0, decision.size()));
         code.addAll(decision);
       }
     }
-    code.add(ALLOW);
+    code.add(Bpf.ALLOW);
     return code.stream().mapToLong(Long::longValue).toArray();
   }
 
@@ -127,25 +118,16 @@ enum Syscall {
       case MPROTECT, PKEY_MPROTECT -> traceIfAnyBit(2, PROT_WRITE);
       case IOCTL ->
           List.of(
-              load(1),
-              instruction(IF_EQUAL, 1, 0, FICLONE),
-              instruction(IF_EQUAL, 0, 1, FICLONERANGE),
+              Bpf.loadArgument(1),
+              Bpf.ifEqual(FICLONE, 1, 0),
+              Bpf.ifEqual(FICLONERANGE, 0, 1),
               TRACE,
-              ALLOW);
-      default -> List.of(withNames || compareTo(MKDIR) < 0 ? TRACE : ALLOW);
+              Bpf.ALLOW);
+      default -> List.of(withNames || compareTo(MKDIR) < 0 ? TRACE : Bpf.ALLOW);
     };
   }
 
   private static List<Long> traceIfAnyBit(int argument, int bits) {
-    return List.of(load(argument), instruction(IF_ANY_BIT, 0, 1, bits), TRACE, ALLOW);
-  }
-
-  private static long load(int argument) {
-    return instruction(LOAD, 0, 0, ARGUMENTS_OFFSET + Long.BYTES * argument);
-  }
-
-  /** Packs a {@code struct sock_filter}; jumps count the instructions that they skip. */
-  private static long instruction(int code, int ifTrue, int ifFalse, int operand) {
-    return code | (long) ifTrue << 16 | (long) ifFalse << 24 | (long) operand << 32;
+    return List.of(Bpf.loadArgument(argument), Bpf.ifAnyBit(bits, 0, 1), TRACE, Bpf.ALLOW);
   }
 }

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.mq.ctl.clock.StoppedThread;
 import io.mq.ctl.linux.Linux;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -17,17 +18,19 @@ import java.nio.ByteOrder;
  *
  * @param thread its id in the namespace of the supervisor
  */
-record Tracee(int thread, Architecture architecture) {
+record Tracee(int thread, Architecture architecture) implements StoppedThread {
 
   /** The signal of a stop at the entry or the exit of a call. */
   static final int CALL_STOP = 0x85;
 
+  private static final int POKEDATA = 5;
   private static final int CONT = 7;
   private static final int SYSCALL = 24;
   private static final int GETEVENTMSG = 0x4201;
   private static final int GETREGSET = 0x4204;
   private static final int SETREGSET = 0x4205;
   private static final int SEIZE = 0x4206;
+  private static final int INTERRUPT = 0x4207;
   private static final int LISTEN = 0x4208;
   private static final int GET_SYSCALL_INFO = 0x420e;
 
@@ -68,6 +71,11 @@ record Tracee(int thread, Architecture architecture) {
     /** Valid at the entry. */
     long argument(int index) {
       return info.get(JAVA_LONG, 32 + (long) Long.BYTES * index);
+    }
+
+    /** Valid where a filter has stopped the call: the mark that it gave it. */
+    int mark() {
+      return info.get(JAVA_INT, 80);
     }
 
     /** Valid at the exit; minus {@code errno} if the call has failed. */
@@ -166,6 +174,11 @@ record Tracee(int thread, Architecture architecture) {
     Linux.call("ptrace", SYSCALL, thread, 0, signal);
   }
 
+  /** Makes a thread that is not stopped leave its call, as a signal without a handler would. */
+  void interrupt() {
+    Linux.call("ptrace", INTERRUPT, thread, 0, 0);
+  }
+
   /** Leaves the thread stopped until its process gets SIGCONT. */
   void stayPaused() {
     Linux.call("ptrace", LISTEN, thread, 0, 0);
@@ -186,11 +199,23 @@ record Tracee(int thread, Architecture architecture) {
     setRegisters(registers);
   }
 
-  long[] registers() throws IOException {
+  @Override
+  public long process() throws IOException {
+    return new Caller(thread).process();
+  }
+
+  @Override
+  public void poke(long address, long word) throws IOException {
+    Linux.require("ptrace", POKEDATA, thread, address, word);
+  }
+
+  @Override
+  public long[] registers() throws IOException {
     return transfer(GETREGSET, NT_PRSTATUS, new long[MAX_REGISTERS], MAX_REGISTERS * Long.BYTES);
   }
 
-  void setRegisters(long[] registers) throws IOException {
+  @Override
+  public void setRegisters(long[] registers) throws IOException {
     transfer(SETREGSET, NT_PRSTATUS, registers, MAX_REGISTERS * Long.BYTES);
   }
 

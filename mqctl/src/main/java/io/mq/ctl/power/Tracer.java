@@ -1,5 +1,6 @@
 package io.mq.ctl.power;
 
+import io.mq.ctl.clock.ClockTracing;
 import io.mq.ctl.linux.Linux;
 import io.mq.ctl.power.Tracee.Stop;
 import java.io.IOException;
@@ -71,6 +72,8 @@ final class Tracer {
   private final SpawnedProcess process;
   private final Architecture architecture;
   private final Handler handler;
+  private final Optional<ClockTracing> clock;
+  private final Doorbell doorbell = new Doorbell();
   private final CompletableFuture<Process> started = new CompletableFuture<>();
   private final Set<Integer> threads = ConcurrentHashMap.newKeySet();
   private final Set<Integer> awaitingResult = new HashSet<>();
@@ -79,10 +82,11 @@ final class Tracer {
   private volatile boolean isKilled;
   private volatile boolean isOver;
 
-  Tracer(ProcessBuilder builder, Architecture architecture, Handler handler) {
+  Tracer(ProcessBuilder builder, Architecture architecture, Handler handler, Optional<ClockTracing> clock) {
     process = new SpawnedProcess(builder);
     this.architecture = architecture;
     this.handler = handler;
+    this.clock = clock;
   }
 
   /** Starts the program under a seccomp filter. */
@@ -110,13 +114,18 @@ final class Tracer {
         process.ended(128 + Linux.SIGKILL, () -> {});
       }
       isOver = true;
+      doorbell.close();
       started.completeExceptionally(new IOException("the supervisor has failed"));
     }
   }
 
   private void trace() {
     long pollNanos = MIN_POLL_NANOS;
+    clock.ifPresent(_ -> doorbell.install());
     while (!isOver) {
+      if (doorbell.answer()) {
+        restartWaits();
+      }
       // Takes all events before it answers one, so that busy threads cannot starve the others.
       List<WaitStatus> events = new ArrayList<>();
       WaitStatus next = WaitStatus.await(WaitStatus.ANY, held.isEmpty() ? 0 : WaitStatus.WNOHANG);
@@ -135,6 +144,29 @@ final class Tracer {
         LockSupport.parkNanos(pollNanos);
       }
       pollNanos = events.isEmpty() ? Math.min(2 * pollNanos, MAX_POLL_NANOS) : MIN_POLL_NANOS;
+    }
+  }
+
+  /** Has the waits for a time of day start again, so that they get new deadlines. Thread-safe. */
+  void clockMoved() {
+    doorbell.ring();
+  }
+
+  private void restartWaits() {
+    threads.stream()
+        .filter(clock.orElseThrow()::waits)
+        .forEach(thread -> new Tracee(thread, architecture).interrupt());
+  }
+
+  private boolean isFollowedByClock(Tracee tracee) {
+    return clock.isPresent() && clock.get().follows(tracee.thread());
+  }
+
+  private void resume(Tracee tracee, int signal) {
+    if (isFollowedByClock(tracee)) {
+      tracee.resumeUntilCall(signal);
+    } else {
+      tracee.resume(signal);
     }
   }
 
@@ -162,8 +194,17 @@ final class Tracer {
     }
   }
 
-  private void entered(Tracee tracee, Stop stop) {
+  private void entered(Tracee tracee, Stop stop) throws IOException {
     signals.forget(tracee.thread());
+    if (isFollowedByClock(tracee)) {
+      resume(tracee, 0); // The call is the clock's own.
+      return;
+    }
+    if (clock.isPresent() && stop.mark() == ClockTracing.MARK) {
+      clock.get().entered(tracee);
+      resume(tracee, 0);
+      return;
+    }
     Optional<Syscall> call = Syscall.of(architecture, stop.abi(), stop.number());
     answer(tracee, handler.entered(this, new Held(tracee.thread(), call, stop)));
   }
@@ -187,6 +228,13 @@ final class Tracer {
   }
 
   private void signalled(Tracee tracee, int signal) throws IOException {
+    if (isFollowedByClock(tracee)) {
+      if (signal == Tracee.CALL_STOP && tracee.stop().isExit()) {
+        clock.orElseThrow().returned(tracee);
+      }
+      resume(tracee, signal == Tracee.CALL_STOP ? 0 : signal);
+      return;
+    }
     if (signal != Tracee.CALL_STOP) {
       signals.deliver(tracee, signal);
       return;
@@ -215,7 +263,7 @@ final class Tracer {
     if (isPaused) {
       tracee.stayPaused();
     } else {
-      tracee.resume(0);
+      resume(tracee, 0);
     }
   }
 
@@ -235,7 +283,8 @@ final class Tracer {
     forget(tracee.thread());
     threads.add(tracee.thread());
     started.complete(process);
-    tracee.resume(0);
+    clock.ifPresent(each -> each.executed(tracee.thread()));
+    resume(tracee, 0);
   }
 
   private void exited(WaitStatus status) {
@@ -256,6 +305,7 @@ final class Tracer {
     threads.remove(thread);
     held.remove(thread);
     signals.forget(thread);
+    clock.ifPresent(each -> each.forget(thread));
     if (awaitingResult.remove(thread)) {
       handler.returned(thread, OptionalLong.empty());
     }

@@ -26,14 +26,15 @@ record WaitStatus(int thread, int bits) {
 
   private static final int SIGINFO_BYTES = 128;
 
+  /** A wait for {@link #ANY} thread also ends at a {@link Doorbell}, with nothing to report. */
   static WaitStatus await(int thread, int options) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment status = arena.allocate(JAVA_INT);
       int result;
       do {
         result = Linux.call("waitpid", thread, status.address(), options | OWN);
-      } while (result == -Linux.EINTR);
-      return new WaitStatus(result, status.get(JAVA_INT, 0));
+      } while (result == -Linux.EINTR && thread != ANY);
+      return new WaitStatus(result == -Linux.EINTR ? 0 : result, status.get(JAVA_INT, 0));
     }
   }
 

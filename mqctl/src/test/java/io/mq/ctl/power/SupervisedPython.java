@@ -3,6 +3,7 @@ package io.mq.ctl.power;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.power.Supervisor.Job;
 import io.mq.shared.fault.FaultTable;
 import io.mq.shared.fault.Timers.SystemTimers;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -63,10 +65,14 @@ final class SupervisedPython implements AutoCloseable {
   private final Path python;
 
   SupervisedPython(Path folder, boolean isStrict) throws IOException {
+    this(folder, isStrict ? Set.of(Job.DISK, Job.NAMES) : Set.of(Job.DISK));
+  }
+
+  SupervisedPython(Path folder, Set<Job> jobs) throws IOException {
     python = RequiredProgram.find("python3");
     this.folder = folder;
     faults = new FaultTable(TreeSet::new, timers, _ -> {});
-    supervisor = new Supervisor(folder, isStrict, faults, log::add);
+    supervisor = new Supervisor(folder, jobs, faults, log::add);
     start();
   }
 
