@@ -65,7 +65,7 @@ class ImportRulesTest {
   @Test
   void services_know_nothing_of_the_command_line() {
     neverUses(
-        "io.mq.ctl.[cluster|fault|trigger|proxy|power|linux|doctor|chaos|config|support|systems|launch|jepsen|report|ui]..",
+        "io.mq.ctl.[cluster|fault|trigger|proxy|power|clock|linux|doctor|chaos|config|support|systems|launch|jepsen|report|ui]..",
         resideInAnyPackage("picocli..", "org.jline..", "io.mq.ctl.cli.."));
   }
 
@@ -73,8 +73,9 @@ class ImportRulesTest {
   void the_proxies_and_the_supervisor_know_nothing_of_the_rest() {
     DescribedPredicate<JavaClass> others = not(resideInAPackage("io.mq.ctl.."));
     usesOnly("io.mq.ctl.linux", others);
-    usesOnly("io.mq.ctl.power", others.or(resideInAPackage("io.mq.ctl.linux")));
-    usesOnly("io.mq.ctl.proxy", others.or(resideInAPackage("io.mq.ctl.power")));
+    usesOnly("io.mq.ctl.clock", others.or(resideInAPackage("io.mq.ctl.linux")));
+    usesOnly("io.mq.ctl.power", others.or(resideInAPackage("io.mq.ctl.[clock|linux]")));
+    usesOnly("io.mq.ctl.proxy", others.or(resideInAPackage("io.mq.ctl.[clock|power]")));
   }
 
   @Test
@@ -96,7 +97,7 @@ class ImportRulesTest {
         resideInAnyPackage(
                 "java..",
                 "io.mq.shared..",
-                "io.mq.ctl.[chaos|cluster|config|fault|power|support|trigger]..")
+                "io.mq.ctl.[chaos|clock|cluster|config|fault|power|support|trigger]..")
             .and(not(belongToAnyOf(Cluster.class, AdminClient.class))));
   }
 

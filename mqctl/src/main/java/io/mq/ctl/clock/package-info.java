@@ -15,6 +15,6 @@
  * <p>The tracer of {@code power} stops the threads, and shows them to this package as {@link
  * io.mq.ctl.clock.StoppedThread}s.
  *
- * <p>Import rule: the JDK, {@code shared} and {@code linux}.
+ * <p>Import rule: the JDK, {@code shared} and {@code ctl.linux}.
  */
 package io.mq.ctl.clock;

@@ -20,6 +20,8 @@
  * {@code UnsyncedFile} is the model of what one file may lose, and is pure. {@code PageCache}
  * applies it to a folder, and {@code UnsyncedNames} does the same for names in directories.
  *
- * <p>Import rule: the JDK, {@code shared} and {@code ctl.linux}.
+ * <p>The same tracer serves {@code ctl.clock}, because a process can have only one.
+ *
+ * <p>Import rule: the JDK, {@code shared}, {@code ctl.clock} and {@code ctl.linux}.
  */
 package io.mq.ctl.power;
