@@ -14,6 +14,7 @@ import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.chaos.tests.TestRun;
+import io.mq.ctl.chaos.verdict.ClockFindings;
 import io.mq.ctl.chaos.verdict.DiskFindings;
 import io.mq.ctl.chaos.verdict.InvariantChecker;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
@@ -292,9 +293,12 @@ public final class ChaosRun {
       if (wasRetried && interrupted.isEmpty() && disks.isUnrecoverable(nodes, nemesis.results())) {
         breaches.addFirst(disks.unrecoverable());
       }
+      ClockFindings clocks = ClockFindings.collect(system, clock);
+      long idleSinceMillis = System.currentTimeMillis() - settings.patience().idleMillis();
       recovery
           .filter(each -> each.hasStalled() && disks.refusing().isEmpty())
           .filter(_ -> !nemesis.hasEscape() && !isOutOfSight())
+          .filter(_ -> !clocks.hasShownLaterThan(idleSinceMillis))
           .ifPresent(each -> breaches.addFirst(stalled(each, healedNanos)));
       return new Facts(
           schedule,
@@ -305,7 +309,8 @@ public final class ChaosRun {
           drained,
           load.chokedAt(),
           interrupted,
-          disks);
+          disks,
+          clocks);
     }
 
     /** Nodes that run elsewhere may serve others while the way from here to them is broken. */

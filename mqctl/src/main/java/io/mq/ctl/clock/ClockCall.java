@@ -70,7 +70,8 @@ enum ClockCall {
       code.add(Bpf.LOAD_NUMBER);
       code.addAll(ifEqual(call.number, call.decision(List.of(Bpf.trace(mark)))));
     }
-    code.addAll(0, List.of(Bpf.LOAD_ARCHITECTURE, Bpf.ifEqual(X86_64, 1, 0), Bpf.jump(code.size())));
+    code.addAll(
+        0, List.of(Bpf.LOAD_ARCHITECTURE, Bpf.ifEqual(X86_64, 1, 0), Bpf.jump(code.size())));
     return code;
   }
 

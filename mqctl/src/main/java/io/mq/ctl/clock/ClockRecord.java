@@ -20,6 +20,12 @@ public record ClockRecord(List<Move> moves, long peakMillis, List<String> doubts
    */
   public record Move(String fault, long atMillis, boolean wasRead) {}
 
+  /** Returns the record without the faults that began before a time of the machine's clock. */
+  public ClockRecord since(long millis) {
+    return new ClockRecord(
+        moves.stream().filter(move -> move.atMillis() >= millis).toList(), peakMillis, doubts);
+  }
+
   /** Returns true if the node has read its clock during a fault. */
   public boolean wasRead(String fault) {
     return moves.stream().anyMatch(move -> move.fault().equals(fault) && move.wasRead());

@@ -75,7 +75,8 @@ final class NodeClock implements AutoCloseable {
     jumped = jumps;
     peak = Math.max(peak, shown);
     faults = active;
-    active.forEach(fault -> moves.putIfAbsent(fault.id(), new Move(fault.id(), millis(now), false)));
+    active.forEach(
+        fault -> moves.putIfAbsent(fault.id(), new Move(fault.id(), millis(now), false)));
     while (moves.size() > MAX_MOVES) {
       moves.pollFirstEntry();
     }

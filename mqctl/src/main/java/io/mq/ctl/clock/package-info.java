@@ -4,8 +4,8 @@
  * <p>Programs read the time from the vDSO, a small library that the kernel maps into each process.
  * Before a new program runs its first instruction, {@code PageInstaller} maps a {@code ClockPage}
  * into it and points the symbols of its vDSO at the {@code ClockCode} there. The page is shared
- * memory, so children inherit it, and {@code NodeClock} sets the clock of all
- * processes at once without stopping them.
+ * memory, so children inherit it, and {@code NodeClock} sets the clock of all processes at once
+ * without stopping them.
  *
  * <p>The kernel still knows only the real time. So a seccomp filter stops each {@code ClockCall},
  * which takes or returns a time of the wall clock, and {@link io.mq.ctl.clock.ClockTracing}

@@ -82,7 +82,11 @@ final class Tracer {
   private volatile boolean isKilled;
   private volatile boolean isOver;
 
-  Tracer(ProcessBuilder builder, Architecture architecture, Handler handler, Optional<ClockTracing> clock) {
+  Tracer(
+      ProcessBuilder builder,
+      Architecture architecture,
+      Handler handler,
+      Optional<ClockTracing> clock) {
     process = new SpawnedProcess(builder);
     this.architecture = architecture;
     this.handler = handler;

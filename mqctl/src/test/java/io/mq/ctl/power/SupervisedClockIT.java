@@ -218,8 +218,7 @@ final class SupervisedClockIT {
   }
 
   private void compile(String... command) throws IOException, InterruptedException {
-    assertEquals(
-        0, new ProcessBuilder(command).directory(folder.toFile()).start().waitFor());
+    assertEquals(0, new ProcessBuilder(command).directory(folder.toFile()).start().waitFor());
   }
 
   /** Expects a command to print the seconds of a minute ago. */

@@ -29,7 +29,7 @@ public enum Need {
   FILES(Need.DAMAGE_FIELD),
 
   /** Control of the clocks of a node. */
-  CLOCKS,
+  CLOCKS("it needs either -f or a cluster that was created with clock_faults: true"),
 
   /** Deleting the data of a node and letting it rejoin; see {@link Members}. */
   WIPE(Need.MEMBERS_FIELD),

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.load.Connector;
+import io.mq.ctl.clock.ClockRecord;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
@@ -95,6 +96,7 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
     public void require(List<PlannedFault> faults) {
       for (PlannedFault fault : faults) {
         var _ = fault(fault.name());
+        offers.requireSelectable(fault);
         if (fault.settings().has(Effects.MESSAGES)) {
           requireSelectable(fault);
         }
@@ -186,6 +188,11 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
 
   /** Returns the disks, unless the nodes inject faults into them on their own. */
   default Optional<Disks> disks() {
+    return Optional.empty();
+  }
+
+  /** Returns what has happened to the wall clock of a node, if a supervisor can move it. */
+  default Optional<ClockRecord> clock(NodeId node) {
     return Optional.empty();
   }
 

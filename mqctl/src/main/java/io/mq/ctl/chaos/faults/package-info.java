@@ -5,7 +5,7 @@
  * offers all of that.
  *
  * <p>Import rule: the JDK, {@code shared}, the load and workload of {@code chaos}, the status of
- * nodes, {@code ctl.fault}, {@code ctl.trigger}, {@code ctl.power} and {@code ctl.support}; no
- * particular system.
+ * nodes, {@code ctl.fault}, {@code ctl.trigger}, {@code ctl.power}, {@code ctl.clock} and {@code
+ * ctl.support}; no particular system.
  */
 package io.mq.ctl.chaos.faults;

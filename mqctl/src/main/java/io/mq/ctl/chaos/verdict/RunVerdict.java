@@ -86,6 +86,7 @@ public record RunVerdict(
    * @param chokedAt operations per second at which the system became slow without any fault
    * @param interrupted when the run was interrupted, if it was
    * @param disks what happened on the disks of other programs
+   * @param clocks what happened to their clocks
    */
   public record Facts(
       Schedule schedule,
@@ -96,7 +97,8 @@ public record RunVerdict(
       Optional<Drained> drained,
       OptionalInt chokedAt,
       Optional<String> interrupted,
-      DiskFindings disks) {
+      DiskFindings disks,
+      ClockFindings clocks) {
 
     /** Counts the faults that had an effect, by kind. */
     public Map<String, Integer> effectiveFaults() {
@@ -189,6 +191,9 @@ public record RunVerdict(
       throws IOException {
     CheckSettings settings = CheckSettings.DEFAULT.withMinimum(minimumAcknowledged);
     HistoryVerdict history = HistoryVerdict.check(folder.history(), settings);
+    if (facts.clocks().doubt().isPresent()) {
+      return withoutViolation(history, facts, facts.clocks().doubt());
+    }
     Optional<TestVerdict> ofTests = TestVerdict.of(history, facts);
     return ofTests.isPresent() ? ofTests.get().verdict() : judge(folder, history, facts);
   }
@@ -390,6 +395,7 @@ public record RunVerdict(
       lines.add("acknowledged while a fault was active: " + history.history().doneDuringFaults());
     }
     lines.addAll(facts.disks().counts());
+    lines.addAll(facts.clocks().counts());
     if (facts.comparisons() > 0) {
       lines.add("comparisons of committed entries between nodes: " + facts.comparisons());
     }

@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.power.Requirements;
+import io.mq.ctl.power.Supervisor.Job;
 import io.mq.ctl.sandbox.Obstacle;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -92,6 +94,10 @@ public final class Needs {
     }
   }
 
+  public static void requireSupervisor() {
+    requireSupervisor(Set.of(Job.DISK));
+  }
+
   /**
    * Checks that this system can run a sandbox.
    *
@@ -105,14 +111,16 @@ public final class Needs {
   }
 
   /**
-   * Checks that this system can supervise nodes.
+   * Checks that this system can supervise nodes for some jobs.
    *
    * @throws ClusterException naming what it lacks
    */
-  public static void requireSupervisor() {
-    Optional<String> lack = Requirements.missing();
+  public static void requireSupervisor(Set<Job> jobs) {
+    Optional<String> lack = jobs.isEmpty() ? Optional.empty() : Requirements.missing(jobs);
     if (lack.isPresent()) {
-      throw ClusterException.failed(lack.get() + "; bit-flip and truncate work on any system.");
+      throw ClusterException.failed(
+          lack.get()
+              + (jobs.contains(Job.CLOCK) ? "." : "; bit-flip and truncate work on any system."));
     }
   }
 }

@@ -29,7 +29,8 @@ class MessageEvidenceTest {
           Optional.empty(),
           OptionalInt.empty(),
           Optional.empty(),
-          DiskFindings.NONE);
+          DiskFindings.NONE,
+          ClockFindings.NONE);
 
   @TempDir Path path;
   private RunFolder folder;

@@ -13,6 +13,8 @@ import io.mq.ctl.chaos.verdict.InvariantChecker.Kind;
 import io.mq.ctl.chaos.verdict.RunVerdict.Facts;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.workload.Generator.Drained;
+import io.mq.ctl.clock.ClockRecord;
+import io.mq.ctl.clock.ClockRecord.Move;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -74,7 +76,8 @@ class RunVerdictTest {
         Optional.of(new Drained(0, "")),
         OptionalInt.empty(),
         Optional.empty(),
-        DiskFindings.NONE);
+        DiskFindings.NONE,
+        ClockFindings.NONE);
   }
 
   private static Facts sound() {
@@ -88,6 +91,33 @@ class RunVerdictTest {
     assertEquals(Status.OK, verdict.status());
     assertEquals(
         "2 operations, all linearizable; effective faults: 1 kill; recovered in 40 ms",
+        verdict.reason());
+  }
+
+  @Test
+  void not_even_a_violation_counts_if_a_clock_could_not_be_moved_faithfully() throws IOException {
+    history("a1", "never put");
+    assertEquals(Status.VIOLATION, RunVerdict.judge(folder, sound(), 1).status());
+    ClockRecord clock =
+        new ClockRecord(List.of(new Move("f1", 0, true)), 0, List.of("it runs a 32-bit program"));
+    Facts facts =
+        new Facts(
+            SCHEDULE,
+            List.of(KILLED),
+            List.of(),
+            0,
+            sound().recovery(),
+            sound().drained(),
+            OptionalInt.empty(),
+            Optional.empty(),
+            DiskFindings.NONE,
+            new ClockFindings(Map.of(new NodeId(2), clock), ""));
+
+    RunVerdict verdict = RunVerdict.judge(folder, facts, 1);
+
+    assertEquals(Status.UNDECIDED, verdict.status());
+    assertEquals(
+        "the clock of n2 could not be moved faithfully: it runs a 32-bit program",
         verdict.reason());
   }
 
@@ -186,7 +216,8 @@ class RunVerdictTest {
             known.drained(),
             OptionalInt.empty(),
             Optional.empty(),
-            DiskFindings.NONE);
+            DiskFindings.NONE,
+            ClockFindings.NONE);
 
     RunVerdict verdict = RunVerdict.judge(folder, facts, 1);
 
