@@ -26,24 +26,29 @@ final class ClockPage implements AutoCloseable {
   /** Only what is touched takes memory. */
   static final int BYTES = 256 << 10;
 
-  /** The variables of the code, in the order in which they lie at {@link #VARIABLES}. */
+  /** The variables of the code, with their offsets. */
   enum Variable {
     /** The address of the kernel's {@code clock_gettime}. */
-    KERNEL,
+    KERNEL(4096),
     /** Counts the settings in steps of 2. It is odd during a change, and readers then wait. */
-    VERSION,
-    SINCE,
-    SHOWN,
-    SPEED,
+    VERSION(4104),
+    SINCE(4112),
+    SHOWN(4120),
+    SPEED(4128),
     /** The last version that the program has read. */
-    SEEN;
+    SEEN(4136);
+
+    private final int offset;
+
+    Variable(int offset) {
+      this.offset = offset;
+    }
 
     long offset() {
-      return VARIABLES + (long) Long.BYTES * ordinal();
+      return offset;
     }
   }
 
-  private static final int VARIABLES = 4096;
   private static final int SLOTS = 8192;
   private static final int SLOT_BYTES = 32;
   private static final int MAX_SLOTS = (BYTES - SLOTS) / SLOT_BYTES;

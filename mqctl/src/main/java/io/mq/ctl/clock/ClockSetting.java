@@ -28,7 +28,7 @@ record ClockSetting(long since, long shown, long speed) {
    */
   long shownAt(long real) {
     long passed = Math.max(0, real - since);
-    return shown + (Math.multiplyHigh(passed, speed) << 32 | passed * speed >>> 32);
+    return shown + ((Math.multiplyHigh(passed, speed) << 32) | ((passed * speed) >>> 32));
   }
 
   /** Returns the first real time at which the clock shows a deadline. It is never 0 or less. */

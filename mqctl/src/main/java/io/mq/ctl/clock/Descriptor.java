@@ -21,7 +21,7 @@ record Descriptor(int number) implements AutoCloseable {
     int result = Linux.call("syscall", PIDFD_OPEN, process, 0);
     if (result >= 0) {
       try (Descriptor handle = new Descriptor(result)) {
-        result = Linux.call("syscall", PIDFD_GETFD, handle.number(), (int) number, 0);
+        result = Linux.call("syscall", PIDFD_GETFD, handle.number(), number, 0);
       }
     }
     if (result < 0 && result != -ESRCH && result != -EBADF) {
