@@ -2,6 +2,7 @@ package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.RunState;
@@ -11,6 +12,7 @@ import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
@@ -49,9 +51,16 @@ public final class NodeProcesses {
   void startWithLeader(List<NodeRecord> nodes, long timeoutMillis) {
     new ProxyProcess(cluster.folder(), cluster.state()).start(progress, timeoutMillis);
     List<NodeRecord> running = new ArrayList<>();
+    ClusterState state = cluster.state();
+    boolean hasContainers = !state.description().get(Fields.CONTAINERS).isEmpty();
     for (List<NodeRecord> next :
-        startsOneByOne() ? nodes.stream().map(List::of).toList() : List.of(nodes)) {
-      await(running, false, timeoutMillis);
+        startsOneByOne() || hasContainers
+            ? Containers.inStartOrder(state, nodes).stream().map(List::of).toList()
+            : List.of(nodes)) {
+      await(
+          hasContainers ? Containers.awaitedBy(cluster.state(), next.getFirst()) : running,
+          false,
+          timeoutMillis);
       running.addAll(launch(next));
     }
     if (running.size() <= nodes.size() / 2) {

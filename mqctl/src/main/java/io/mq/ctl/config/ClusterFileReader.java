@@ -85,6 +85,11 @@ public final class ClusterFileReader {
     return cluster(root(text, json));
   }
 
+  /** Parses JSON that stands for a file in {@code folder}. */
+  public ClusterFile parse(String json, Path folder) throws ConfigException {
+    return parse(json, true).at(folder);
+  }
+
   private static ConfigValue root(String text, boolean json) throws ConfigException {
     return ConfigValue.parse(text, json, "nodes is required");
   }
@@ -112,6 +117,10 @@ public final class ClusterFileReader {
 
   private static void requireKnownNodes(ConfigValue root, ClusterFile file) throws ConfigException {
     Description description = file.description();
+    int containers = description.get(Fields.CONTAINERS).size();
+    if (containers > 0 && containers != file.nodes().size()) {
+      throw new ConfigException(root.place() + "containers needs one entry for each node");
+    }
     Optional<NodeId> unknown =
         Stream.concat(
                 description.get(Fields.PER_NODE).keySet().stream(),

@@ -105,6 +105,10 @@ public final class Fields {
   public static final Field<Map<NodeId, NodeExtras>> PER_NODE =
       field("per_node", Scope.SANDBOX, NodeExtras.SYNTAX, Map.of());
 
+  /** The container of each node, if the cluster comes from a compose file. */
+  public static final Field<List<Container>> CONTAINERS =
+      field("containers", Scope.SANDBOX, Container.SYNTAX, List.of());
+
   private Fields() {}
 
   public static List<Field<?>> all() {

@@ -1,10 +1,12 @@
 package io.mq.ctl.fault;
 
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.SupervisorClient;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.config.Container;
 import io.mq.ctl.power.DiskRecord;
 import io.mq.ctl.power.FileDamage;
 import io.mq.ctl.power.PowerLoss;
@@ -47,6 +49,10 @@ public final class ProgramDisks extends Disks {
 
   @Override
   protected Optional<PowerLoss> losePowerOf(NodeId node, OptionalLong seed) {
+    Optional<String> refusal = Containers.of(state, node).flatMap(Container::diskRefusal);
+    if (refusal.isPresent()) {
+      throw ClusterException.usage(refusal.get() + ".");
+    }
     return SupervisorClient.losePower(state, node, seed);
   }
 
@@ -57,7 +63,20 @@ public final class ProgramDisks extends Disks {
 
   @Override
   protected DiskRecord recordOf(NodeId node, long sinceMillis) {
-    return SupervisorClient.record(state, node, sinceMillis);
+    DiskRecord record = SupervisorClient.record(state, node, sinceMillis);
+    boolean sawNoWrite =
+        record.syncs().isEmpty()
+            && !record.losses().isEmpty()
+            && record.losses().stream().allMatch(PowerLoss::droppedNothing);
+    // Its data may lie beside the volumes, where a power loss is no more than a kill.
+    return Containers.of(state, node)
+        .filter(container -> sawNoWrite && container.data() == Container.Data.IN_OWN_VOLUMES)
+        .map(
+            container ->
+                record.withUnmodelled(
+                    "%s wrote nothing to its volumes; name the folder of its data in x-mq.data.%1$s, or write [] there if it has none"
+                        .formatted(container.service())))
+        .orElse(record);
   }
 
   @Override

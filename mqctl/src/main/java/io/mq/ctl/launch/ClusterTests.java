@@ -2,11 +2,13 @@ package io.mq.ctl.launch;
 
 import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.shared.id.NodeId;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,19 +22,22 @@ record ClusterTests(Cluster cluster) implements TestHost {
 
   @Override
   public List<String> commandLine(List<String> command) {
-    return Inside.onClients(cluster.folder(), cluster.state(), command);
+    ClusterState state = cluster.state();
+    return Inside.onNode(
+        cluster.folder(), state, Containers.ofTests(state).orElse(NodeId.CLIENT), command);
   }
 
   @Override
   public Map<String, String> variables() {
-    List<NodeRecord> nodes = cluster.state().nodes();
+    ClusterState state = cluster.state();
+    List<NodeRecord> nodes = Containers.targets(state).stream().map(state::node).toList();
     Map<String, String> variables = new LinkedHashMap<>();
     variables.put(ProxyConfig.CLIENT_VARIABLE, "tests");
     variables.put("MQ_CLUSTER", cluster.folder().name());
     variables.put("MQ_NODES", list(nodes, node -> node.id().toString()));
     variables.put("MQ_ADDRESSES", list(nodes, node -> node.host() + ":" + node.port()));
     variables.put("MQ_URLS", list(nodes, NodeRecord::clientUrl));
-    for (NodeRecord node : nodes) {
+    for (NodeRecord node : state.nodes()) {
       String prefix = "MQ_" + node.id().toString().toUpperCase(Locale.ROOT);
       variables.put(prefix + "_HOST", node.host());
       variables.put(prefix + "_PORT", Integer.toString(node.port()));
@@ -47,7 +52,7 @@ record ClusterTests(Cluster cluster) implements TestHost {
 
   @Override
   public Path folder() {
-    return new AssertionFolder(cluster.folder().path().resolve("tests")).create().path();
+    return AssertionFolder.ofTests(cluster.folder()).create().path();
   }
 
   @Override

@@ -2,14 +2,18 @@ package io.mq.ctl.power;
 
 import io.mq.ctl.power.FileCall.Target;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -19,6 +23,9 @@ import java.util.function.Consumer;
  * program may see the folder at another path than the supervisor does.
  */
 final class DataFolder {
+
+  /** The file that {@code container.sh} puts among the volumes when it has created them. */
+  private static final String OF_CONTAINER = ".container-created";
 
   private final Path path;
   private final Consumer<String> unmodelled;
@@ -57,18 +64,37 @@ final class DataFolder {
   /** Returns true for the folder itself and the directories below it. */
   boolean containsDirectory(Path directory) {
     try {
-      Object wanted = key(path);
+      Set<Object> wanted = roots();
       Object below = null;
       for (Path at = directory; ; at = at.resolve("..")) {
         Object key = key(at);
-        if (key.equals(wanted) || key.equals(below)) {
-          return key.equals(wanted);
+        if (wanted.contains(key) || key.equals(below)) {
+          return wanted.contains(key);
         }
         below = key;
       }
     } catch (IOException e) {
       return false; // The directories of the folder exist, and the supervisor may search them.
     }
+  }
+
+  /**
+   * Returns the keys of the folder and of the volumes that podman keeps in it. A container has each
+   * volume mounted by itself, so that {@code ..} leads from there to its own files.
+   */
+  private Set<Object> roots() throws IOException {
+    Set<Object> keys = new HashSet<>(Set.of(key(path)));
+    Path volumes = path.resolve("volumes");
+    if (Files.exists(volumes.resolve(OF_CONTAINER))) {
+      try (DirectoryStream<Path> all = Files.newDirectoryStream(volumes)) {
+        for (Path volume : all) {
+          if (Files.isDirectory(volume.resolve("_data"), LinkOption.NOFOLLOW_LINKS)) {
+            keys.add(key(volume.resolve("_data")));
+          }
+        }
+      }
+    }
+    return keys;
   }
 
   private static Object key(Path file) throws IOException {

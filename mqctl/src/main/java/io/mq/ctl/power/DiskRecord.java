@@ -2,6 +2,7 @@ package io.mq.ctl.power;
 
 import io.mq.shared.fault.Effect;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a supervisor has seen and done, oldest first.
@@ -20,6 +21,12 @@ public record DiskRecord(
 
   /** The number of calls that an effect, such as {@code slow-force}, has affected. */
   public record Hits(String effect, long calls) {}
+
+  /** Returns a copy with one more reason in {@link #unmodelled}. */
+  public DiskRecord withUnmodelled(String reason) {
+    return new DiskRecord(
+        syncs, losses, hits, Stream.concat(unmodelled.stream(), Stream.of(reason)).toList());
+  }
 
   /** Returns the number of calls that an effect has affected. */
   public long hits(Effect.Type effect) {

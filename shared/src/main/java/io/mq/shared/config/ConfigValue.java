@@ -3,7 +3,9 @@ package io.mq.shared.config;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +51,26 @@ public record ConfigValue(String path, int line, Object value, String written) {
       return (Map<String, ConfigValue>) map;
     }
     throw wrong("expected an object");
+  }
+
+  /** Returns the fields of this object as maps, lists and scalars, without their places. */
+  public Map<String, Object> plainFields() throws ConfigException {
+    Map<String, Object> plain = new LinkedHashMap<>();
+    for (Map.Entry<String, ConfigValue> field : fields().entrySet()) {
+      plain.put(field.getKey(), field.getValue().plain());
+    }
+    return plain;
+  }
+
+  private Object plain() throws ConfigException {
+    if (!(value instanceof List)) {
+      return value instanceof Map ? plainFields() : value;
+    }
+    List<Object> plain = new ArrayList<>();
+    for (ConfigValue element : elements()) {
+      plain.add(element.plain());
+    }
+    return plain;
   }
 
   /** Returns the elements of this list. */

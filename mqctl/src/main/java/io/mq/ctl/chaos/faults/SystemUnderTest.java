@@ -147,6 +147,18 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
   /** Returns the current nodes. */
   List<NodeId> nodes();
 
+  /**
+   * Returns the nodes on which faults act. They come first, and {@link Traits} counts only them.
+   */
+  default List<NodeId> targets() {
+    return nodes();
+  }
+
+  /** Returns the nodes that a name stands for, such as {@code n1,n2}, or else the name itself. */
+  default String nodesOf(String name) {
+    return name;
+  }
+
   /** Asks all nodes for their condition, their role and their term. */
   SystemStatus status();
 

@@ -68,9 +68,9 @@ public final class Target {
     return random;
   }
 
-  /** Returns the current nodes. */
+  /** Returns the current nodes, without those that are spared. */
   public List<NodeId> all() {
-    return system.nodes();
+    return system.targets();
   }
 
   /** Resolves selectors. Without a leader, {@code leader} selects any node. */
@@ -92,7 +92,19 @@ public final class Target {
 
   private List<NodeId> resolve(List<String> words) {
     // A schedule does not wait for an election.
-    return new NodeSelector(all(), system::status, Target::noLeader, random).resolve(words);
+    return new NodeSelector(all(), system::status, Target::noLeader, random)
+        .withNames(this::unspared)
+        .resolve(words);
+  }
+
+  private String unspared(String name) {
+    String nodes = system.nodesOf(name);
+    List<String> words = List.of(nodes.split(",", -1));
+    if (system.nodes().stream()
+        .anyMatch(id -> words.contains(id.toString()) && !all().contains(id))) {
+      throw ClusterException.usage(name + " is spared from faults; see x-mq in the compose file.");
+    }
+    return nodes;
   }
 
   private static NodeId noLeader() {

@@ -5,11 +5,14 @@ import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.state.Attachment;
+import io.mq.ctl.compose.ComposeFile;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.script.Interpreter.CapturedOutput;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
+import io.mq.shared.config.ConfigException;
 import io.mq.shared.id.NodeId;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -233,10 +236,16 @@ public abstract class BaseCommand implements Callable<Integer> {
 
   protected NodeSelector selectors(Cluster cluster) {
     return new NodeSelector(
-        cluster.currentState().nodeIds(),
-        () -> SystemStatus.of(cluster.health()),
-        () -> cluster.leader().id(),
-        RandomGenerator.getDefault());
+            cluster.currentState().nodeIds(),
+            () -> SystemStatus.of(cluster.health()),
+            () -> cluster.leader().id(),
+            RandomGenerator.getDefault())
+        .withNames(name -> Containers.selector(cluster.state(), name));
+  }
+
+  /** Reads a cluster file, or a compose file, whose images are then built or pulled. */
+  public final ClusterFile readCluster(Path file) throws ConfigException {
+    return ComposeFile.read(file, context().environment(), this::warn, progress()::note);
   }
 
   protected static String names(List<NodeId> nodes) {

@@ -6,7 +6,6 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.CommandGroup;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterFileReader;
 import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
@@ -48,9 +47,7 @@ public final class ChaosCommand extends CommandGroup {
   /** Reads a cluster file, once for all runs of a command, so that they test the same cluster. */
   static Optional<ClusterFile> read(BaseCommand command, Optional<Path> file)
       throws ConfigException {
-    return file.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new ClusterFileReader(command::warn).read(file.get()));
+    return file.isEmpty() ? Optional.empty() : Optional.of(command.readCluster(file.get()));
   }
 
   /** Returns a launcher of runs for a command. */

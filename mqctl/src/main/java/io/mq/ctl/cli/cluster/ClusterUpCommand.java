@@ -19,7 +19,6 @@ import io.mq.ctl.cluster.kube.Pods;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.HelmRelease;
 import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterFileReader;
 import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.backup.BackupSummary;
@@ -182,7 +181,7 @@ final class ClusterUpCommand extends BaseCommand {
   private Optional<ClusterFile> settings() throws ConfigException {
     requireSize(nodes, file);
     return file != null
-        ? Optional.of(new ClusterFileReader(this::warn).read(file))
+        ? Optional.of(readCluster(file))
         : Optional.ofNullable(nodes).map(ClusterFile::ofSize);
   }
 

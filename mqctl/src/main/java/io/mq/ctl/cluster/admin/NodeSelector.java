@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Resolves the words that select nodes: ids, {@code leader}, {@code followers}, {@code all}, {@code
@@ -27,6 +29,7 @@ public final class NodeSelector {
   private final Supplier<SystemStatus> look;
   private final Supplier<NodeId> awaitLeader;
   private final RandomGenerator random;
+  private UnaryOperator<String> names = UnaryOperator.identity();
   private SystemStatus status;
 
   /**
@@ -44,6 +47,12 @@ public final class NodeSelector {
     this.look = look;
     this.awaitLeader = awaitLeader;
     this.random = random;
+  }
+
+  /** Makes this selector accept the names that a function turns into nodes, such as n1,n2. */
+  public NodeSelector withNames(UnaryOperator<String> nodesOfName) {
+    names = nodesOfName;
+    return this;
   }
 
   /**
@@ -75,7 +84,7 @@ public final class NodeSelector {
         List<NodeId> minority = minority();
         yield all.stream().filter(id -> !minority.contains(id)).toList();
       }
-      default -> List.of(node(word));
+      default -> Stream.of(names.apply(word).split(",", -1)).map(this::node).toList();
     };
   }
 
@@ -103,6 +112,7 @@ public final class NodeSelector {
         status().nodes().stream()
             .filter(node -> node.condition() != Condition.DOWN)
             .map(NodeStatus::id)
+            .filter(all::contains)
             .toList();
     List<NodeId> candidates = alive.isEmpty() ? all : alive;
     return candidates.get(random.nextInt(candidates.size()));

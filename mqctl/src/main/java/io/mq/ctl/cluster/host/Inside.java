@@ -43,11 +43,15 @@ public final class Inside {
     return onNode(folder, state, NodeId.CLIENT, command);
   }
 
-  /** Does the same for a node: among its processes if it runs, and otherwise with its files. */
+  /**
+   * Does the same for a node: among its processes if it runs, and otherwise with its files. A
+   * container must run, and passes on only the variables {@code MQ_*} and {@code ANTITHESIS_*}.
+   */
   public static List<String> onNode(
       ClusterFolder folder, ClusterState state, NodeId node, List<String> command) {
     return state.isSandboxed() && !command.isEmpty()
-        ? Entrance.command(folder.nodeFolder(node), command)
+        ? Entrance.command(
+            folder.nodeFolder(node), new Containers(folder, state).enter(node, command))
         : command;
   }
 
@@ -80,6 +84,9 @@ public final class Inside {
   public static boolean listens(ClusterFolder folder, ClusterState state, NodeRecord node) {
     if (!state.isSandboxed()) {
       return ThisMachine.mayListen(state, node, node.port());
+    }
+    if (!Containers.targets(state).contains(node.id())) {
+      return true; // A spared service may be a job, or hold the tests.
     }
     boolean isKnown =
         node.port() != defaultPort(node.id())

@@ -1,11 +1,13 @@
 package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.state.NodeUser;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.power.Requirements;
 import io.mq.ctl.power.Supervisor.Job;
 import io.mq.ctl.sandbox.Obstacle;
+import io.mq.ctl.sandbox.UserNamespace;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +25,11 @@ public final class Needs {
 
   private static final String IMPORT = "import ";
   private static final long IMPORT_TIMEOUT_SECONDS = 60;
+
+  /** How a user gets the ids that containers need. */
+  public static final String RANGE_REMEDY =
+      "install uidmap and util-linux 2.38 or later, and run sudo usermod --add-subuids"
+          + " 100000-165535 --add-subgids 100000-165535 $USER";
 
   private Needs() {}
 
@@ -96,6 +103,17 @@ public final class Needs {
 
   public static void requireSupervisor() {
     requireSupervisor(Set.of(Job.DISK));
+  }
+
+  /**
+   * Checks that the containers of a program, if it has any, can have users of their own.
+   *
+   * @throws ClusterException naming the remedy
+   */
+  static void requireIds(OtherProgram program) {
+    if (!program.description().get(Fields.CONTAINERS).isEmpty() && !UserNamespace.hasRange()) {
+      throw ClusterException.failed("containers need a range of user ids; " + RANGE_REMEDY + ".");
+    }
   }
 
   /**

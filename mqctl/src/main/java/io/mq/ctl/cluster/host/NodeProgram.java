@@ -185,7 +185,9 @@ public interface NodeProgram {
     @Override
     public List<String> command(
         ClusterFolder folder, ClusterState state, NodeRecord node, List<String> restoreOptions) {
-      return new ArrayList<>(program.command(node.id(), values(folder, state, node)));
+      return Containers.of(state, node.id()).isPresent()
+          ? new Containers(folder, state).command(node.id())
+          : new ArrayList<>(program.command(node.id(), values(folder, state, node)));
     }
 
     /** Returns the values of all placeholders. */
@@ -259,6 +261,9 @@ public interface NodeProgram {
       NodeUser.of(program).ifPresent(user -> user.own(data, program.files().keySet()));
       if (state.isSandboxed()) {
         new SandboxFiles(folder, state).writeNode(node, values);
+      }
+      if (Containers.of(state, node.id()).isPresent()) {
+        new Containers(folder, state).prepare(node.id());
       }
       return NodeProgram.super.start(folder, state, node);
     }

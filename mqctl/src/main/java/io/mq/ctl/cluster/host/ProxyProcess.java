@@ -7,6 +7,7 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.config.Container;
 import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherProgram.PeerPort;
@@ -70,6 +71,7 @@ public final class ProxyProcess {
             folder.proxyConfigFile().toString());
     if (state.isSandboxed()) {
       Needs.requireSandbox();
+      Needs.requireIds(state.program().get().program());
       new SandboxFiles(folder, state).writeShared();
       command = SandboxHost.userNamespace(state.program().get().program()).command(command);
     }
@@ -131,6 +133,16 @@ public final class ProxyProcess {
   }
 
   private Optional<NodeProbes> probes(NodeRecord node) {
+    Optional<Container> container = Containers.of(state, node.id());
+    if (container.isPresent() && !container.get().usesReady()) {
+      List<String> leader =
+          container.get().isSpared()
+              ? List.of("false")
+              : probe(state.description().get(Fields.LEADER), node);
+      return Optional.of(
+          new NodeProbes(
+              node.host(), new Containers(folder, state).readyProbe(node.id()), leader, 0));
+    }
     return state
         .description()
         .find(Fields.READY)

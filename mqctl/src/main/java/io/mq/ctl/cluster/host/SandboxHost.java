@@ -11,6 +11,7 @@ import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,19 @@ final class SandboxHost extends LocalHost {
   /** The end of the first process of a namespace is complete only when all others have ended. */
   @Override
   public boolean signal(NodeRecord node, Signal signal) {
+    if (signal == Signal.TERM) {
+      // As with docker stop, only the first process of a container gets its stop signal.
+      List<ProcessHandle> scripts =
+          node.process().map(LocalProcess::new).flatMap(LocalProcess::find).stream()
+              .flatMap(ProcessHandle::children)
+              .flatMap(ProcessHandle::children)
+              .filter(Containers::isScript)
+              .toList();
+      if (!scripts.isEmpty()) {
+        scripts.forEach(ProcessHandle::destroy);
+        return true;
+      }
+    }
     List<LocalProcess> first =
         node.process().filter(_ -> signal == Signal.KILL).map(LocalProcess::new).stream()
             .flatMap(parent -> parent.find().stream())
@@ -83,14 +97,14 @@ final class SandboxHost extends LocalHost {
   @Override
   public void deleteData(
       ClusterFolder folder, ClusterState state, Collection<NodeId> nodes, Progress progress) {
-    nodes.forEach(node -> reclaim(folder, state, node));
+    nodes.forEach(node -> reclaim(folder.nodeFolder(node), state));
     super.deleteData(folder, state, nodes, progress);
   }
 
   @Override
   public void purge(ClusterFolder folder, ClusterState state, Progress progress) {
-    reclaim(folder, state, NodeId.CLIENT);
-    deleteData(folder, state, state.nodeIds(), progress);
+    reclaim(folder.path(), state);
+    super.deleteData(folder, state, state.nodeIds(), progress);
   }
 
   /**
@@ -98,13 +112,12 @@ final class SandboxHost extends LocalHost {
    * deleted. Follows no link, and so leaves a data folder of the user as it is. If it fails, the
    * deletion names the file.
    */
-  private static void reclaim(ClusterFolder folder, ClusterState state, NodeId machine) {
+  private static void reclaim(Path files, ClusterState state) {
     OtherProgram program = state.program().orElseThrow().program();
     if (!UserNamespace.isRoot() && NodeUser.inSandbox(program).equals(Optional.of("root"))) {
-      String path = folder.nodeFolder(machine).toString();
       var _ =
           UserNamespace.failure(
-              userNamespace(program).command(List.of("/bin/sh", "-c", RECLAIM, path)));
+              userNamespace(program).command(List.of("/bin/sh", "-c", RECLAIM, files.toString())));
     }
   }
 }

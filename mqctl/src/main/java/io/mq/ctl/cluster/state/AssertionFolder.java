@@ -21,6 +21,11 @@ public record AssertionFolder(Path path) {
             : folder.nodeFolder(node).resolve("assertions"));
   }
 
+  /** Returns the one in which each run of a test gets a folder. */
+  public static AssertionFolder ofTests(ClusterFolder folder) {
+    return new AssertionFolder(folder.path().resolve("tests"));
+  }
+
   /**
    * Creates the folder unless it exists. Its parent must be private, because any user may write to
    * it: a container chooses its own.

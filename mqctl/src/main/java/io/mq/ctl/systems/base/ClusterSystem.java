@@ -16,6 +16,7 @@ import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.PauseGuard;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.config.Container;
 import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherSystem;
@@ -86,7 +87,13 @@ public abstract class ClusterSystem implements SystemUnderTest {
               ? offers.with(Need.WIPE, Need.MEMBERS)
               : offers.without("it needs at least three nodes", Need.WIPE, Need.MEMBERS);
     }
-    return new Traits(nodes, offers, program.keepsData());
+    List<Container> containers = program.description().get(Fields.CONTAINERS);
+    Optional<String> noDiskFaults = Container.diskRefusal(containers);
+    if (noDiskFaults.isPresent()) {
+      offers = offers.without(noDiskFaults.get(), Need.DISKS);
+    }
+    int spared = (int) containers.stream().filter(Container::isSpared).count();
+    return new Traits(nodes - spared, offers, program.keepsData());
   }
 
   /** Starts a client program whose standard error is kept with the logs of the nodes. */

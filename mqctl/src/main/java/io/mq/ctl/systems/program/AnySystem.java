@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.load.Connector.Client;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.ProgramMembership;
+import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.proxy.ClientProgram;
 import io.mq.ctl.proxy.ProxyConfig;
@@ -33,12 +34,23 @@ public final class AnySystem extends ClusterSystem {
     return traits;
   }
 
+  @Override
+  public List<NodeId> targets() {
+    return Containers.targets(cluster().state());
+  }
+
+  @Override
+  public String nodesOf(String name) {
+    return Containers.selector(cluster().state(), name);
+  }
+
   /** Connects a client that stays with its node, as applications do, unless followers refuse. */
   @Override
   public Client connect(String name, int firstNode, boolean withSession) {
-    String node = nodes().get(firstNode % nodes().size()).toString();
+    String node = targets().get(firstNode % targets().size()).toString();
     List<ProxyConfig.Node> addresses =
-        cluster().state().nodes().stream()
+        targets().stream()
+            .map(cluster().state()::node)
             .map(each -> new ProxyConfig.Node(each.id(), each.clientUrl()))
             .toList();
     ClientProgram program = startClient(name, system.client(), addresses);

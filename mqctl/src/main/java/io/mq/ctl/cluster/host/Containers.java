@@ -1,0 +1,232 @@
+package io.mq.ctl.cluster.host;
+
+import io.mq.ctl.cluster.state.AssertionFolder;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.config.Container;
+import io.mq.ctl.config.Container.Image;
+import io.mq.ctl.config.Fields;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The nodes of a cluster that comes from a compose file. Each runs {@code container.sh}, which runs
+ * podman. Nothing of the user's is mounted: the images and the bind-mounted files are copied into
+ * the cluster's folder, and go with it.
+ *
+ * <pre>
+ * containers/container.sh   the script
+ * containers/images/        podman's store of the images, which the nodes only read
+ * containers/ID.image       the name of an image in that store, once it is loaded
+ * containers/shared/        the mounts that are not private to a node
+ * n1/container/             settings.sh, hosts, and podman's store with the container's own files
+ * n1/data/volumes/          the private mounts, on which faults of the disk act
+ * </pre>
+ */
+public final class Containers {
+
+  private static final String SCRIPT = "container.sh";
+  private static final long LOAD_MINUTES = 30;
+  private static final int LOG_LINES = 8;
+
+  private final ClusterFolder folder;
+  private final ClusterState state;
+
+  Containers(ClusterFolder folder, ClusterState state) {
+    this.folder = folder;
+    this.state = state;
+  }
+
+  /** Returns the container of a node; empty if the cluster does not come from a compose file. */
+  public static Optional<Container> of(ClusterState state, NodeId node) {
+    List<Container> all = state.description().get(Fields.CONTAINERS);
+    return node.equals(NodeId.CLIENT) || node.number() > all.size()
+        ? Optional.empty()
+        : Optional.of(all.get(node.number() - 1));
+  }
+
+  /** Returns the nodes on which the faults of a chaos run act, and which its clients use. */
+  public static List<NodeId> targets(ClusterState state) {
+    return where(state, Container::isSpared, false);
+  }
+
+  /** Returns the node in whose container tests run, if they run in one. */
+  public static Optional<NodeId> ofTests(ClusterState state) {
+    return where(state, each -> each.role() == Container.Role.TESTS, true).stream().findFirst();
+  }
+
+  /** Replaces the name of a service or container with its nodes, such as {@code n1,n2}. */
+  public static String selector(ClusterState state, String word) {
+    List<NodeId> named = where(state, each -> each.names().contains(word), true);
+    return named.isEmpty() || word.matches("n[0-9]+")
+        ? word
+        : named.stream().map(NodeId::toString).collect(Collectors.joining(","));
+  }
+
+  private static List<NodeId> where(ClusterState state, Predicate<Container> test, boolean wanted) {
+    return state.nodeIds().stream()
+        .filter(node -> of(state, node).filter(test).isPresent() == wanted)
+        .toList();
+  }
+
+  /** Returns the nodes that must be ready before a node starts for the first time. */
+  public static List<NodeRecord> awaitedBy(ClusterState state, NodeRecord node) {
+    return dependencies(state, node, true);
+  }
+
+  /** Returns nodes in an order in which each comes after those that it depends on. */
+  public static List<NodeRecord> inStartOrder(ClusterState state, List<NodeRecord> nodes) {
+    List<NodeRecord> left = new ArrayList<>(nodes);
+    List<NodeRecord> ordered = new ArrayList<>();
+    while (!left.isEmpty()) {
+      // Nodes that wait for nothing go first, because the others may wait for a quorum of them.
+      List<NodeRecord> free =
+          left.stream()
+              .filter(node -> dependencies(state, node, false).stream().noneMatch(left::contains))
+              .toList();
+      NodeRecord next =
+          free.stream()
+              .filter(node -> awaitedBy(state, node).isEmpty())
+              .findFirst()
+              .orElse(free.isEmpty() ? left.getFirst() : free.getFirst());
+      left.remove(next);
+      ordered.add(next);
+    }
+    return ordered;
+  }
+
+  private static List<NodeRecord> dependencies(
+      ClusterState state, NodeRecord node, boolean onlyAwaited) {
+    List<String> services =
+        of(state, node.id()).stream()
+            .flatMap(container -> container.dependencies().stream())
+            .filter(dependency -> dependency.mustBeReady() || !onlyAwaited)
+            .map(Container.Dependency::service)
+            .toList();
+    return where(state, other -> services.contains(other.service()), true).stream()
+        .map(state::node)
+        .toList();
+  }
+
+  Path common() {
+    return folder.path().toAbsolutePath().resolve("containers");
+  }
+
+  Path own(NodeId node) {
+    return folder.nodeFolder(node).toAbsolutePath().resolve("container");
+  }
+
+  Path volumes(NodeId node) {
+    return folder.dataFolder(node).toAbsolutePath().resolve("volumes");
+  }
+
+  /** Returns the folders for assertions that a container sees: its own, and that of its tests. */
+  List<AssertionFolder> assertions(NodeId node) {
+    AssertionFolder own = AssertionFolder.of(folder, state.program().orElseThrow().program(), node);
+    return ofTests(state).equals(Optional.of(node))
+        ? List.of(own, AssertionFolder.ofTests(folder))
+        : List.of(own);
+  }
+
+  /** Returns true for the process that runs the container of a node, and passes signals to it. */
+  static boolean isScript(ProcessHandle process) {
+    List<String> words = List.of(process.info().arguments().orElse(new String[0]));
+    return words.size() == 3 && words.getFirst().endsWith("/" + SCRIPT);
+  }
+
+  Path loaded(Image image) {
+    return common().resolve(image.id() + ".image");
+  }
+
+  private List<String> script(String action, Path path, List<String> more) {
+    List<String> words =
+        new ArrayList<>(
+            List.of("bash", common().resolve(SCRIPT).toString(), action, path.toString()));
+    words.addAll(more);
+    return words;
+  }
+
+  /** Returns the command of a node. */
+  List<String> command(NodeId node) {
+    return script("run", own(node), List.of());
+  }
+
+  /**
+   * Returns the command line that takes a command from a node into its container, if it has one.
+   */
+  List<String> enter(NodeId node, List<String> command) {
+    return of(state, node).isPresent() ? script("exec", own(node), command) : command;
+  }
+
+  /** Returns a command that succeeds while a container runs and is healthy. */
+  List<String> readyProbe(NodeId node) {
+    String file = own(node).resolve("ready").toString();
+    return List.of("flock", "--shared", "--nonblock", "--conflict-exit-code=0", file, "false");
+  }
+
+  /** Writes the files that a node needs to start. The sandbox must be running. */
+  void prepare(NodeId node) {
+    Container container = of(state, node).orElseThrow();
+    try (InputStream script = Containers.class.getResourceAsStream(SCRIPT)) {
+      ClusterFolder.writePrivately(
+          common().resolve(SCRIPT), new String(script.readAllBytes(), StandardCharsets.UTF_8));
+      if (!Files.exists(loaded(container.image()))) {
+        load(container);
+      }
+      new ContainerSettings(this, state, node).write();
+    } catch (IOException e) {
+      throw ClusterException.failed(
+          "cannot prepare the container of %s: %s.".formatted(container.service(), e.getMessage()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ClusterException.failed("interrupted while an image was copied.");
+    }
+  }
+
+  /** The image is loaded inside the sandbox, so that its files get the ids that they have there. */
+  private void load(Container container) throws IOException, InterruptedException {
+    Image image = container.image();
+    Path log = common().resolve("load.log");
+    ClusterFolder.writePrivately(log, "");
+    List<String> load = script("load", loaded(image), List.of());
+    List<Process> pipeline =
+        ProcessBuilder.startPipeline(
+            List.of(
+                new ProcessBuilder(image.engine(), "image", "save", image.id())
+                    .redirectInput(new File("/dev/null"))
+                    .redirectError(Redirect.appendTo(log.toFile())),
+                new ProcessBuilder(Inside.onClients(folder, state, load))
+                    .redirectErrorStream(true)
+                    .redirectOutput(Redirect.appendTo(log.toFile()))));
+    try {
+      for (Process process : pipeline) {
+        if (!process.waitFor(LOAD_MINUTES, TimeUnit.MINUTES) || process.exitValue() != 0) {
+          Files.deleteIfExists(loaded(image));
+          throw ClusterException.failed(
+              "cannot copy the image of %s from %s:\n  %s"
+                  .formatted(
+                      container.service(),
+                      image.engine(),
+                      String.join("\n  ", new NodeLog(log).tail(0, LOG_LINES))));
+        }
+      }
+    } finally {
+      pipeline.forEach(Process::destroy);
+    }
+  }
+}

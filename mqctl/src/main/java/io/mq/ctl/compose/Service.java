@@ -1,0 +1,236 @@
+package io.mq.ctl.compose;
+
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.Container.Dependency;
+import io.mq.ctl.config.Container.HealthCheck;
+import io.mq.ctl.config.Container.Program;
+import io.mq.shared.config.ConfigException;
+import io.mq.shared.config.ConfigValue;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** A service of a compose file. Its keys override the settings of its image as with Docker. */
+record Service(String name, ConfigValue keys) {
+
+  private static final int MAX_PORT = 65_535;
+  private static final long DEFAULT_HEALTH_MILLIS = 30_000;
+  private static final int DEFAULT_RETRIES = 3;
+  private static final String DEFAULT_PATH =
+      "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+  /** The keys that are options of {@code podman create} with the same values. */
+  private static final List<List<String>> OPTIONS =
+      List.of(
+          List.of("cap_drop", "--cap-drop"),
+          List.of("cap_add", "--cap-add"),
+          List.of("group_add", "--group-add"),
+          List.of("init", "--init"),
+          List.of("read_only", "--read-only"),
+          List.of("shm_size", "--shm-size"),
+          List.of("stdin_open", "--interactive"),
+          List.of("tty", "--tty"));
+
+  /**
+   * An entry of {@code ports}.
+   *
+   * @param published on this machine; empty if any free port will do
+   */
+  record Port(int target, Optional<Integer> published) {}
+
+  int replicas() throws ConfigException {
+    Optional<ConfigValue> count = Values.object(keys, "deploy").field("replicas");
+    count = count.isPresent() ? count : keys.field("scale");
+    return count.isPresent() ? count.get().number(0, ClusterFile.MAX_NODES) : 1;
+  }
+
+  /** Returns the names of a replica, which are counted from 1. Its host name is the first. */
+  List<String> names(String project, int replica, List<Service> all) throws ConfigException {
+    List<String> names = new ArrayList<>(Values.texts(keys, "hostname"));
+    names.add(replicas() == 1 ? name : name + "-" + replica);
+    names.add(name);
+    names.addAll(Values.texts(keys, "container_name"));
+    names.add(project + "-" + name + "-" + replica);
+    ConfigValue networks = Values.object(keys, "networks");
+    for (String network : networks.fields().keySet()) {
+      names.addAll(Values.texts(Values.object(networks, network), "aliases"));
+    }
+    for (Service other : all) {
+      Values.texts(other.keys(), "links").stream()
+          .filter(link -> link.startsWith(name + ":"))
+          .forEach(link -> names.add(link.substring(name.length() + 1)));
+    }
+    for (String each : names) {
+      if (!each.matches("\\w[\\w.-]{0,63}")) {
+        throw new ConfigException(keys.place() + "\"" + each + "\" cannot be a host name");
+      }
+    }
+    return names.stream().distinct().toList();
+  }
+
+  /** Returns {@code extra_hosts} as lines of a hosts file. */
+  List<String> hosts() throws ConfigException {
+    List<String> lines = new ArrayList<>();
+    for (ConfigValue entry : Values.list(keys, "extra_hosts")) {
+      String[] parts = entry.scalar().split("[=:]", 2);
+      // The name of Docker's host stays unknown, because the sandbox has no route to it.
+      if (parts.length == 2 && !parts[1].equals("host-gateway")) {
+        lines.add(parts[1] + " " + parts[0]);
+      }
+    }
+    return lines;
+  }
+
+  List<Port> tcpPorts() throws ConfigException {
+    List<Port> ports = new ArrayList<>();
+    for (ConfigValue port : Values.list(keys, "ports")) {
+      if (Values.text(port, "protocol", "tcp").equals("tcp")) {
+        ports.add(
+            new Port(
+                port.field("target").orElse(port).number(1, MAX_PORT),
+                firstPort(Values.texts(port, "published").stream())));
+      }
+    }
+    return ports;
+  }
+
+  /** Returns the value of <code>{port}</code>: the first that it publishes, or else exposes. */
+  Optional<Integer> mainPort(Images.Found image) throws ConfigException {
+    List<String> ports = new ArrayList<>();
+    tcpPorts().forEach(port -> ports.add(Integer.toString(port.target())));
+    ports.addAll(Values.texts(keys, "expose"));
+    ports.addAll(Values.object(image.config(), "ExposedPorts").fields().keySet());
+    return firstPort(ports.stream());
+  }
+
+  private static Optional<Integer> firstPort(Stream<String> portsAndRanges) {
+    return portsAndRanges
+        .filter(text -> text.matches("[0-9]{1,5}(-[0-9]+)?(/tcp)?"))
+        .map(text -> Integer.valueOf(text.split("[-/]", 2)[0]))
+        .filter(port -> port >= 1 && port <= MAX_PORT)
+        .findFirst();
+  }
+
+  /** Returns the condition of each service in {@code depends_on}. */
+  Map<String, String> conditions() throws ConfigException {
+    Map<String, String> conditions = new LinkedHashMap<>();
+    for (Map.Entry<String, ConfigValue> each :
+        Values.object(keys, "depends_on").fields().entrySet()) {
+      conditions.put(each.getKey(), Values.text(each.getValue(), "condition", "service_started"));
+    }
+    return conditions;
+  }
+
+  List<Dependency> dependencies() throws ConfigException {
+    return conditions().entrySet().stream()
+        .map(each -> new Dependency(each.getKey(), !each.getValue().equals("service_started")))
+        .toList();
+  }
+
+  Program program(Images.Found image) throws ConfigException {
+    ConfigValue config = image.config();
+    Map<String, String> variables = new LinkedHashMap<>();
+    Stream.of(
+            List.of(DEFAULT_PATH),
+            Values.texts(config, "Env"),
+            Values.assignments(keys, "environment"))
+        .flatMap(List::stream)
+        .forEach(assignment -> variables.put(assignment.split("=", 2)[0], assignment));
+    return new Program(
+        command(config),
+        List.copyOf(variables.values()),
+        Values.text(keys, "working_dir", Values.text(config, "WorkingDir", "/")),
+        Values.text(keys, "user", Values.text(config, "User", "")),
+        Values.text(keys, "stop_signal", Values.text(config, "StopSignal", "SIGTERM")),
+        restart(),
+        Values.assignments(keys, "sysctls"),
+        options());
+  }
+
+  private List<String> command(ConfigValue config) throws ConfigException {
+    List<String> entrypoint = Values.texts(keys, "entrypoint");
+    List<String> arguments = Values.texts(keys, "command");
+    if (entrypoint.isEmpty() && arguments.isEmpty()) {
+      arguments = Values.texts(config, "Cmd");
+    }
+    if (keys.field("entrypoint").isEmpty()) {
+      entrypoint = Values.texts(config, "Entrypoint");
+    }
+    List<String> command =
+        Stream.concat(entrypoint.stream(), arguments.stream()).dropWhile(String::isEmpty).toList();
+    if (command.isEmpty()) {
+      throw new ConfigException(keys.place() + "its image has no command; set command");
+    }
+    return command;
+  }
+
+  private String restart() throws ConfigException {
+    ConfigValue deploy = Values.object(keys, "deploy");
+    String policy = Values.text(keys, "restart", "no");
+    if (deploy.field("restart_policy").isPresent()) {
+      ConfigValue given = Values.object(deploy, "restart_policy");
+      policy = Values.text(given, "condition", "any");
+      if (policy.equals("on-failure") && given.field("max_attempts").isPresent()) {
+        policy += ":" + Values.text(given, "max_attempts", "");
+      }
+    }
+    return switch (policy) {
+      case "no", "none", "false" -> "no";
+      case "always", "any", "unless-stopped" -> "always";
+      case String limited when limited.matches("on-failure(:[0-9]{1,9})?") -> limited;
+      default ->
+          throw keys.field("restart")
+              .orElse(deploy)
+              .wrong("expected no, always, unless-stopped or on-failure");
+    };
+  }
+
+  private List<String> options() throws ConfigException {
+    List<String> options = new ArrayList<>();
+    for (List<String> option : OPTIONS) {
+      Values.texts(keys, option.getFirst()).forEach(v -> options.add(option.getLast() + "=" + v));
+    }
+    Mounts.tmpfs(this).forEach(folder -> options.add("--tmpfs=" + folder));
+    if (Values.texts(keys, "security_opt").stream()
+        .anyMatch(option -> option.matches("no-new-privileges([:=]true)?"))) {
+      options.add("--security-opt=no-new-privileges");
+    }
+    return options;
+  }
+
+  Optional<HealthCheck> health(Images.Found image) throws ConfigException {
+    ConfigValue own = Values.object(keys, "healthcheck");
+    ConfigValue inherited = image.healthCheck();
+    List<String> test = Values.texts(own, "test");
+    test = test.isEmpty() ? Values.texts(inherited, "Test") : test;
+    if (test.size() < 2 || Values.isTrue(own, "disable") || test.getFirst().equals("NONE")) {
+      return Optional.empty();
+    }
+    List<String> words = test.subList(1, test.size());
+    Optional<ConfigValue> retries =
+        own.field("retries").isPresent() ? own.field("retries") : inherited.field("Retries");
+    int count = retries.isPresent() ? retries.get().number(0, Integer.MAX_VALUE) : 0;
+    return Optional.of(
+        new HealthCheck(
+            test.getFirst().equals("CMD-SHELL")
+                ? List.of("/bin/sh", "-c", String.join(" ", words))
+                : List.copyOf(words),
+            millis(Values.millis(own, "interval"), inherited.field("Interval")),
+            millis(Values.millis(own, "timeout"), inherited.field("Timeout")),
+            count == 0 ? DEFAULT_RETRIES : count));
+  }
+
+  private static long millis(long own, Optional<ConfigValue> inheritedNanos) {
+    return own > 0
+        ? own
+        : inheritedNanos
+            .flatMap(ConfigValue::wholeNumber)
+            .map(TimeUnit.NANOSECONDS::toMillis)
+            .filter(millis -> millis > 0)
+            .orElse(DEFAULT_HEALTH_MILLIS);
+  }
+}

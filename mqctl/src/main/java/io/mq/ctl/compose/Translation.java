@@ -1,0 +1,205 @@
+package io.mq.ctl.compose;
+
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.config.Container;
+import io.mq.ctl.config.Container.Mount;
+import io.mq.ctl.config.Container.Role;
+import io.mq.ctl.config.Description;
+import io.mq.ctl.config.DiskSettings;
+import io.mq.ctl.config.Field;
+import io.mq.ctl.config.Fields;
+import io.mq.shared.config.ConfigException;
+import io.mq.shared.config.ConfigValue;
+import io.mq.shared.json.Json;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Turns a resolved compose file into a cluster file with one node for each container. */
+final class Translation {
+
+  private final ConfigValue project;
+  private final Tools tools;
+  private final Consumer<String> warnings;
+  private final Consumer<String> progress;
+
+  private final List<Service> services = new ArrayList<>();
+  private final Map<String, Role> roles = new HashMap<>();
+  private final Extension extension;
+
+  private final List<Container> containers = new ArrayList<>();
+  private final List<ClusterFile.Node> nodes = new ArrayList<>();
+  private final Map<String, Object> perNode = new LinkedHashMap<>();
+  private final List<String> published = new ArrayList<>();
+
+  Translation(
+      ConfigValue project, Tools tools, Consumer<String> warnings, Consumer<String> progress)
+      throws ConfigException {
+    this.project = project;
+    this.tools = tools;
+    this.warnings = warnings;
+    this.progress = progress;
+    Map<String, ConfigValue> all = Values.object(project, "services").fields();
+    Keys.check(project, warnings);
+    extension = Extension.read(project, all.keySet());
+    for (Map.Entry<String, ConfigValue> each : all.entrySet()) {
+      Service service = new Service(each.getKey(), each.getValue());
+      if (service.replicas() > 0) {
+        services.add(service);
+        roles.put(service.name(), Role.TARGET);
+      }
+    }
+  }
+
+  /** Returns the cluster. Mistakes that need no image are reported before any is built. */
+  ClusterFile cluster(Path folder) throws ConfigException {
+    assignRoles();
+    services.sort(
+        Comparator.comparing((Service each) -> roles.get(each.name()) != Role.TARGET)
+            .thenComparing(Service::name));
+    requireSize();
+    Mounts mounts = new Mounts(project, services, tools);
+    var _ = description(folder, _ -> {});
+    tools.requirePodman();
+    Map<String, Images.Found> images = new Images(tools, progress).of(services);
+    for (Service service : services) {
+      add(service, images.get(service.name()), mounts);
+    }
+    requireHealthChecks();
+    Description description = description(folder, warnings);
+    Optional<String> refusal = Container.diskRefusal(containers);
+    if (refusal.isPresent() && description.get(Fields.DISK_FAULTS) != DiskSettings.Mode.OFF) {
+      throw new ConfigException("x-mq.disk_faults: " + refusal.get());
+    }
+    return new ClusterFile(description.with(Fields.CONTAINERS, List.copyOf(containers)), nodes);
+  }
+
+  private void assignRoles() throws ConfigException {
+    extension.spared().forEach(name -> roles.replace(name, Role.SPARED));
+    for (Service service : services) {
+      service
+          .conditions()
+          .forEach(
+              (name, condition) -> {
+                if (condition.equals("service_completed_successfully")) {
+                  roles.replace(name, Role.JOB);
+                }
+              });
+    }
+    extension.tests().ifPresent(name -> roles.replace(name, Role.TESTS));
+  }
+
+  private void requireSize() throws ConfigException {
+    int count = 0;
+    for (Service service : services) {
+      count += service.replicas();
+    }
+    if (count < 1 || count > ClusterFile.MAX_NODES) {
+      throw new ConfigException(
+          "expected 1 to %d containers; got %d".formatted(ClusterFile.MAX_NODES, count));
+    }
+    if (!roles.containsValue(Role.TARGET)) {
+      throw new ConfigException("every service is spared from faults; take one out of x-mq.spare");
+    }
+  }
+
+  private void requireHealthChecks() throws ConfigException {
+    for (Service service : services) {
+      for (Container other : containers) {
+        if (other.health().isEmpty()
+            && "service_healthy".equals(service.conditions().get(other.service()))) {
+          throw new ConfigException(
+              "%s waits until %s is healthy, but that has no healthcheck; add one"
+                  .formatted(service.name(), other.service()));
+        }
+      }
+    }
+  }
+
+  private void add(Service service, Images.Found image, Mounts all) throws ConfigException {
+    Role role = roles.get(service.name());
+    Optional<List<String>> data = Optional.ofNullable(extension.data().get(service.name()));
+    List<Mount> mounts = all.of(service, image, data.orElse(List.of()));
+    Optional<Container.HealthCheck> health = service.health(image);
+    boolean usesReady =
+        health.isEmpty()
+            && role == Role.TARGET
+            && (!service.tcpPorts().isEmpty()
+                || Stream.of(Fields.READY, Fields.PORT, Fields.CLIENT)
+                    .map(Field::name)
+                    .anyMatch(extension.fields()::containsKey));
+    for (int replica = 1; replica <= service.replicas(); replica++) {
+      List<String> names = service.names(Values.text(project, "name", "mq"), replica, services);
+      containers.add(
+          new Container(
+              service.name(),
+              names,
+              service.hosts(),
+              image.image(),
+              service.program(image),
+              mounts,
+              service.dependencies(),
+              health,
+              usesReady,
+              role,
+              Mounts.data(mounts, data)));
+      nodes.add(
+          new ClusterFile.Node(
+              ClusterFile.Node.ANY.ip(), service.mainPort(image), Optional.empty()));
+      String node = "n" + nodes.size();
+      requireNoOtherNode(names, node);
+      perNode.put(node, Json.object("names", names));
+      for (Service.Port port : service.tcpPorts()) {
+        // Only one replica can have a given port of this machine.
+        Optional<Integer> outside = replica == 1 ? port.published() : Optional.empty();
+        published.add(outside.map(number -> number + ":").orElse("") + node + ":" + port.target());
+      }
+    }
+  }
+
+  private static void requireNoOtherNode(List<String> names, String node) throws ConfigException {
+    for (String name : names) {
+      if (name.matches("n[0-9]+") && !name.equals(node)) {
+        throw new ConfigException(
+            "the name %s belongs to the node %s, and would be taken for another; rename it"
+                .formatted(name, node));
+      }
+    }
+  }
+
+  /** Has the reader of cluster files validate the fields, so that they mean the same in both. */
+  private Description description(Path folder, Consumer<String> report) throws ConfigException {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    if (!extension.fields().containsKey(Fields.CLIENT.name())
+        || extension.fields().containsKey(Fields.LEADER.name())) {
+      fields.put(Fields.READY.name(), "{port}");
+    }
+    fields.putAll(extension.fields());
+    fields.put("nodes", Math.max(1, nodes.size()));
+    fields.put(Fields.COMMAND.name(), "podman");
+    fields.put(Fields.SANDBOX.name(), true);
+    fields.put(Fields.USER.name(), "root");
+    fields.put(Fields.KEEPS_DATA.name(), true);
+    fields.put(Fields.PER_NODE.name(), perNode);
+    fields.put(Fields.PUBLISH.name(), published);
+    try {
+      return new ClusterFileReader(text -> report.accept(inExtension(text)))
+          .parse(Json.write(fields), folder)
+          .description();
+    } catch (ConfigException e) {
+      throw new ConfigException(inExtension(e.getMessage()));
+    }
+  }
+
+  private static String inExtension(String message) {
+    return message.replaceFirst("^line 1, field ", Extension.KEY + ".");
+  }
+}

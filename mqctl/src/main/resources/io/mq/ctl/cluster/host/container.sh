@@ -1,0 +1,183 @@
+#!/usr/bin/env bash
+# Runs podman on a machine of a sandbox, where it takes itself for root. It has no access to the
+# stores of the user's own podman: images, containers and volumes all lie in the cluster's folder.
+#
+#   container.sh load FILE            loads the image on standard input, and writes its name to FILE
+#   container.sh run FOLDER           runs the container whose settings.sh is in FOLDER
+#   container.sh exec FOLDER WORD...  runs a command in it
+set -euo pipefail
+umask 022
+images=$(dirname "$0")/images
+run=/run/mq-containers
+crun=(crun --root "$run/crun")
+
+# The values that settings.sh replaces.
+service='' image='' volumes='' shared='' stop_signal='' restart='' ends=''
+interval=0 timeout=0 retries=0
+create=() exec_options=() shared_volumes=() sysctls=() health=()
+
+# /run is empty at each start of a node, so podman recovers from a kill as it does from a reboot.
+configure() {
+  mkdir -p "$run"
+  export HOME=$run XDG_RUNTIME_DIR=$run XDG_CONFIG_HOME=$run XDG_DATA_HOME=$run TMPDIR=$1
+  export CONTAINERS_CONF=$run/containers.conf CONTAINERS_STORAGE_CONF=$run/storage.conf
+  unset CONTAINER_HOST CONTAINER_CONNECTION CONTAINERS_CONF_OVERRIDE STORAGE_DRIVER STORAGE_OPTS NOTIFY_SOCKET
+  cat > "$CONTAINERS_CONF" << END
+[engine]
+cgroup_manager = "cgroupfs"
+events_logger = "none"
+runtime = "crun"
+tmp_dir = "$run/libpod"
+[network]
+network_config_dir = "$run/networks"
+END
+  printf '[storage]\ndriver = "overlay"\nrunroot = "%s/storage"\ngraphroot = "%s/unused"\n' \
+    "$run" "$run" > "$CONTAINERS_STORAGE_CONF"
+  # The user's own podman keeps its store and a cache there.
+  [[ ! -d /var/lib/containers ]] || mount -t tmpfs none /var/lib/containers
+}
+
+load() {
+  mkdir -p "$images"
+  configure "$images"
+  # An overlay cannot lie on another one, as it would in a container. vfs copies the image instead.
+  if [[ ! -e $images.driver ]]; then
+    if [[ $(stat -f -c %T "$images") == overlayfs ]]; then echo vfs; else echo overlay; fi > "$images.driver"
+  fi
+  local loaded
+  loaded=$(command podman --root "$images" --storage-driver "$(< "$images.driver")" load --quiet)
+  echo "${loaded##*[ ,]}" > "$1"
+}
+
+podman() {
+  command podman --root "$folder/store" --volumepath "$volumes" --runtime-flag "root=$run/crun" \
+    --storage-driver "$(< "$images.driver")" --storage-opt "$(< "$images.driver").imagestore=$images" "$@"
+}
+
+# The container keeps its own files across restarts, as with docker restart, until its data is wiped.
+create_once() {
+  [[ ! -e $volumes/.container-created ]] || return 0
+  rm -rf "$folder/store" "$folder/id"
+  local name
+  for name in "${shared_volumes[@]}"; do
+    podman volume create -o type=none -o o=bind -o "device=$shared/${name#shared-}" "$name" > /dev/null
+  done
+  podman create --name node --cidfile "$folder/id" --pull never --network host --no-hosts --dns none \
+    --cgroups disabled --ulimit host --log-driver none --no-healthcheck --image-volume ignore \
+    --http-proxy=false --systemd false "${create[@]}" "$(< "$image")" > /dev/null
+  # This fills the volumes from the image. A power loss must not take that back.
+  podman init node > /dev/null
+  : > "$volumes/.container-created"
+  find "${volumes%/*}" \( -type f -o -type d \) -exec sync {} +
+}
+
+is_running() {
+  [[ $("${crun[@]}" state "$(< "$folder/id")" 2> /dev/null) == *'"running"'* ]]
+}
+
+inside() {
+  exec "${launcher[@]}" "${crun[@]}" exec "${exec_options[@]}" "${forwarded[@]}" "$(< "$folder/id")" "$@"
+}
+
+is_healthy() {
+  [[ ${#health[@]} -gt 0 ]] || return 0
+  # Unlike podman exec, crun leaves the command in its process group, where timeout reaches it.
+  (launcher=(timeout -s KILL "$timeout") && inside "${health[@]}") > "$folder/health.log" 2>&1 9>&-
+}
+
+# A node is ready while its file is locked. Unlike a file's existence, a lock ends with the node.
+watch_health() {
+  trap 'exit 0' TERM
+  exec 9> "$folder/ready"
+  until is_running; do sleep 0.05; done
+  local failures=$retries
+  while :; do
+    if is_healthy; then
+      failures=0
+      flock 9
+    elif ((++failures >= retries)); then
+      flock -u 9
+    fi
+    # A container that is not healthy is checked sooner, so that a run does not wait for the interval.
+    if ((failures >= retries)); then sleep 0.3 9>&-; else sleep "$interval" 9>&-; fi
+  done
+}
+
+restarts() {
+  case $restart in
+    always) [[ $ends != must || $1 != 0 ]] ;;
+    on-failure) (($1 != 0)) ;;
+    on-failure:*) (($1 != 0 && $2 <= 10#${restart#*:})) ;;
+    *) false ;;
+  esac
+}
+
+stop() {
+  stopping=yes
+  "${crun[@]}" kill "$(< "$folder/id")" "$stop_signal" 2> /dev/null || exit 143
+}
+
+# Runs the container to its end, and sets status.
+run_once() {
+  local container watcher=''
+  podman start --attach --sig-proxy=false node &
+  container=$!
+  if [[ $ends != must ]]; then
+    watch_health 2> /dev/null &
+    watcher=$!
+  fi
+  # A signal interrupts wait.
+  while status=0 && { wait "$container" || status=$?; } && kill -0 "$container" 2> /dev/null; do :; done
+  [[ -z $watcher ]] || kill -KILL "$watcher" 2> /dev/null || true
+  [[ -z $watcher ]] || wait "$watcher" 2> /dev/null || true
+}
+
+# Never exits with 0, because the node would then last as long as any process that is left on it.
+run() {
+  configure "$folder"
+  # crun refuses a machine with both versions of cgroups, although it is to use neither.
+  [[ ! -d /sys/fs/cgroup/unified ]] || unshare --cgroup mount -t cgroup2 none /sys/fs/cgroup
+  local setting name attempt stopping='' status=0
+  for setting in net.ipv4.ip_unprivileged_port_start=0 "${sysctls[@]}"; do
+    name=${setting%%=*}
+    echo "${setting#*=}" > "/proc/sys/${name//./\/}"
+  done
+  create_once
+  trap stop TERM
+  for ((attempt = 1; ; attempt++)); do
+    [[ $ends != must || ! -e $volumes/.completed ]] || break
+    run_once
+    [[ -z $stopping ]] || exit 143
+    restarts "$status" "$attempt" || break
+    echo "mqctl: $service exited with $status, and starts again because of restart: $restart"
+    sleep 1
+  done
+  if [[ $status != 0 ]]; then
+    echo "mqctl: $service exited with $status"
+    exit "$status"
+  elif [[ $ends == never ]]; then
+    echo "mqctl: $service exited with 0; if it is meant to end, add it to x-mq.spare"
+    exit 1
+  fi
+  : > "$volumes/.completed"
+  exec flock "$folder/ready" sleep infinity
+}
+
+if [[ $1 == load ]]; then
+  load "$2"
+  exit
+fi
+folder=$2 launcher=() forwarded=()
+# shellcheck source=/dev/null
+source "$folder/settings.sh"
+if [[ $1 == run ]]; then
+  run
+elif is_running 2> /dev/null; then
+  for variable in "${!MQ_@}" "${!ANTITHESIS_@}"; do
+    forwarded+=(--env "$variable=${!variable}")
+  done
+  inside "${@:3}"
+else
+  echo "the container of $service is not running" >&2
+  exit 125
+fi

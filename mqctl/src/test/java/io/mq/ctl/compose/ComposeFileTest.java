@@ -1,0 +1,274 @@
+package io.mq.ctl.compose;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.config.Container;
+import io.mq.ctl.config.Container.Data;
+import io.mq.ctl.config.Container.Dependency;
+import io.mq.ctl.config.Container.HealthCheck;
+import io.mq.ctl.config.Container.Mount;
+import io.mq.ctl.config.Container.Mount.Kind;
+import io.mq.ctl.config.Container.Role;
+import io.mq.ctl.config.Fields;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.config.ConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compose files, resolved by the real Docker Compose, with stand-ins for podman and docker. */
+@Tag("e2e")
+class ComposeFileTest {
+
+  /** Has the images for which a file exists. Podman can pull and build if its file says so. */
+  private static final String ENGINE =
+      """
+      #!/bin/sh
+      me=${0##*/} here=${0%/*}
+      echo "$me $*" >> "$here/calls"
+      case $1 in
+        image) [ -e "$here/$me-${3##*/}" ] && while read -r line; do echo "$line"; done < "$here/image" ;;
+        pull) [ -e "$here/$me-pulls" ] && : > "$here/$me-${3##*/}" ;;
+        build)
+          [ -e "$here/$me-builds" ] || { echo "step 1 failed" >&2; exit 1; }
+          for word; do case $word in --iidfile=*) echo built > "${word#*=}"; esac; done
+          : > "$here/$me-built" ;;
+        *) exit 1
+      esac
+      """;
+
+  private static final String IMAGE =
+      """
+      [{"Id": "sha256:%s", "Config": {"Entrypoint": ["/entry"], "Cmd": ["serve"], "User": "app",
+        "Env": ["PATH=/bin", "MODE=slow"], "WorkingDir": "/srv", "StopSignal": "SIGINT",
+        "ExposedPorts": {"53/udp": {}, "5432/tcp": {}}}}]
+      """
+          .formatted("a".repeat(64));
+
+  @TempDir Path folder;
+  private Path bin;
+  private final List<String> warnings = new ArrayList<>();
+
+  @BeforeEach
+  void install() throws IOException {
+    bin = Files.createDirectory(folder.resolve("bin"));
+    Files.createSymbolicLink(bin.resolve("docker-compose"), RequiredProgram.find("docker-compose"));
+    for (String program : List.of("podman", "docker", "crun")) {
+      assertTrue(Files.writeString(bin.resolve(program), ENGINE).toFile().setExecutable(true));
+    }
+    Files.writeString(bin.resolve("image"), IMAGE);
+    has("podman-app");
+  }
+
+  private void has(String what) throws IOException {
+    Files.writeString(bin.resolve(what), "");
+  }
+
+  private ClusterFile read(String text) throws IOException, ConfigException {
+    Path file = Files.writeString(folder.resolve("compose.yaml"), text);
+    Map<String, String> environment =
+        Map.of("PATH", bin.toString(), "HOME", folder.toString(), "TOKEN", "it's {port}");
+    return ComposeFile.read(file, environment, warnings::add, _ -> {});
+  }
+
+  private List<Container> containers(String text) throws IOException, ConfigException {
+    return read(text).description().get(Fields.CONTAINERS);
+  }
+
+  private String refusal(String text) {
+    String message = assertThrows(ConfigException.class, () -> read(text)).getMessage();
+    return message.replace(folder.resolve("compose.yaml") + ": ", "");
+  }
+
+  @Test
+  void an_everyday_file_becomes_one_node_for_each_container() throws Exception {
+    ClusterFile file =
+        read(
+            """
+            version: "3.8"
+            name: shop
+            x-common: &common {image: app, restart: unless-stopped, logging: {driver: local}}
+            services:
+              web:
+                <<: *common
+                command: serve --motto "a $$HOME"
+                environment: [MODE=fast, TOKEN, UNSET]
+                deploy: {replicas: 2}
+                ports: ["8080:80"]
+                mem_limit: 1g
+                depends_on:
+                  db: {condition: service_healthy}
+                  migrate: {condition: service_completed_successfully}
+              db:
+                <<: *common
+                networks: {default: {aliases: [postgres]}}
+                healthcheck: {test: ready, interval: 1m30s}
+              migrate: {image: app, entrypoint: /migrate}
+              debug: {image: missing, profiles: [debug]}
+            x-mq: {spare: [db]}
+            """);
+
+    List<Container> all = file.description().get(Fields.CONTAINERS);
+    assertEquals(
+        List.of("web", "web", "db", "migrate"), all.stream().map(Container::service).toList());
+    assertEquals(
+        List.of(Role.TARGET, Role.TARGET, Role.SPARED, Role.JOB),
+        all.stream().map(Container::role).toList());
+    assertEquals(
+        List.of(80, 80, 5432, 5432),
+        file.nodes().stream().map(node -> node.port().orElseThrow()).toList());
+    Container web = all.get(1);
+    assertEquals(List.of("web-2", "web", "shop-web-2"), web.names());
+    assertEquals(List.of("/entry", "serve", "--motto", "a $HOME"), web.program().command());
+    assertEquals(
+        List.of("PATH=/bin", "MODE=fast", "TOKEN=it's {port}"), web.program().environment());
+    assertEquals("always", web.program().restart());
+    assertEquals(
+        List.of(new Dependency("db", true), new Dependency("migrate", true)), web.dependencies());
+    assertEquals(List.of("db", "shop-db-1", "postgres"), all.get(2).names());
+    assertEquals(
+        Optional.of(new HealthCheck(List.of("/bin/sh", "-c", "ready"), 90_000, 30_000, 3)),
+        all.get(2).health());
+    assertEquals(List.of("/migrate"), all.get(3).program().command());
+    assertEquals(List.of("limits do not apply in the sandbox: services.web.mem_limit."), warnings);
+    // The saved state holds the description in the same form.
+    assertEquals(
+        file.description(),
+        new ClusterFileReader(warnings::add).parse(file.toYaml(), false).description());
+  }
+
+  @Test
+  void only_a_volume_of_its_own_counts_as_the_data_of_a_service() throws Exception {
+    Files.writeString(folder.resolve("app.conf"), "");
+
+    List<Container> all =
+        containers(
+            """
+            services:
+              a: {image: app, volumes: ["own:/data", "./app.conf:/app.conf"]}
+              b: {image: app, volumes: ["./app.conf:/app.conf"]}
+              c: {image: app, volumes: ["both:/in", "./missing:/data"]}
+              d: {image: app, volumes: ["both:/out"]}
+              e: {image: app}
+            volumes: {own: {}, both: {}}
+            x-mq:
+              data: {d: /var/lib/d, e: []}
+            """);
+
+    assertEquals(
+        List.of(Data.IN_OWN_VOLUMES, Data.UNKNOWN, Data.SHARED, Data.IN_OWN_VOLUMES, Data.NONE),
+        all.stream().map(Container::data).toList());
+    assertEquals(
+        List.of(
+            new Mount(Kind.VOLUME, "both", "/in", false, false),
+            new Mount(Kind.COPY, folder.resolve("missing").toString(), "/data", false, true)),
+        all.get(2).mounts());
+    assertFalse(Files.exists(folder.resolve("missing")));
+  }
+
+  @Test
+  void all_keys_that_cannot_be_honoured_are_refused_by_name_before_anything_is_built() {
+    assertEquals(
+        "services.a.network_mode, services.a.privileged, services.a.cap_add (SYS_ADMIN) would reach"
+            + " outside the sandbox, and mqctl does not support services.a.mac_address,"
+            + " services.b.networks.default.ipv4_address, volumes.old.external; remove that from"
+            + " the file",
+        refusal(
+            """
+            services:
+              a:
+                build: .
+                privileged: true
+                network_mode: host
+                cap_add: [IPC_LOCK, SYS_ADMIN]
+                mac_address: "02:00:00:00:00:01"
+              b:
+                image: app
+                volumes: ["old:/data"]
+                networks: {default: {ipv4_address: 172.16.0.5}}
+            volumes: {old: {external: true}}
+            """));
+    assertEquals(
+        "services.a.volumes[0]: /var/run/docker.sock would reach outside the sandbox; remove it",
+        refusal("services: {a: {build: ., volumes: ['/var/run/docker.sock:/docker.sock']}}"));
+    assertFalse(Files.exists(bin.resolve("calls")));
+  }
+
+  @Test
+  void mistakes_in_x_mq_are_named() {
+    String services = "services: {a: {image: app}}\nx-mq: ";
+
+    assertEquals(
+        "x-mq.spare[0]: expected one of the services a; got \"b\"",
+        refusal(services + "{spare: [b]}"));
+    assertEquals(
+        "every service is spared from faults; take one out of x-mq.spare",
+        refusal(services + "{tests: a}"));
+    assertTrue(refusal(services + "{spared: [a]}").startsWith("x-mq.spared: unknown field;"));
+    assertTrue(refusal(services + "{ready: 0}").startsWith("x-mq.ready: expected a whole number"));
+  }
+
+  @Test
+  void an_image_comes_from_podman_or_docker_and_is_pulled_only_if_neither_has_it()
+      throws Exception {
+    has("docker-app");
+    has("docker-private");
+    has("podman-pulls");
+
+    List<Container> all =
+        containers("services: {a: {image: app}, b: {image: private}, c: {image: team/new}}");
+
+    assertEquals(
+        List.of("podman", "docker", "podman"),
+        all.stream().map(each -> each.image().engine()).toList());
+    assertEquals(
+        List.of("podman pull --quiet docker.io/team/new"),
+        calls().stream().filter(call -> call.contains(" pull ")).toList());
+  }
+
+  @Test
+  void a_build_moves_no_tag_and_falls_back_to_docker() throws Exception {
+    String text = "services: {a: {image: app, build: {context: ., args: [V=1]}}, b: {image: app}}";
+    String failure = assertThrows(ClusterException.class, () -> read(text)).getMessage();
+    assertEquals("podman cannot build the image of a:\n  step 1 failed", failure);
+
+    has("docker-builds");
+
+    assertEquals(
+        List.of("docker", "docker"),
+        containers(text).stream().map(each -> each.image().engine()).toList());
+    assertTrue(calls().getFirst().endsWith("--build-arg=V=1 " + folder), calls().toString());
+    assertTrue(calls().stream().noneMatch(call -> call.matches(".* (-t|--tag|app)\\b.*")));
+  }
+
+  @Test
+  void what_is_missing_is_named_with_its_remedy() throws IOException {
+    Files.delete(bin.resolve("crun"));
+    Files.delete(bin.resolve("docker-compose"));
+    Path old = Files.writeString(bin.resolve("docker-compose"), "#!/bin/sh\necho 1.29.2\n");
+    assertTrue(old.toFile().setExecutable(true));
+
+    assertEquals(
+        List.of("crun", "Docker Compose 2 or later"),
+        new Tools(Map.of("PATH", bin.toString()))
+            .missing().stream().map(Tools.Missing::what).toList());
+  }
+
+  private List<String> calls() throws IOException {
+    return Files.readAllLines(bin.resolve("calls"));
+  }
+}
