@@ -24,8 +24,9 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 IDEMPOTENT = os.environ.get("IDEMPOTENT") == "1"
-TIMEOUT_SECONDS = 0.5
+TIMEOUT_SECONDS = float(os.environ.get("PAYMENT_TIMEOUT", "0.5"))
 ATTEMPTS = 20
+BANK_SECONDS = 0.02  # Stands in for the call to a bank.
 
 
 class Database:
@@ -90,6 +91,7 @@ class Handler(BaseHTTPRequestHandler):
         if (self.command, resource) == ("PUT", "orders"):
             return self.take_order(order, int(body["amount"]))
         if (self.command, resource) == ("POST", "charges"):
+            time.sleep(BANK_SECONDS)
             charge = (str(body["order"]), int(body["amount"]), self.headers.get("Idempotency-Key"))
             self.database.run("INSERT OR IGNORE INTO charges VALUES (?, ?, ?)", *charge)
             return 200, {"status": "charged"}

@@ -12,13 +12,13 @@ ORDERS = os.environ.get("MQ_N1_URL", "http://127.0.0.1:8001")
 PAYMENTS = os.environ.get("MQ_N2_URL", "http://127.0.0.1:8002")
 
 
-def test_an_order_is_charged_once() -> None:
-    order = uuid.uuid4()
-
-    assert call("PUT", f"{ORDERS}/orders/{order}", {"amount": 25}) == {"status": "paid"}
-
-    charges = call("GET", f"{PAYMENTS}/charges/{order}")
-    assert charges == [25]
+def test_each_order_is_charged_once() -> None:
+    orders = [uuid.uuid4() for _ in range(100)]
+    for order in orders:
+        assert call("PUT", f"{ORDERS}/orders/{order}", {"amount": 25}) == {"status": "paid"}
+    for order in orders:
+        charges = call("GET", f"{PAYMENTS}/charges/{order}")
+        assert charges == [25]
 
 
 def call(method: str, url: str, body: object = None) -> object:

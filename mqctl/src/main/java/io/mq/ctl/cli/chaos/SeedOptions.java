@@ -4,12 +4,17 @@ import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.Fields;
+import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.launch.SeedRunner;
 import io.mq.ctl.support.ClusterException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options of {@code chaos run} that say which seeds run, and how many at a time. */
@@ -17,6 +22,9 @@ final class SeedOptions {
 
   private static final int MAX_SEEDS = 10_000;
   private static final int MAX_JOBS = 64;
+
+  /** A value of {@code ready} that is a port, or a URL with one. */
+  private static final Pattern FIXED_PORT = Pattern.compile("(?:https?://[^/]*:)?([0-9]+)(?:/.*)?");
 
   @Option(
       names = "--seed",
@@ -75,20 +83,34 @@ final class SeedOptions {
     if (jobs > 1 && !spec.startsCluster()) {
       throw ClusterException.usage("--jobs needs a cluster for each run; add -f FILE or -n N.");
     }
-    Optional<String> shared = file.filter(_ -> jobs > 1).flatMap(SeedOptions::sharedByCopies);
+    Optional<String> shared = file.filter(_ -> jobs > 1).flatMap(SeedOptions::fixedPort);
     if (shared.isPresent()) {
       throw ClusterException.usage(
-          "--jobs cannot run copies of %s side by side, because they would share %s."
-              .formatted(spec.file().orElseThrow(), shared.get()));
+          "--jobs cannot run copies of %s side by side, because they would share port %s; leave the ports to mqctl%s."
+              .formatted(
+                  spec.file().orElseThrow(),
+                  shared.get(),
+                  file.get().program().flatMap(OtherProgram::system).isPresent()
+                      ? ", or add sandbox: true"
+                      : ""));
     }
   }
 
-  /** Returns what all clusters from a file have in common, and how to avoid that. */
-  private static Optional<String> sharedByCopies(ClusterFile file) {
-    return file.nodes().stream()
-        .flatMap(node -> node.port().or(node::internalPort).stream())
-        .findFirst()
-        .map(port -> "port " + port + "; leave the ports to mqctl");
+  /** Returns a port of this machine that every cluster from a file would use. */
+  private static Optional<String> fixedPort(ClusterFile file) {
+    if (file.description().get(Fields.SANDBOX)) {
+      return Optional.empty();
+    }
+    Stream<String> ofNodes =
+        file.nodes().stream()
+            .flatMap(node -> node.port().or(node::internalPort).stream())
+            .map(String::valueOf);
+    Stream<String> ofProbe =
+        file.description().find(Fields.READY).stream()
+            .map(words -> FIXED_PORT.matcher(words.getFirst()))
+            .filter(Matcher::matches)
+            .map(probe -> probe.group(1));
+    return Stream.concat(ofNodes, ofProbe).findFirst();
   }
 
   /** Prepares the runs, and starts the clock of the budget. */

@@ -83,6 +83,8 @@ class CiOptionsTest {
 
     assertRefused("--jobs needs a cluster for each run", "--jobs", 2, "-c", 1);
     assertRefused("they would share port 4001", "--jobs", 2, "-f", file);
+    Files.writeString(file, "{nodes: 1, command: sh, ready: 'http://{ip}:8000/health'}");
+    assertRefused("port 8000; leave the ports to mqctl, or add sandbox", "--jobs", 2, "-f", file);
     assertRefused("--jobs must be 1 to 64; got 0", "--jobs", 0, "-n", 1);
     assertRefused("--budget must be more than zero", "--budget", "0s", "-n", 1);
     assertRefused("--seed must be", "--seed=" + Long.MIN_VALUE + ".." + Long.MAX_VALUE, "-n", 1);
