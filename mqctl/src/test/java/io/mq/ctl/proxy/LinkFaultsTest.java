@@ -160,9 +160,14 @@ class LinkFaultsTest {
         "links between other programs only support block, delay, drop, reset and bandwidth;"
             + " got duplicate",
         refused.getMessage());
-    assertThrows(
-        IllegalArgumentException.class,
-        () -> faults.add(N1, List.of(fault(new Block()).only(List.of(MessageType.VOTE)))));
+    FaultSpec block = fault(new Block());
+    for (FaultSpec narrow :
+        List.of(
+            block.only(List.of(MessageType.VOTE)),
+            block.onPort(80),
+            block.between(List.of(NodeId.CLIENT)))) {
+      assertThrows(IllegalArgumentException.class, () -> faults.add(N1, List.of(narrow)));
+    }
     assertEquals(List.of(), faults.of(N1).list());
   }
 }

@@ -8,6 +8,7 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ final class FaultJsonTest {
             + " append",
         "{`effect`:`bandwidth`,`bytesPerSecond`:1000}                | bandwidth 1000 B/s both",
         "{`effect`:`reset`,`rate`:0.01,`direction`:`in`}             | reset 1% in",
+        "{`effect`:`block`,`peers`:[`client`],`port`:80}             | block both client port 80",
         "{`effect`:`slow-force`,`delayMillis`:50}                    | slow-force 50 ms",
         "{`effect`:`fail-force`}                                     | fail-force 100%",
         "{`effect`:`full-disk`}                                      | full-disk",
@@ -82,6 +84,25 @@ final class FaultJsonTest {
             + "'messages':['append','vote'],'seed':42,'leaseMillis':5000,'remainingMillis':1234}]}",
         json.replace('"', '\''));
     assertEquals(List.of(view), FaultJson.readAnswer(Json.parse(json)));
+  }
+
+  @Test
+  void the_packets_of_several_nodes_add_up_by_link_but_missed_ones_count_once() throws IOException {
+    FaultSpec spec = FaultSpec.network(new Drop(0.5), 5_000);
+    PacketCount there = new PacketCount("n1", "n2", 4, 1, 0);
+    PacketCount back = new PacketCount("n2", "n1", 5, 2, 1);
+    List<FaultView> views =
+        List.of(
+            new FaultView("f1", spec, 1, Optional.of(FaultEvidence.ofPackets(List.of(there), 7))),
+            new FaultView(
+                "f2", spec, 1, Optional.of(FaultEvidence.ofPackets(List.of(back, there), 7))));
+
+    List<FaultView> read = FaultJson.readAnswer(Json.parse(FaultJson.answer(views)));
+
+    assertEquals(
+        "4 of 13 packets (n1>n2 2 of 8, n2>n1 2 of 5 with 1 lost in a full buffer); the switch was"
+            + " too slow for 7 packets",
+        FaultView.total(read).orElseThrow().describe());
   }
 
   @Test

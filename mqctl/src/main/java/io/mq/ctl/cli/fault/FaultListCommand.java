@@ -26,7 +26,8 @@ final class FaultListCommand extends BaseCommand {
   protected ExitCode run() {
     Table table =
         byLink
-            ? new Table("node", "id", "effect", "from", "to", "seen", "affected", "overflowed")
+            ? new Table(
+                "node", "id", "effect", "from", "to", "seen", "affected", "overflowed", "missed")
             : new Table("node", "id", "effect", "fault", "lease_ms", "remaining_ms", "evidence");
     BiConsumer<NodeId, FaultView> add =
         byLink
@@ -53,7 +54,8 @@ final class FaultListCommand extends BaseCommand {
   }
 
   private static void addLinks(Table table, NodeId node, FaultView fault) {
-    for (PacketCount link : fault.evidence().orElse(FaultEvidence.NONE).links()) {
+    FaultEvidence evidence = fault.evidence().orElse(FaultEvidence.NONE);
+    for (PacketCount link : evidence.links()) {
       table.add(
           node.toString(),
           fault.id(),
@@ -62,7 +64,8 @@ final class FaultListCommand extends BaseCommand {
           link.to(),
           link.seen(),
           link.affected(),
-          link.overflowed());
+          link.overflowed(),
+          evidence.missed());
     }
   }
 }
