@@ -444,9 +444,9 @@ public final class ChaosRun {
         while (true) {
           TimeUnit.MILLISECONDS.sleep(PROGRESS_MILLIS);
           log(
-              tests.map(TestRun::progress).orElseGet(load.counts()::toString)
-                  + ", "
-                  + monitor.leadership());
+              tests
+                  .map(TestRun::progress)
+                  .orElseGet(() -> load.counts() + ", " + monitor.leadership()));
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

@@ -3,6 +3,7 @@ package io.mq.ctl.report;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.txn.Transactions;
+import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.PacketCount;
@@ -73,6 +74,8 @@ record ReportData(String journal, String run) {
     run.put("schedule", Files.exists(folder.schedule()) ? Files.readString(folder.schedule()) : "");
     run.put("counts", counts(verdict));
     run.put("packets", packets(verdict));
+    run.put("output", verdict.texts(TestsWorkload.OUTPUT));
+    run.put("untested", verdict.texts(TestsWorkload.NOT_TESTED));
     run.put("findings", findings.stream().map(ReportData::asMap).toList());
     run.put("messages", List.of(messages.sorted().size(), messages.total()));
     run.put(
@@ -81,7 +84,10 @@ record ReportData(String journal, String run) {
             ? Json.parse(Files.readString(folder.syncs())).fields()
             : Map.of());
     addOperations(run, history);
-    return new ReportData(readable(journal), readable(Json.write(run).replace("<", "\\u003c")));
+    String rest = Json.write(run).replace("<", "\\u003c");
+    return TestsWorkload.wrote(history) // What tests print stays as it is.
+        ? new ReportData(journal, rest)
+        : new ReportData(readable(journal), readable(rest));
   }
 
   /** Returns when something went wrong, or else when faults began. */
@@ -138,6 +144,12 @@ record ReportData(String journal, String run) {
 
   private static Map<String, Object> counts(JsonObject verdict) throws IOException {
     Map<String, Object> counts = new LinkedHashMap<>();
+    if (verdict.has(TestsWorkload.COUNTS)) {
+      verdict
+          .object(TestsWorkload.COUNTS)
+          .fields()
+          .forEach((name, count) -> count(counts, "tests " + name, count));
+    }
     if (verdict.has("accounting")) {
       verdict.object("accounting").fields().forEach((name, count) -> count(counts, name, count));
     }

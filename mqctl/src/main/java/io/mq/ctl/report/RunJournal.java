@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.files.SentMessage;
 import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.txn.Transactions;
 import io.mq.ctl.chaos.verdict.NodeReport;
+import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Kind;
@@ -190,6 +191,9 @@ final class RunJournal {
     }
     if (operation.f().equals("txn")) {
       return Transactions.name(operation);
+    }
+    if (TestsWorkload.TEST.is(operation) || TestsWorkload.ASSERT.is(operation)) {
+      return operation.f();
     }
     boolean isNamed = operation.value() != null || operation.kind() == Kind.DEQUEUE;
     return isNamed ? Objects.toString(operation.value(), "") : operation.topic();

@@ -64,6 +64,10 @@ class Report {
     byId('packets').hidden = !run.packets.length;
     byId('links').innerHTML = run.packets.map((cells) =>
       `<tr>${cells.map((cell) => `<td>${escape(inSeconds(cell.toLocaleString('en')))}`).join('')}`).join('');
+    byId('to-output').hidden = byId('tests').hidden = !run.output.length;
+    byId('output').textContent = run.output.join('\n');
+    byId('untested').hidden = !run.untested.length;
+    byId('not-tested').textContent = run.untested.join('\n');
     byId('version').hidden = !run.version;
     byId('version').textContent = `Version of the system: ${run.version}`;
     byId('command').textContent = run.command;

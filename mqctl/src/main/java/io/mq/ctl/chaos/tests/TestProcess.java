@@ -2,8 +2,6 @@ package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.cluster.host.ChildProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,14 +22,15 @@ final class TestProcess {
 
   /**
    * Leaves a process in the group that kills the group when the pipe from mqctl closes. It is not a
-   * child of the command, which may wait for all of its children.
+   * child of the command, which may wait for all of its children, and it has no {@link #MARK}, so
+   * that it is not killed before it has done so.
    */
   private static final String GUARD =
-      "exec 9<&0 </dev/null; ( (read -r _ <&9; kill -KILL 0) >/dev/null 2>&1 & ); exec 9<&-;"
-          + " exec \"$@\"";
+      "exec 9<&0 </dev/null; "
+          + "(/usr/bin/env -i /bin/sh -c 'read -r _; kill -KILL 0' <&9 >/dev/null 2>&1 &);"
+          + " exec 9<&-; exec \"$@\"";
 
   private static final Duration LAST_OUTPUT = Duration.ofSeconds(2);
-  private static final int MAX_KILL_ROUNDS = 20;
 
   private final Process process;
   private final String id;
@@ -87,32 +86,11 @@ final class TestProcess {
   }
 
   private void kill() {
-    if (process.isAlive()) {
-      List<ProcessHandle> descendants = process.descendants().toList();
-      process.toHandle().destroyForcibly(); // Unlike the process's own, it keeps the output open.
-      descendants.forEach(ProcessHandle::destroyForcibly);
-    }
+    ChildProcess.killWithOffspring(process, MARK + "=" + id);
     try {
       process.getOutputStream().close();
     } catch (IOException e) {
       // The guard has ended already.
-    }
-    for (int round = 0; round < MAX_KILL_ROUNDS; round++) {
-      List<ProcessHandle> left = ProcessHandle.allProcesses().filter(this::isMarked).toList();
-      if (left.isEmpty()) {
-        return;
-      }
-      left.forEach(ProcessHandle::destroyForcibly);
-    }
-  }
-
-  private boolean isMarked(ProcessHandle other) {
-    try {
-      return Files.readString(
-              Path.of("/proc", Long.toString(other.pid()), "environ"), StandardCharsets.ISO_8859_1)
-          .contains(MARK + "=" + id + "\0");
-    } catch (IOException e) {
-      return false; // It has ended or belongs to another user, or this is not Linux.
     }
   }
 }

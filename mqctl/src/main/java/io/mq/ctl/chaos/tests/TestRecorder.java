@@ -22,7 +22,6 @@ final class TestRecorder {
 
   static final int MAX_ASSERTIONS = 10_000;
 
-  private static final int LINES_IN_HISTORY = 40;
   private static final int MAX_DOUBTS = 10;
 
   /** For each command, phase and way to end. Later runs that end alike are recorded without. */
@@ -62,7 +61,7 @@ final class TestRecorder {
         alike.merge(List.of(test.name(), test.phase(), end), 1, Integer::sum) <= RUNS_WITH_OUTPUT
             || isEvidence
             || test.phase() != Phase.DURING;
-    List<String> tail = TestResult.last(result.output(), keepsOutput ? LINES_IN_HISTORY : 0);
+    List<String> tail = TestResult.last(result.output(), keepsOutput ? TestResult.LAST_LINES : 0);
     switch (end) {
       case PASSED ->
           history.ok(

@@ -19,26 +19,27 @@ record TestResult(TestEnd end, String detail, List<String> output) {
   private static final int NOT_EXECUTABLE = 126;
   private static final int NOT_FOUND = 127;
 
-  /** Test runners print a few lines of summary after the error. */
-  private static final int LAST_LINES = 6;
+  /** The end of the output that is shown, and searched for a connection error. */
+  static final int LAST_LINES = 40;
+
+  /** How common clients say that they got no answer. */
+  private static final String NO_ANSWER =
+      "connection ?(refused|reset|closed|aborted|error|failed|lost)|closed (the )?connection"
+          + "|(failed|unable|could ?n.t|could not|cannot|can't) (to )?connect|connectexception"
+          + "|broken ?pipe|no route to host|(host|network) is unreachable|empty reply"
+          + "|socket hang up|remotedisconnected|unexpected eof|timed out|i/o timeout"
+          + "|timeout(error|exception)|(read|connect) ?timeout|deadline.?exceeded|unavailable"
+          + "|no leader|clusterdown|econn(refused|reset)|etimedout|ehostunreach";
+
+  /** How common test runners say that an answer was wrong. */
+  private static final String FAILED_CHECK =
+      "assertion|\\bassert\\b|\\bexpected\\b|\\bwant\\b|mismatch|not equal";
 
   /**
-   * How common clients say that they got no answer. A match is a guess, so it never acquits by
-   * itself: it only turns a violation into an undecided run.
+   * The last clue counts, since a test may log its retries before it fails a check. This is a
+   * guess, so it never acquits by itself: it only turns a violation into an undecided run.
    */
-  private static final Pattern NO_ANSWER =
-      Pattern.compile(
-          "(?i)connection ?(refused|reset|closed|aborted|error|failed|lost)|closed (the"
-              + " )?connection|(failed|unable|could ?n.t|could not|cannot|can't) (to"
-              + " )?connect|connectexception|broken ?pipe|no route to host|(host|network) is"
-              + " unreachable|empty reply|socket hang up|remotedisconnected|unexpected eof|timed"
-              + " out|timeout(error|exception)|i/o timeout|(read|connect)"
-              + " ?timeout|deadline.?exceeded|unavailable|no leader|clusterdown"
-              + "|econn(refused|reset)|etimedout|ehostunreach");
-
-  /** A test that logs its retries and then fails a check has got an answer. */
-  private static final Pattern FAILED_CHECK =
-      Pattern.compile("(?i)assertion|\\bassert |expected[: ]<");
+  private static final Pattern CLUE = Pattern.compile("(?i)(" + NO_ANSWER + ")|" + FAILED_CHECK);
 
   /** Interprets the exit code and output of a command that has ended by itself. */
   static TestResult of(int exitCode, List<String> output, Optional<Pattern> tolerated) {
@@ -58,11 +59,10 @@ record TestResult(TestEnd end, String detail, List<String> output) {
             .isPresent()) {
       return TestEnd.TOLERATED;
     }
-    List<String> last = last(output.stream().filter(line -> !line.isBlank()).toList(), LAST_LINES);
-    return last.stream().anyMatch(NO_ANSWER.asPredicate())
-            && last.stream().noneMatch(FAILED_CHECK.asPredicate())
-        ? TestEnd.UNREACHABLE
-        : TestEnd.FAILED;
+    return CLUE.matcher(String.join("\n", last(output, LAST_LINES)))
+        .results()
+        .map(clue -> clue.group(1) == null ? TestEnd.FAILED : TestEnd.UNREACHABLE)
+        .reduce(TestEnd.FAILED, (_, later) -> later);
   }
 
   static List<String> last(List<String> lines, int count) {

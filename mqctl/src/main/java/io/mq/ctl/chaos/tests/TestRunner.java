@@ -71,6 +71,7 @@ final class TestRunner implements AutoCloseable {
   void start() {
     host.assertionsOfNodes()
         .forEach((node, folder) -> follow(folder, recorder.listener(node, OptionalLong.empty())));
+    readAll(false); // What a node has reported by now comes before any test in the history.
     poller.start();
   }
 
@@ -157,14 +158,14 @@ final class TestRunner implements AutoCloseable {
 
   private void poll() {
     while (!isClosed) {
-      synchronized (this) {
-        followed.forEach(file -> file.poll(isClosed));
-      }
+      readAll(false);
       Threads.sleep(POLL_MILLIS);
     }
-    synchronized (this) {
-      followed.forEach(file -> file.poll(true));
-    }
+    readAll(true);
+  }
+
+  private synchronized void readAll(boolean isLast) {
+    followed.forEach(file -> file.poll(isLast));
   }
 
   /** Deletes the folder that was made for one run of a command. Does not follow links. */

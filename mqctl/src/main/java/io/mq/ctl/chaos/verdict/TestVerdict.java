@@ -111,7 +111,7 @@ public final class TestVerdict {
         evidence,
         mayBeOutage
             ? List.of(
-                "If the test failed only because a node was down, let it exit with 75 then, or"
+                "If the test failed only because it got no answer, let it exit with 75 then, or"
                     + " name its error with --tolerate")
             : List.of(),
         history,
@@ -120,7 +120,11 @@ public final class TestVerdict {
 
   private String when() {
     if (earlier.isEmpty()) {
-      return NO_FAULT;
+      // A cluster that was running before may have met faults then.
+      return history.history().operations().stream()
+              .anyMatch(test -> TestsWorkload.TEST.is(test) && test.callNanos() <= toNanos)
+          ? NO_FAULT
+          : "Before the first test";
     }
     List<FaultSpan> active =
         earlier.stream().filter(fault -> fault.overlaps(fromNanos, toNanos)).toList();

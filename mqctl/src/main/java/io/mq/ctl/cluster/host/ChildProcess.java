@@ -3,6 +3,10 @@ package io.mq.ctl.cluster.host;
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +16,10 @@ import java.util.Optional;
  * It has no saved state, and so no {@link Host}.
  */
 public final class ChildProcess {
+
+  /** Bounds the hunt for processes that fork while they are being killed. */
+  private static final int MAX_KILL_ROUNDS = 20;
+
   private final LocalProcess process;
 
   private ChildProcess(LocalProcess process) {
@@ -33,6 +41,37 @@ public final class ChildProcess {
     List<String> words = new ArrayList<>(DetachedProcess.newSession());
     words.addAll(command);
     return words;
+  }
+
+  /**
+   * Kills a process, its descendants, and on Linux all that have inherited a variable from it, even
+   * if they have detached. Its output can still be read.
+   *
+   * @param variable such as {@code ID=1234}, with a value that no other process has
+   */
+  public static void killWithOffspring(Process process, String variable) {
+    if (process.isAlive()) {
+      List<ProcessHandle> descendants = process.descendants().toList();
+      process.toHandle().destroyForcibly();
+      descendants.forEach(ProcessHandle::destroyForcibly);
+    }
+    for (int round = 0; round < MAX_KILL_ROUNDS; round++) {
+      List<ProcessHandle> left =
+          ProcessHandle.allProcesses().filter(other -> has(other, variable)).toList();
+      if (left.isEmpty()) {
+        return;
+      }
+      left.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  private static boolean has(ProcessHandle process, String variable) {
+    Path file = Path.of("/proc", Long.toString(process.pid()), "environ");
+    try {
+      return Files.readString(file, StandardCharsets.ISO_8859_1).contains(variable + "\0");
+    } catch (IOException e) {
+      return false; // It has ended or belongs to another user, or this is not Linux.
+    }
   }
 
   public ProcessIdentity identity() {

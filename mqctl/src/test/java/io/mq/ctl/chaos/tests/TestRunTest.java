@@ -1,0 +1,201 @@
+package io.mq.ctl.chaos.tests;
+
+import static io.mq.ctl.Waits.waitFor;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.load.WorkloadPlan.Option;
+import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.chaos.workload.Workloads;
+import io.mq.ctl.cluster.state.AssertionFolder;
+import io.mq.shared.check.CheckSettings;
+import io.mq.shared.history.History;
+import io.mq.shared.history.HistoryBuilder;
+import io.mq.shared.history.HistoryRecorder;
+import io.mq.shared.history.Operation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real commands, without a cluster. */
+@Tag("e2e")
+@Timeout(180)
+class TestRunTest implements TestHost {
+
+  @TempDir Path folder;
+
+  private final HistoryBuilder history = new HistoryBuilder(History.Header.of("tests", 1));
+
+  @Override
+  public List<String> commandLine(List<String> command) {
+    return command;
+  }
+
+  @Override
+  public Map<String, String> variables() {
+    return Map.of();
+  }
+
+  @Override
+  public Path folder() {
+    return folder;
+  }
+
+  @Override
+  public Map<String, AssertionFolder> assertionsOfNodes() {
+    return Map.of("n1", new AssertionFolder(folder));
+  }
+
+  private void script(String name, String text) throws IOException {
+    Path file = Files.createDirectories(folder.resolve("my tests")).resolve(name);
+    assertTrue(Files.writeString(file, "#!/bin/sh\n" + text).toFile().setExecutable(true));
+  }
+
+  private TestRun run(Option... options) {
+    return new TestRun(
+        new TestPlan(List.of(), Optional.of("my tests"), folder),
+        this,
+        new WorkloadPlan("tests", 3, 0, 1, WorkloadPlan.Sessions.NONE, 0, List.of(options)),
+        1,
+        RunClock.startNow(),
+        new HistoryRecorder(history));
+  }
+
+  private List<Operation> tests() {
+    return history.build().operations().stream().filter(TestsWorkload.TEST::is).toList();
+  }
+
+  private String verdict() {
+    return Workloads.check(history.build(), CheckSettings.DEFAULT).verdict().line();
+  }
+
+  private long lines(String file) throws IOException {
+    return Files.exists(folder.resolve(file)) ? Files.readAllLines(folder.resolve(file)).size() : 0;
+  }
+
+  private static boolean overlap(Operation a, Operation b) {
+    return a.op() != b.op() && a.callIndex() < b.returnIndex() && b.callIndex() < a.returnIndex();
+  }
+
+  @Test
+  void each_prefix_runs_beside_only_what_it_may() throws Exception {
+    for (String name :
+        List.of("first_a", "parallel_driver_b", "serial_driver_c", "anytime_d", "finally_e")) {
+      script(name, "echo >> " + name + "; sleep 0.15");
+    }
+
+    try (TestRun run = run()) {
+      assertTrue(run.prepare(0));
+      run.start();
+      waitFor("all drivers")
+          .until(() -> lines("serial_driver_c") > 3 && lines("parallel_driver_b") > 3);
+      run.stop();
+      run.await();
+      run.finish(0);
+    }
+
+    List<Operation> tests = tests();
+    assertEquals("first_a", tests.getFirst().topic());
+    assertEquals("finally_e", tests.getLast().topic());
+    assertTrue(lines("anytime_d") > 1);
+    for (Operation test : tests) {
+      assertEquals(TestEnd.PASSED, TestEnd.of(test));
+      for (Operation other : tests.stream().filter(each -> overlap(test, each)).toList()) {
+        String pair = test.topic() + " " + other.topic();
+        assertTrue(
+            pair.matches("(parallel|anytime).* (parallel|anytime).*|serial.* any.*|any.* serial.*"),
+            pair);
+      }
+    }
+  }
+
+  @Test
+  void eventually_kills_the_drivers_with_all_that_they_started() throws Exception {
+    script(
+        "serial_driver_a",
+        """
+        setsid -f sh -c 'echo $$ >> pids; exec sleep 600'
+        (env -i sh -c 'echo $$ >> pids; exec sleep 600' &)
+        echo $$ >> pids; exec sleep 600
+        """);
+    script("eventually_b", "true");
+
+    try (TestRun run = run()) {
+      assertTrue(run.prepare(0));
+      run.start();
+      waitFor("three processes").until(() -> lines("pids") == 3);
+      run.stop();
+      run.await();
+      run.finish(0);
+    }
+
+    assertEquals(
+        List.of(TestEnd.CANCELLED, TestEnd.PASSED), tests().stream().map(TestEnd::of).toList());
+    for (String pid : Files.readAllLines(folder.resolve("pids"))) {
+      waitFor("the end of " + pid)
+          .until(
+              () ->
+                  ProcessHandle.of(Long.parseLong(pid))
+                      .flatMap(left -> left.info().command())
+                      .isEmpty());
+    }
+  }
+
+  @Test
+  void a_singleton_that_hangs_runs_once_and_keeps_finally_from_running() throws Exception {
+    script("singleton_driver_a", "exec yes");
+    script("finally_b", "true");
+
+    try (TestRun run = run(new Option(TestPlan.TIMEOUT, "200ms"))) {
+      assertTrue(run.prepare(0));
+      run.start();
+      waitFor("the time limit").until(run::isOver);
+      run.await();
+      run.finish(0);
+    }
+
+    assertEquals(List.of(TestEnd.HUNG), tests().stream().map(TestEnd::of).toList());
+    assertTrue(
+        verdict().startsWith("UNDECIDED the test \"singleton_driver_a\" did not end"), verdict());
+  }
+
+  @Test
+  void no_test_runs_before_the_setup_is_complete() throws Exception {
+    script("anytime_a", "true");
+
+    try (TestRun run = run(new Option(TestPlan.AWAIT_SETUP, "100ms"))) {
+      assertFalse(run.prepare(0));
+    }
+    assertTrue(verdict().startsWith("UNDECIDED no node reported setup_complete"), verdict());
+  }
+
+  @Test
+  void the_failed_assertion_of_a_node_ends_the_tests() throws Exception {
+    Files.writeString(
+        folder.resolve("sdk.jsonl"), "{\"antithesis_setup\":{\"status\":\"complete\"}}\n");
+    script(
+        "anytime_a",
+        """
+        echo '{"antithesis_assert":{"assert_type":"always","id":"sum","condition":false}}' >> sdk.jsonl
+        """);
+
+    try (TestRun run = run(new Option(TestPlan.AWAIT_SETUP, "2m"))) {
+      assertTrue(run.prepare(0));
+      run.start();
+      waitFor("the assertion").until(run::isOver);
+    }
+
+    assertTrue(verdict().endsWith("the assertion always \"sum\" failed in n1"), verdict());
+  }
+}

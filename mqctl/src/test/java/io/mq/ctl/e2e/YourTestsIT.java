@@ -1,0 +1,120 @@
+package io.mq.ctl.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.e2e.Tool.Ended;
+import io.mq.shared.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The user's own commands as the workload, on real clusters. */
+class YourTestsIT {
+
+  @TempDir Path folder;
+
+  /** Returns the first block of docs/testing/your-tests.md that begins with a text. */
+  private static String block(String beginning) throws IOException {
+    String page = Files.readString(Tool.root().resolve("docs/testing/your-tests.md"));
+    int start = page.indexOf('\n', page.indexOf("```" + beginning)) + 1;
+    return page.substring(start, page.indexOf("```", start));
+  }
+
+  private static void assertSays(int status, String text, Ended run) {
+    assertEquals(status, run.status(), run.toString());
+    assertTrue(run.out().contains(text), run.toString());
+  }
+
+  @Test
+  void the_documented_test_convicts_redis_and_its_files_can_be_checked_and_shrunk()
+      throws Exception {
+    RequiredProgram.find("redis-server");
+    Path cluster = Files.writeString(folder.resolve("cluster.yaml"), block("yaml"));
+    Path test = Files.writeString(folder.resolve("test.sh"), block("sh"));
+    Path latest = folder.resolve("latest");
+    try (Tool mqctl = new Tool()) {
+      Ended run =
+          mqctl.run(
+              block("\nmqctl chaos run")
+                  .strip()
+                  .replace("mqctl ", "")
+                  .replace("cluster.yaml", cluster + " --runs " + folder)
+                  .replace("test.sh", test.toString()));
+
+      assertSays(4, "VIOLATION During kill of n1", run);
+      assertSays(4, "(exit code 1). A run without faults passed.", run);
+      assertSays(4, " is gone", mqctl.run("chaos check " + latest.resolve("history.jsonl")));
+      Files.delete(latest.resolve("report.html"));
+      mqctl.run("chaos report " + latest).done();
+      assertTrue(Files.readString(latest.resolve("report.html")).contains(" is gone"));
+      assertSays(0, "-- sh " + test, mqctl.run("chaos shrink --time 0s --repeat 1 " + latest));
+    }
+  }
+
+  @Test
+  void faults_are_not_blamed_for_a_test_that_cannot_run_twice() throws Exception {
+    Path cluster =
+        Files.writeString(
+            folder.resolve("cluster.yaml"), "{nodes: 1, command: sleep 600, ready: \"true\"}");
+    Path schedule =
+        Files.writeString(
+            folder.resolve("schedule.yaml"),
+            "{duration: 60s, faults: [{at: 0s, kind: pause, nodes: n1, for: 60s}]}");
+    String test = "mkdir %s/$MQ_CLUSTER || { sleep 2; echo '<b>twice'; exit 3; }".formatted(folder);
+    try (Tool mqctl = new Tool()) {
+      Ended run =
+          mqctl.run(
+              "",
+              "chaos",
+              "run",
+              "-f",
+              cluster.toString(),
+              "--schedule",
+              schedule.toString(),
+              "--runs",
+              folder.toString(),
+              "--",
+              "sh",
+              "-c",
+              test);
+
+      assertSays(4, "VIOLATION No fault needed", run);
+      assertSays(4, "It also fails without faults", run);
+      assertSays(4, "| <b>twice", run);
+      assertFalse(Files.readString(folder.resolve("latest/report.html")).contains("<b>twice"));
+      assertEquals(2, mqctl.run("chaos run -f " + cluster).status(), "it has no client");
+      assertEquals(2, mqctl.run("chaos run -n 1 --faults kill pause").status(), "not a command");
+    }
+  }
+
+  @Test
+  void a_template_passes_on_mqnode_and_says_what_it_has_not_tested() throws Exception {
+    Path driver = Files.createDirectory(folder.resolve("tests")).resolve("parallel_driver_status");
+    Files.writeString(
+        driver,
+        """
+        #!/bin/sh
+        echo '{"antithesis_assert":{"assert_type":"sometimes","id":"full","condition":false}}' \\
+          >> "$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"
+        curl --noproxy '*' -sS "$MQ_N1_URL/topic" && sleep 0.2
+        """);
+    assertTrue(driver.toFile().setExecutable(true));
+    try (Tool mqctl = new Tool()) {
+      Ended run =
+          mqctl.run(
+              "chaos run -n 1 --faults pause --interval 1s --duration 3s --runs %s --tests %s"
+                  .formatted(folder, driver.getParent()));
+
+      assertSays(0, "not tested: sometimes \"full\"", run);
+      assertEquals(
+          List.of("sometimes \"full\""),
+          Json.parse(Files.readString(folder.resolve("latest/verdict.json"))).texts("not_tested"));
+    }
+  }
+}
