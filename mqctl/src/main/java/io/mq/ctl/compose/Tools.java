@@ -84,14 +84,16 @@ public final class Tools {
         "a compose file needs %s; %s.".formatted(missing.what(), missing.remedy()));
   }
 
-  /** Version 1 is no longer maintained, and leaves the short forms of a file as they are. */
+  /**
+   * Version 1 is no longer maintained, and leaves the short forms of a file as they are. Some
+   * builds of later versions print no number.
+   */
   private Optional<List<String>> findCompose() {
     return Stream.of(List.of("docker-compose"), List.of("docker", "compose"))
         .filter(
             words -> {
               Result version = run(SHORT, words, "version", "--short");
-              return version.isSuccess()
-                  && version.output().matches("(?s)v?(?![01]\\.)[0-9]+\\..*");
+              return version.isSuccess() && !version.output().startsWith("1.");
             })
         .findFirst();
   }

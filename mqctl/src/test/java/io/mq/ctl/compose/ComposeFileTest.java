@@ -66,12 +66,18 @@ class ComposeFileTest {
   @BeforeEach
   void install() throws IOException {
     bin = Files.createDirectory(folder.resolve("bin"));
-    Files.createSymbolicLink(bin.resolve("docker-compose"), RequiredProgram.find("docker-compose"));
+    install(
+        "docker-compose",
+        "#!/bin/sh\nexec '%s' \"$@\"".formatted(RequiredProgram.find("docker-compose")));
     for (String program : List.of("podman", "docker", "crun")) {
-      assertTrue(Files.writeString(bin.resolve(program), ENGINE).toFile().setExecutable(true));
+      install(program, ENGINE);
     }
     Files.writeString(bin.resolve("image"), IMAGE);
     has("podman-app");
+  }
+
+  private void install(String program, String script) throws IOException {
+    assertTrue(Files.writeString(bin.resolve(program), script).toFile().setExecutable(true));
   }
 
   private void has(String what) throws IOException {
@@ -258,9 +264,7 @@ class ComposeFileTest {
   @Test
   void what_is_missing_is_named_with_its_remedy() throws IOException {
     Files.delete(bin.resolve("crun"));
-    Files.delete(bin.resolve("docker-compose"));
-    Path old = Files.writeString(bin.resolve("docker-compose"), "#!/bin/sh\necho 1.29.2\n");
-    assertTrue(old.toFile().setExecutable(true));
+    install("docker-compose", "#!/bin/sh\necho 1.29.2\n");
 
     assertEquals(
         List.of("crun", "Docker Compose 2 or later"),
