@@ -184,6 +184,11 @@ class ScheduleTest {
         active.stream()
             .map(plan -> plan.specs().get(new NodeId(1)).getFirst().describe())
             .toList());
+    for (PlannedFault fault : schedule.faults()) {
+      ClusterException refused =
+          assertThrows(ClusterException.class, () -> FIVE.require(List.of(fault)));
+      assertTrue(refused.getMessage().contains("needs sandbox: true"), refused.getMessage());
+    }
   }
 
   @Test
