@@ -164,6 +164,11 @@ public record ClusterFile(Description description, List<Node> nodes, boolean isT
     return lacksIt ? with(Fields.DISK_FAULTS, DiskSettings.Mode.ON) : this;
   }
 
+  /** Returns a copy in which faults can move the clocks of another program. */
+  public ClusterFile withOwnClocks() {
+    return program().isPresent() ? with(Fields.CLOCK_FAULTS, true) : this;
+  }
+
   /** Returns a copy with TLS. */
   public ClusterFile withTls() {
     return description.get(Fields.TLS) == Tls.OFF ? with(Fields.TLS, Tls.ON) : this;

@@ -71,6 +71,8 @@ public final class Fields {
       field("needs", PROGRAM, Syntaxes.TEXTS, Map.of());
   public static final Field<DiskSettings.Mode> DISK_FAULTS =
       field("disk_faults", PROGRAM, Syntaxes.DISK_MODE, DiskSettings.Mode.OFF);
+  public static final Field<Boolean> CLOCK_FAULTS =
+      field("clock_faults", PROGRAM, Syntaxes.FLAG, false);
   public static final Field<String> DAMAGE = optional("damage", PROGRAM, Syntaxes.GLOB);
   public static final Field<List<String>> CLIENT = optional("client", PROGRAM, Syntaxes.COMMAND);
   public static final Field<List<String>> READY = optional("ready", PROGRAM, Syntaxes.PROBE);

@@ -131,6 +131,11 @@ public record OtherProgram(Description description) {
     return description.get(Fields.NEEDS);
   }
 
+  /** Returns true if each node gets a wall clock that faults can move. */
+  public boolean hasOwnClocks() {
+    return description.get(Fields.CLOCK_FAULTS);
+  }
+
   public DiskSettings disks() {
     return new DiskSettings(description.get(Fields.DISK_FAULTS), description.find(Fields.DAMAGE));
   }

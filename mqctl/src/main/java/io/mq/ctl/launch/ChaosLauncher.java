@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Starts chaos runs on the selected cluster, or on a temporary one if {@link RunSpec} says so. */
@@ -146,13 +147,12 @@ public final class ChaosLauncher {
     }
     // Reports mistakes in the schedule before any node is started.
     requireClient(temporary.get().description());
-    Optional<ClusterFile> supervised = temporary.map(ClusterFile::supervised);
     Schedule schedule =
         plan(
             planner,
             Systems.traits(
                 temporary.get().nodes().size(),
-                supervised.get().program(),
+                equipped(temporary.get(), _ -> true).program(),
                 settings.workload().workload()));
     String name =
         clusters.unusedName(
@@ -163,7 +163,7 @@ public final class ChaosLauncher {
       Cluster cluster =
           clusters.up(
               name,
-              schedule.needs(Need.DISKS) ? supervised : temporary,
+              temporary.map(each -> equipped(each, schedule::needs)),
               Optional.empty(),
               START_MILLIS,
               Progress.NONE);
@@ -185,6 +185,12 @@ public final class ChaosLauncher {
     }
   }
 
+  /** Turns on those jobs of the supervisor that are needed. Each makes the nodes slower. */
+  private static ClusterFile equipped(ClusterFile file, Predicate<Need> isNeeded) {
+    ClusterFile withDisks = isNeeded.test(Need.DISKS) ? file.supervised() : file;
+    return isNeeded.test(Need.CLOCKS) ? withDisks.withOwnClocks() : withDisks;
+  }
+
   private ChaosRun.Result runMaelstrom(String text, long seed, Planner planner)
       throws IOException, ConfigException {
     int size = spec.nodes().orElse(Clusters.DEFAULT_SIZE);
@@ -197,7 +203,7 @@ public final class ChaosLauncher {
             settings.workload().workload(),
             schedule.seed().orElse(seed),
             Latency.of(settings.workload().optionsByName()),
-            schedule.needs(Need.DISKS))) {
+            schedule::needs)) {
       return run(system, schedule, program, Optional.empty());
     }
   }

@@ -141,17 +141,6 @@ public final class Supervisor implements AutoCloseable {
     clock.ifPresent(each -> table.onChange(() -> moveClock(each)));
   }
 
-  /** Creates a supervisor of the disk alone. */
-  public Supervisor(Path folder, boolean isStrict, FaultTable table, Consumer<String> log)
-      throws IOException {
-    this(folder, isStrict ? Set.of(Job.DISK, Job.NAMES) : Set.of(Job.DISK), table, log);
-  }
-
-  /** Returns true for the effects that a supervisor of the disk injects. */
-  public static boolean injects(Effect effect) {
-    return jobFor(effect).equals(Optional.of(Job.DISK));
-  }
-
   /** Returns true if it has that job. */
   public boolean has(Job job) {
     return jobs.contains(job);

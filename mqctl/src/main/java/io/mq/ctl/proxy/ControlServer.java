@@ -3,6 +3,7 @@ package io.mq.ctl.proxy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.mq.ctl.power.PowerLoss;
+import io.mq.ctl.power.Supervisor.Job;
 import io.mq.shared.fault.FaultJson;
 import io.mq.shared.fault.FaultJson.Renewal;
 import io.mq.shared.fault.FaultTable;
@@ -94,17 +95,19 @@ final class ControlServer implements AutoCloseable {
           answer(exchange, clearFaults(sidecar.faults(node), exchange.getRequestURI().getQuery()));
       case "POST start" -> respond(exchange, 200, Map.of("pid", disks.start(node)));
       case "POST power-loss" -> {
-        Optional<PowerLoss> loss = disks.of(node).losePower(number(exchange, "seed"));
+        Optional<PowerLoss> loss = disks.of(node, Job.DISK).losePower(number(exchange, "seed"));
         respond(exchange, 200, loss.map(Json::fields).orElse(Map.of()));
       }
       case "POST sync" -> {
-        disks.of(node).sync();
+        disks.of(node, Job.DISK).sync();
         respond(exchange, 200, Map.of());
       }
       case "GET disk" -> {
         long since = number(exchange, "since").orElse(0);
-        respond(exchange, 200, Json.fields(disks.of(node).record(since)));
+        respond(exchange, 200, Json.fields(disks.of(node, Job.DISK).record(since)));
       }
+      case "GET clock" ->
+          respond(exchange, 200, Json.fields(disks.of(node, Job.CLOCK).clockRecord()));
       default -> throw new Refusal("nodes that run another program do not support this");
     }
   }

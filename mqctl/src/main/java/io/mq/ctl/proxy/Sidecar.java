@@ -1,6 +1,7 @@
 package io.mq.ctl.proxy;
 
 import io.mq.ctl.power.Supervisor;
+import io.mq.ctl.power.Supervisor.Job;
 import io.mq.shared.client.Http;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultTable;
@@ -91,10 +92,14 @@ public final class Sidecar implements AutoCloseable {
     return faults.of(node);
   }
 
-  /** Injects faults, all or none, if the node's disk or the network can apply them. */
+  /** Injects faults, all or none, if the node's supervisor or the network can apply them. */
   List<FaultView> addFaults(NodeId node, List<FaultSpec> specs) throws Refusal {
-    if (specs.stream().allMatch(spec -> Supervisor.injects(spec.effect()))) {
-      var _ = disks.of(node);
+    List<Job> jobs =
+        specs.stream().flatMap(spec -> Supervisor.jobFor(spec.effect()).stream()).toList();
+    if (jobs.size() == specs.size()) {
+      for (Job job : jobs) {
+        var _ = disks.of(node, job);
+      }
     } else {
       network.requireSupported(specs);
     }

@@ -1,6 +1,7 @@
 package io.mq.ctl.proxy;
 
 import io.mq.ctl.power.Supervisor;
+import io.mq.ctl.power.Supervisor.Job;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.io.File;
@@ -15,8 +16,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * The supervisors of a cluster that asks for disk faults. They live in the sidecar, and so outlive
- * both the nodes and the command that started them. Thread-safe.
+ * The supervisors of a cluster that asks for disk or clock faults. They live in the sidecar, and so
+ * outlive both the nodes and the command that started them. Thread-safe.
  */
 final class SupervisedDisks implements AutoCloseable {
 
@@ -44,12 +45,12 @@ final class SupervisedDisks implements AutoCloseable {
     Path file = folders.get(node).resolve(NodeStart.FILE);
     NodeStart start = Json.parse(Files.readString(file)).as(NodeStart.class);
     Files.delete(file);
-    if (!start.isUnsupervised() && !supervisors.containsKey(node)) {
+    if (!start.jobs().isEmpty() && !supervisors.containsKey(node)) {
       supervisors.put(
           node,
           new Supervisor(
               Path.of(start.data()),
-              start.isStrict(),
+              start.jobs(),
               faults.of(node),
               line -> log.accept(node, line)));
     }
@@ -71,12 +72,14 @@ final class SupervisedDisks implements AutoCloseable {
   /**
    * Returns the supervisor of a node.
    *
-   * @throws Refusal if the node was not started under one
+   * @throws Refusal if the node was not started under one with that job
    */
-  synchronized Supervisor of(NodeId node) throws Refusal {
-    if (!supervisors.containsKey(node)) {
+  synchronized Supervisor of(NodeId node, Job job) throws Refusal {
+    if (!supervisors.containsKey(node) || !supervisors.get(node).has(job)) {
+      String part = job == Job.CLOCK ? "clock" : "disk";
       throw new Refusal(
-          "faults of the disk need a cluster that was created with disk_faults: true in its file");
+          "faults of the %s need a cluster that was created with %s_faults: true in its file"
+              .formatted(part, part));
     }
     return supervisors.get(node);
   }

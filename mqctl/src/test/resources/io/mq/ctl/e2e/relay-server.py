@@ -2,7 +2,7 @@
 
 n1 has no PRIMARY_PORT and holds all data. The others pass each request on to it, which is correct for every workload.
 The style says how the process that does so hides where it came from. With the bug "alone", that process answers by
-itself once n1 is slow.
+itself once n1 is slow. A port may have a host before it.
 """
 
 import collections
@@ -78,9 +78,14 @@ def disguise():
         os.setuid(65534)
 
 
+def address(text):
+    host, _, port = text.rpartition(":")
+    return host or "127.0.0.1", int(port)
+
+
 def connect(port):
     connection = socket.socket()
-    connection.connect(("127.0.0.1", int(port)))
+    connection.connect(address(port))
     return connection, connection.makefile("rb")
 
 
@@ -125,7 +130,7 @@ def client():
             print("client", body["node_id"], "is ready", file=sys.stderr, flush=True)
         else:
             try:
-                connections[node] = connections.get(node) or connect(addresses[node].split(":")[1])
+                connections[node] = connections.get(node) or connect(addresses[node])
                 connections[node][0].sendall(json.dumps(body).encode() + b"\n")
                 reply = json.loads(connections[node][1].readline())
             except (OSError, ValueError):
@@ -144,4 +149,4 @@ else:
     server = socketserver.ForkingTCPServer if primary_port else socketserver.ThreadingTCPServer
     server.allow_reuse_address = server.daemon_threads = True
     server.request_queue_size = server.max_children = 200
-    server(("127.0.0.1", int(port)), Handler).serve_forever()
+    server(address(port), Handler).serve_forever()

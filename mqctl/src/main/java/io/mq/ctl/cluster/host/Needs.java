@@ -101,10 +101,6 @@ public final class Needs {
     }
   }
 
-  public static void requireSupervisor() {
-    requireSupervisor(Set.of(Job.DISK));
-  }
-
   /**
    * Checks that the containers of a program, if it has any, can have users of their own.
    *

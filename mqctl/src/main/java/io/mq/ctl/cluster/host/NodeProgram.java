@@ -10,6 +10,7 @@ import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherProgram.PeerPort;
+import io.mq.ctl.power.Supervisor.Job;
 import io.mq.ctl.proxy.ProxyConfig;
 import io.mq.ctl.support.ClusterException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A program that runs as a node: mqnode or one that the cluster file names. */
 public interface NodeProgram {
@@ -59,7 +61,9 @@ public interface NodeProgram {
     if (!node.servesAdminApi()) {
       variables.put(DetachedServer.MARK, DetachedServer.mark(folder, node));
     }
-    if (state.disks().isSupervised() || state.isSandboxed()) {
+    if (state.disks().isSupervised()
+        || SupervisorClient.hasOwnClocks(state)
+        || state.isSandboxed()) {
       return SupervisorClient.start(folder, state, node, command, variables);
     }
     return DetachedProcess.start(
@@ -81,7 +85,10 @@ public interface NodeProgram {
     if (other.isPresent()) {
       Needs.requireFiles(other.get(), environment);
       if (other.get().disks().isSupervised()) {
-        Needs.requireSupervisor();
+        Needs.requireSupervisor(Set.of(Job.DISK));
+      }
+      if (other.get().hasOwnClocks()) {
+        Needs.requireSupervisor(Set.of(Job.CLOCK));
       }
       return new Other(other.get());
     }

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.clock.ClockRecord;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -58,7 +59,8 @@ public final class SupervisorClient {
             folder.dataFolder(node.id()).toAbsolutePath().toString(),
             log.toAbsolutePath().toString(),
             state.disks().isStrict(),
-            !state.disks().isSupervised());
+            !state.disks().isSupervised(),
+            hasOwnClocks(state));
     ClusterFolder.writePrivately(
         folder.nodeFolder(node.id()).resolve(NodeStart.FILE), Json.write(Json.fields(start)));
     try {
@@ -100,6 +102,22 @@ public final class SupervisorClient {
       return ask(state, node, "GET", "disk?since=" + sinceMillis).as(DiskRecord.class);
     } catch (IOException e) {
       throw failed("ask about the disk of", node, e);
+    }
+  }
+
+  /** Returns true if the supervisors can move the clocks of the nodes. */
+  static boolean hasOwnClocks(ClusterState state) {
+    return state.program().filter(other -> other.program().hasOwnClocks()).isPresent();
+  }
+
+  /** Returns what has happened to a node's clock, if it has one of its own. */
+  public static Optional<ClockRecord> clock(ClusterState state, NodeId node) {
+    try {
+      return hasOwnClocks(state)
+          ? Optional.of(ask(state, node, "GET", "clock").as(ClockRecord.class))
+          : Optional.empty();
+    } catch (IOException e) {
+      throw failed("ask about the clock of", node, e);
     }
   }
 

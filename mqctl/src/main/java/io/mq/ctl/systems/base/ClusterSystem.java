@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.faults.Need;
 import io.mq.ctl.chaos.faults.Offers;
 import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.faults.SystemUnderTest.Injection;
+import io.mq.ctl.clock.ClockRecord;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.FileCommands;
 import io.mq.ctl.cluster.admin.AdminClient;
@@ -14,6 +15,8 @@ import io.mq.ctl.cluster.host.DetachedServer;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.PauseGuard;
+import io.mq.ctl.cluster.host.SupervisorClient;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.config.Container;
@@ -74,6 +77,9 @@ public abstract class ClusterSystem implements SystemUnderTest {
     Optional<String> noNetworkFaults = program.system().flatMap(OtherSystem::noNetworkFaults);
     if (noNetworkFaults.isPresent()) {
       offers = offers.without(noNetworkFaults.get(), Need.NETWORK);
+    }
+    if (program.hasOwnClocks()) {
+      offers = offers.with(Need.CLOCKS);
     }
     if (program.keepsData() && program.disks().isSupervised()) {
       offers = offers.with(Need.DISKS);
@@ -201,6 +207,12 @@ public abstract class ClusterSystem implements SystemUnderTest {
       case NodeKind.Mqnode _ -> Optional.empty();
       case NodeKind.Other _ -> Optional.of(new ProgramDisks(cluster));
     };
+  }
+
+  @Override
+  public final Optional<ClockRecord> clock(NodeId node) {
+    ClusterState state = cluster.state();
+    return state.nodeIds().contains(node) ? SupervisorClient.clock(state, node) : Optional.empty();
   }
 
   @Override

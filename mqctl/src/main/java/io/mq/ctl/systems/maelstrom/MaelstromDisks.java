@@ -1,12 +1,14 @@
 package io.mq.ctl.systems.maelstrom;
 
 import io.mq.ctl.chaos.faults.SystemUnderTest.Injection;
+import io.mq.ctl.clock.ClockRecord;
 import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.power.DiskRecord;
 import io.mq.ctl.power.FileDamage;
 import io.mq.ctl.power.PowerLoss;
 import io.mq.ctl.power.Supervisor;
+import io.mq.ctl.power.Supervisor.Job;
 import io.mq.shared.fault.Effect.SlowForce;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultTable;
@@ -41,14 +43,14 @@ final class MaelstromDisks extends Disks implements AutoCloseable {
   private final Set<NodeId> damaged = new TreeSet<>();
   private final Set<NodeId> afflicted = ConcurrentHashMap.newKeySet();
 
-  MaelstromDisks(Path root, List<NodeId> nodes, boolean isSupervised) throws IOException {
+  MaelstromDisks(Path root, List<NodeId> nodes, Set<Job> jobs) throws IOException {
     this.root = root;
     this.nodes = nodes;
     for (NodeId node : nodes) {
       Files.createDirectory(folder(node));
-      if (isSupervised) {
+      if (!jobs.isEmpty()) {
         faults.put(node, new FaultTable(TreeSet::new, timers, _ -> {}));
-        supervisors.put(node, new Supervisor(folder(node), false, faults.get(node), _ -> {}));
+        supervisors.put(node, new Supervisor(folder(node), jobs, faults.get(node), _ -> {}));
       }
     }
   }
@@ -62,16 +64,16 @@ final class MaelstromDisks extends Disks implements AutoCloseable {
     return supervisors.containsKey(node) ? supervisors.get(node).start(builder) : builder.start();
   }
 
-  /** Returns true if a fault of its disk gives a node a reason to end. Thread-safe. */
+  /** Returns true if a fault of its disk or clock gives a node a reason to end. Thread-safe. */
   boolean excuses(NodeId node) {
     return afflicted.contains(node);
   }
 
-  /** Injects a plan if its faults are those of disks. They end with this process anyway. */
+  /** Injects a plan if its faults are a supervisor's. They end with this process anyway. */
   Optional<Injection> inject(FaultPlan plan) {
     if (!plan.specs().values().stream()
         .flatMap(List::stream)
-        .allMatch(spec -> Supervisor.injects(spec.effect()))) {
+        .allMatch(spec -> Supervisor.jobFor(spec.effect()).isPresent())) {
       return Optional.empty();
     }
     List<Runnable> ends = new ArrayList<>();
@@ -89,6 +91,12 @@ final class MaelstromDisks extends Disks implements AutoCloseable {
     return Optional.of(new Injection(() -> ends.forEach(Runnable::run), Optional::empty));
   }
 
+  Optional<ClockRecord> clock(NodeId node) {
+    return Optional.ofNullable(supervisors.get(node))
+        .filter(supervisor -> supervisor.has(Job.CLOCK))
+        .map(Supervisor::clockRecord);
+  }
+
   void heal() {
     faults.values().forEach(FaultTable::clearAll);
   }
@@ -100,7 +108,7 @@ final class MaelstromDisks extends Disks implements AutoCloseable {
 
   @Override
   protected boolean isSupervised() {
-    return !supervisors.isEmpty();
+    return supervisors.values().stream().anyMatch(each -> each.has(Job.DISK));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.mq.ctl.chaos.workload.Call;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.chaos.workload.Workload;
+import io.mq.ctl.clock.ClockRecord;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
@@ -21,6 +22,7 @@ import io.mq.ctl.cluster.host.Needs;
 import io.mq.ctl.cluster.host.PauseGuard;
 import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.power.Supervisor.Job;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.systems.base.Messages;
 import io.mq.ctl.systems.maelstrom.RaftRoles.Role;
@@ -36,6 +38,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,6 +55,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -97,12 +101,7 @@ public final class MaelstromSystem implements SystemUnderTest {
   private volatile Consumer<NodeEvent> events = _ -> {};
 
   private MaelstromSystem(
-      List<String> command,
-      int size,
-      Workload workload,
-      long seed,
-      Latency latency,
-      boolean isSupervised)
+      List<String> command, int size, Workload workload, long seed, Latency latency, Set<Job> jobs)
       throws IOException {
     this.workload = workload;
 
@@ -119,7 +118,7 @@ public final class MaelstromSystem implements SystemUnderTest {
               reason -> fail(id, reason),
               reason -> ended(id, reason)));
     }
-    this.disks = new MaelstromDisks(folder, nodes(), isSupervised);
+    this.disks = new MaelstromDisks(folder, nodes(), jobs);
     this.network =
         new MaelstromNetwork(
             nodes.keySet(),
@@ -133,14 +132,21 @@ public final class MaelstromSystem implements SystemUnderTest {
   /** Returns the traits of a system with this number of nodes. */
   public static Traits traits(int nodes) {
     Offers offers =
-        Offers.of(Need.PROCESSES, Need.PAUSE, Need.NETWORK, Need.DISKS, Need.DAMAGE, Need.FILES);
+        Offers.of(
+            Need.PROCESSES,
+            Need.PAUSE,
+            Need.NETWORK,
+            Need.DISKS,
+            Need.DAMAGE,
+            Need.FILES,
+            Need.CLOCKS);
     return new Traits(nodes, offers, true, Selectable.ANY, 0);
   }
 
   /**
    * Starts nodes. One that breaks the protocol does not fail this call, but the run.
    *
-   * @param isSupervised whether they can lose their power
+   * @param isNeeded decides what their supervisors do, if they need any
    * @throws ClusterException if a node does not answer
    */
   public static MaelstromSystem start(
@@ -149,13 +155,17 @@ public final class MaelstromSystem implements SystemUnderTest {
       Workload workload,
       long seed,
       Latency latency,
-      boolean isSupervised)
+      Predicate<Need> isNeeded)
       throws IOException {
-    if (isSupervised) {
-      Needs.requireSupervisor();
+    Set<Job> jobs = EnumSet.noneOf(Job.class);
+    if (isNeeded.test(Need.DISKS)) {
+      jobs.add(Job.DISK);
     }
-    MaelstromSystem system =
-        new MaelstromSystem(command, size, workload, seed, latency, isSupervised);
+    if (isNeeded.test(Need.CLOCKS)) {
+      jobs.add(Job.CLOCK);
+    }
+    Needs.requireSupervisor(jobs);
+    MaelstromSystem system = new MaelstromSystem(command, size, workload, seed, latency, jobs);
     try {
       system.start(system.nodes());
       return system;
@@ -446,6 +456,11 @@ public final class MaelstromSystem implements SystemUnderTest {
   @Override
   public Optional<Disks> disks() {
     return Optional.of(disks);
+  }
+
+  @Override
+  public Optional<ClockRecord> clock(NodeId node) {
+    return disks.clock(node);
   }
 
   @Override

@@ -63,6 +63,7 @@ class SavedDescriptionTest {
       files: {a.conf: "port {port}"}
       needs: {server: install it}
       disk_faults: strict
+      clock_faults: true
       damage: "**.wal"
       client: client.py
       peer: "{ip}:{peer_port}"
