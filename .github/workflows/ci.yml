@@ -15,10 +15,13 @@ jobs:
     container:
       # The example systems are tested in the versions that Debian ships.
       image: debian:12
-      # --init reaps the nodes that tests kill.
-      options: --init
+      # --init reaps the nodes that tests kill. --privileged lifts Docker's profiles, which forbid
+      # the namespaces of the sandbox, and lets a step change the setting of the runner.
+      options: --init --privileged
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git maven npm pipx procps
+      - name: Allow the user namespaces of the sandbox
+        run: sysctl --ignore -w kernel.apparmor_restrict_unprivileged_userns=0
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
         with:

@@ -65,7 +65,7 @@ class ImportRulesTest {
   @Test
   void services_know_nothing_of_the_command_line() {
     neverUses(
-        "io.mq.ctl.[cluster|fault|trigger|proxy|power|clock|linux|doctor|chaos|config|support|systems|launch|jepsen|report|ui]..",
+        "io.mq.ctl.[cluster|fault|trigger|proxy|sandbox|power|clock|linux|doctor|chaos|config|support|systems|launch|jepsen|report|ui]..",
         resideInAnyPackage("picocli..", "org.jline..", "io.mq.ctl.cli.."));
   }
 
@@ -75,6 +75,7 @@ class ImportRulesTest {
     usesOnly("io.mq.ctl.linux", others);
     usesOnly("io.mq.ctl.clock", others.or(resideInAPackage("io.mq.ctl.linux")));
     usesOnly("io.mq.ctl.power", others.or(resideInAPackage("io.mq.ctl.[clock|linux]")));
+    usesOnly("io.mq.ctl.sandbox..", others.or(resideInAPackage("io.mq.ctl.[linux|proxy]")));
     usesOnly("io.mq.ctl.proxy", others.or(resideInAPackage("io.mq.ctl.[clock|power]")));
   }
 
@@ -86,7 +87,7 @@ class ImportRulesTest {
             "java..",
             "com.sun.management",
             "io.mq.shared..",
-            "io.mq.ctl.[cluster|config|fault|support].."));
+            "io.mq.ctl.[cluster|config|fault|sandbox|support].."));
   }
 
   @Test

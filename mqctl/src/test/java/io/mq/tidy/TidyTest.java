@@ -113,7 +113,9 @@ class TidyTest {
     List<String> wrong = new ArrayList<>();
     for (Source source : sources) {
       if (source.isMain()
-          && !source.packageName().matches("io\\.mq\\.ctl\\.(cluster\\.host|proxy|power)")) {
+          && !source
+              .packageName()
+              .matches("io\\.mq\\.ctl\\.(cluster\\.host|proxy|sandbox|power)")) {
         collect(source, asks, "ask the Host, or use a ChildProcess", wrong);
       }
     }

@@ -25,6 +25,7 @@ import io.mq.ctl.cli.help.ValuesCommand;
 import io.mq.ctl.cli.help.VersionCommand;
 import io.mq.ctl.cli.node.CrashLoopCommand;
 import io.mq.ctl.cli.node.ElectCommand;
+import io.mq.ctl.cli.node.ExecCommand;
 import io.mq.ctl.cli.node.KillCommand;
 import io.mq.ctl.cli.node.KillLeaderCommand;
 import io.mq.ctl.cli.node.NodeCommand;
@@ -81,9 +82,9 @@ public final class CommandTree implements Commands {
   private static final List<String> NAMES =
       List.of(
           ("cluster start stop restart node tls user topic put get consume peek status watch ui"
-               + " logs events explain doctor kill pause resume power-loss crash-loop wipe elect"
-               + " transfer-leader kill-leader pause-leader isolate-leader isolate partition fault"
-               + " heal chaos maelstrom bench playground run repl wait when select help man"
+               + " logs exec events explain doctor kill pause resume power-loss crash-loop wipe"
+               + " elect transfer-leader kill-leader pause-leader isolate-leader isolate partition"
+               + " fault heal chaos maelstrom bench playground run repl wait when select help man"
                + " completion complete values proxies session version")
               .split(" "));
 
@@ -119,6 +120,7 @@ public final class CommandTree implements Commands {
       case "restart" -> new RestartCommand();
       case "power-loss" -> new PowerLossCommand();
       case "crash-loop" -> new CrashLoopCommand();
+      case "exec" -> new ExecCommand();
       case "wipe" -> new WipeCommand();
       case "elect" -> new ElectCommand();
       case "kill-leader" -> new KillLeaderCommand();

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Another program than mqnode, and how to start its nodes.
@@ -65,6 +66,13 @@ public record OtherProgram(Description description) {
   /** Returns what sets a node of a sandbox apart from the others. */
   public NodeExtras extras(NodeId node) {
     return description.get(Fields.PER_NODE).getOrDefault(node, NodeExtras.NONE);
+  }
+
+  /** Returns the names of a host in a sandbox, its host name first. */
+  public List<String> names(NodeId host) {
+    return Stream.concat(extras(host).names().stream(), Stream.of(host.toString()))
+        .distinct()
+        .toList();
   }
 
   /** Returns true if each node has a machine of its own in a sandbox. */

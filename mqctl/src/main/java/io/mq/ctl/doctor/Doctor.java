@@ -34,6 +34,7 @@ public final class Doctor {
     results.addAll(MachineChecks.diskSpeed(home, clusters));
     results.addAll(MachineChecks.diskSpace(home, clusters));
     results.add(MachineChecks.openFiles());
+    results.add(SandboxChecks.run(clusters.stream().anyMatch(ClusterState::isSandboxed)));
     results.addAll(ClusterChecks.pinnedPorts(clusters));
     results.addAll(ClusterChecks.states(home));
     results.addAll(ClusterChecks.leftovers(home));

@@ -60,6 +60,7 @@ class OutputFormatsIT {
           "crash-loop",
           "doctor",
           "elect",
+          "exec",
           "fault add",
           "fault clear",
           "heal",

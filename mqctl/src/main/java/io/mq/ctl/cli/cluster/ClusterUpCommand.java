@@ -131,7 +131,7 @@ final class ClusterUpCommand extends BaseCommand {
     Cluster started =
         context().clusters().up(cluster, settings, from, timeoutMillis("60s"), progress());
     ClusterHealth health = started.health();
-    printer().rows(StatusCommand.table(health));
+    printer().rows(StatusCommand.table(started, health));
     AccessFindings.of(started.state(), health).forEach(finding -> warn(finding.sentence()));
     started
         .state()

@@ -10,6 +10,7 @@ import io.mq.ctl.doctor.CheckResult;
 import io.mq.ctl.doctor.CheckResult.Level;
 import io.mq.ctl.doctor.Doctor;
 import io.mq.ctl.doctor.ProgramChecks;
+import io.mq.ctl.doctor.SandboxChecks;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
@@ -23,10 +24,10 @@ import picocli.CommandLine.Option;
     description = {
       "Check this machine and its clusters for problems",
       "",
-      "Covers Java, the build, ports, disk speed and space, limits, secrets, stale",
-      "state, orphaned processes and active faults. Changes nothing. With -f, starts",
-      "the program of a cluster file instead, and shows how it answers and which",
-      "peers_dial fits. Exit code 1 if there is a problem."
+      "Covers Java, the build, ports, disk speed and space, limits, the sandbox,",
+      "secrets, stale state, orphaned processes and active faults. Changes nothing.",
+      "With -f, starts the program of a cluster file instead, and shows how it",
+      "answers and which peers_dial fits. Exit code 1 if there is a problem."
     },
     footer = {"  mqctl doctor", "  mqctl doctor -f program.yaml"})
 public final class DoctorCommand extends BaseCommand {
@@ -56,6 +57,9 @@ public final class DoctorCommand extends BaseCommand {
 
   private List<CheckResult> program() throws ConfigException {
     ClusterFile settings = new ClusterFileReader(this::warn).read(file);
+    if (settings.program().filter(OtherProgram::isSandboxed).isPresent()) {
+      return List.of(SandboxChecks.run(true));
+    }
     OtherProgram program =
         settings
             .program()

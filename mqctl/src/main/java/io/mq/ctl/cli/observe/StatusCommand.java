@@ -8,14 +8,20 @@ import io.mq.ctl.cluster.admin.AccessFindings;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.TlsWarnings;
+import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.ProxyProcess;
 import io.mq.ctl.cluster.state.ClusterAccess;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.config.Fields;
+import io.mq.ctl.config.OtherProgram;
+import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl status}. */
@@ -33,7 +39,7 @@ public final class StatusCommand extends BaseCommand {
   protected ExitCode run() {
     Cluster cluster = cluster();
     ClusterHealth health = cluster.health();
-    printer().rows(table(health));
+    printer().rows(table(cluster, health));
     ClusterState saved = cluster.state();
     saved.program().ifPresent(this::noteProxies);
     health.pendingUpgrade().ifPresent(this::note);
@@ -51,13 +57,37 @@ public final class StatusCommand extends BaseCommand {
   }
 
   private void noteProxies(ProgramState program) {
+    boolean isSandbox = program.program().isSandboxed();
+    String subject = isSandbox ? "The sandbox is" : "The proxies between the nodes are";
     note(
         program
             .process()
             .filter(_ -> ProxyProcess.isRunning(program))
-            .map(process -> "The proxies between the nodes are running, pid " + process.pid())
-            .orElse("The proxies between the nodes are down; mqctl cluster up starts them")
+            .map(process -> subject + " running, pid " + process.pid())
+            .orElse(subject + " down; mqctl cluster up starts " + (isSandbox ? "it" : "them"))
             .concat("."));
+  }
+
+  /** Returns the table of all nodes, with the host names and published ports of a sandbox. */
+  public static Table table(Cluster cluster, ClusterHealth health) {
+    ClusterState state = cluster.state();
+    List<NodeId> ids = health.nodes().stream().map(NodeHealth::id).toList();
+    Table table = table(health);
+    if (!state.description().get(Fields.PER_NODE).isEmpty()) {
+      OtherProgram program = state.program().orElseThrow().program();
+      table = table.with("name", ids.stream().map(id -> program.names(id).getFirst()).toList());
+    }
+    if (!state.description().get(Fields.PUBLISH).isEmpty()) {
+      table =
+          table.with("published", ids.stream().map(id -> published(cluster, state, id)).toList());
+    }
+    return table;
+  }
+
+  private static String published(Cluster cluster, ClusterState state, NodeId node) {
+    return Inside.published(cluster.folder(), state, node).entrySet().stream()
+        .map(port -> port.getValue() + "->" + port.getKey())
+        .collect(Collectors.joining(","));
   }
 
   public static Table table(ClusterHealth health) {

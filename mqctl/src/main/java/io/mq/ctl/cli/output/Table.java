@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Rows with named columns. Scripts depend on the names, so they must not change. */
 public final class Table {
@@ -24,6 +25,16 @@ public final class Table {
     }
     rows.add(Collections.unmodifiableList(Arrays.asList(values)));
     return this;
+  }
+
+  /** Returns a copy with a further column, which has one value for each row. */
+  public Table with(String column, List<?> values) {
+    Table wider =
+        new Table(Stream.concat(columns.stream(), Stream.of(column)).toArray(String[]::new));
+    for (int i = 0; i < rows.size(); i++) {
+      wider.add(Stream.concat(rows.get(i).stream(), Stream.of(values.get(i))).toArray());
+    }
+    return wider;
   }
 
   List<String> columns() {

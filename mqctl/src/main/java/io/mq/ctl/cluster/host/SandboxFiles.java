@@ -54,19 +54,13 @@ final class SandboxFiles {
     StringBuilder text = new StringBuilder("127.0.0.1 localhost\n::1 ip6-localhost\n");
     boolean isClientTaken = false;
     for (NodeId id : state.nodeIds()) {
-      List<String> names = names(id);
+      List<String> names = program.names(id);
       isClientTaken |= names.contains(NodeId.CLIENT.toString());
       text.append(Addresses.of(id)).append(' ').append(String.join(" ", names)).append('\n');
     }
     return isClientTaken
         ? text.toString()
         : text + Addresses.of(NodeId.CLIENT) + " " + NodeId.CLIENT + "\n";
-  }
-
-  private List<String> names(NodeId id) {
-    return Stream.concat(program.extras(id).names().stream(), Stream.of(id.toString()))
-        .distinct()
-        .toList();
   }
 
   private List<Port> ports() {
@@ -107,7 +101,7 @@ final class SandboxFiles {
     SharedPaths shared = SharedPaths.ofThisProcess(needed, texts);
     MachineSpec spec =
         new MachineSpec(
-            names(id).getFirst(),
+            program.names(id).getFirst(),
             shared.writable(),
             shared.visible(),
             SharedPaths.stateOfServices(),

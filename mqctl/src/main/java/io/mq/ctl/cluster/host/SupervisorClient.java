@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.host;
 import io.mq.ctl.clock.ClockRecord;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.power.DiskRecord;
@@ -28,6 +29,7 @@ import java.util.OptionalLong;
 public final class SupervisorClient {
 
   private static final int CONNECT_TIMEOUT_MILLIS = 300;
+  private static final int LOG_LINES = 8;
 
   /** Longer than the supervisor waits for killed processes. */
   private static final int TIMEOUT_MILLIS = 60_000;
@@ -70,7 +72,11 @@ public final class SupervisorClient {
           .orElseThrow(
               () ->
                   ClusterException.failed(
-                      node.id() + " exited immediately; its output is in " + log + "."));
+                      node.id()
+                          + " exited immediately. The end of "
+                          + log
+                          + ":\n  "
+                          + String.join("\n  ", new NodeLog(log).tail(0, LOG_LINES))));
     } catch (IOException e) {
       throw failed("start", node.id(), e);
     }
