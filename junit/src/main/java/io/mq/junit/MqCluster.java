@@ -3,11 +3,12 @@ package io.mq.junit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -32,10 +33,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * share one. Without JUnit, call {@link #start} and {@link #close}. The cluster is removed with all
  * its data even if this JVM is killed.
  *
- * <p>Nodes are named {@code n1}, {@code n2} and so on. Methods also take the selectors {@code
- * leader}, {@code followers}, {@code all}, {@code random}, {@code minority} and {@code majority},
- * and wait up to a minute for a leader if they need one. They throw an {@link MqException} if they
- * fail, or if a fault hits no node. Thread-safe.
+ * <p>Nodes are named {@code n1}, {@code n2} and so on, or by their compose service. Methods also
+ * take the selectors {@code leader}, {@code followers}, {@code all}, {@code random}, {@code
+ * minority} and {@code majority}, and wait up to a minute for a leader if they need one. They throw
+ * an {@link MqException} if they fail, or if a fault hits no node. Thread-safe.
  */
 public final class MqCluster
     implements AutoCloseable,
@@ -44,9 +45,9 @@ public final class MqCluster
         BeforeEachCallback,
         AfterEachCallback {
 
-  private final List<String> words;
+  private final Set<String> words;
   private final Map<String, String> environment = new HashMap<>();
-  private Mqctl mqctl;
+  private volatile Mqctl mqctl;
   private Session session;
   private String name;
 
@@ -54,7 +55,7 @@ public final class MqCluster
   private String owner;
 
   private MqCluster(String option) {
-    words = new ArrayList<>(List.of("session", option));
+    words = new LinkedHashSet<>(List.of("session", option));
   }
 
   /** Describes a cluster of mqnode. */
@@ -63,8 +64,8 @@ public final class MqCluster
   }
 
   /**
-   * Describes the cluster of a file. A relative path starts at the working directory, which Maven
-   * and Gradle set to the folder of the module.
+   * Describes the cluster of a cluster file or a compose file. A relative path starts at the
+   * working directory, which Maven and Gradle set to the folder of the module.
    */
   public static MqCluster fromFile(String path) {
     return new MqCluster("--file=" + Path.of(path).toAbsolutePath());
@@ -78,14 +79,24 @@ public final class MqCluster
   }
 
   /**
-   * Runs the nodes under mqctl's supervisor, which power losses and the faults of disks and clocks
-   * need. mqnode does not need it.
+   * Prepares the nodes for power losses and other faults of disks, like {@code disk_faults: true}
+   * in the cluster file. mqnode does not need it.
    */
-  public synchronized MqCluster withSupervisor() {
+  public MqCluster withDiskFaults() {
+    return with("--disk-faults");
+  }
+
+  /**
+   * Prepares the nodes for faults of clocks, like {@code clock_faults: true} in the cluster file.
+   * mqnode does not need it.
+   */
+  public MqCluster withClockFaults() {
+    return with("--clock-faults");
+  }
+
+  private synchronized MqCluster with(String option) {
     requireNotStarted();
-    if (!words.contains("--supervised")) {
-      words.add("--supervised");
-    }
+    words.add(option);
     return this;
   }
 
@@ -103,7 +114,7 @@ public final class MqCluster
   public synchronized MqCluster start() {
     if (!isRunning()) {
       mqctl = new Mqctl(environment);
-      session = new Session(mqctl, words);
+      session = new Session(mqctl, List.copyOf(words));
       try {
         name = (String) session.ask(Map.of("type", "start")).get("cluster");
       } catch (MqException e) {
@@ -121,6 +132,12 @@ public final class MqCluster
               + " start().");
     }
     return session;
+  }
+
+  /** Returns the name by which other commands find it, as in {@code mqctl ui --cluster NAME}. */
+  public synchronized String name() {
+    session();
+    return name;
   }
 
   /** Returns all nodes, whether they are running or not. */
@@ -198,14 +215,8 @@ public final class MqCluster
    * @throws MqException unless its exit code is 0
    */
   public String mqctl(String... words) {
-    Mqctl program;
-    String cluster;
-    synchronized (this) {
-      session();
-      program = mqctl;
-      cluster = name;
-    }
-    return program.run(cluster, List.of(words));
+    String cluster = name();
+    return mqctl.run(cluster, List.of(words));
   }
 
   /** Stops the nodes and deletes their data, unless that has happened already. */

@@ -2,13 +2,14 @@ package io.mq.junit;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** A node of a cluster, with the address at which this JVM reaches it. */
 public final class Node {
 
   private final String name;
   private final String host;
-  private final int port;
+  private final Long port;
   private final String url;
   private final Map<String, Object> published;
 
@@ -16,7 +17,7 @@ public final class Node {
   Node(Map<String, Object> fields) {
     name = (String) fields.get("name");
     host = (String) fields.get("host");
-    port = ((Long) fields.get("port")).intValue();
+    port = (Long) fields.get("port");
     url = (String) fields.get("url");
     published = Json.object(fields.get("published"));
   }
@@ -36,9 +37,22 @@ public final class Node {
     return host;
   }
 
-  /** Returns the port at which it serves clients: the one that leads to its {@code {port}}. */
+  /**
+   * Returns the port at which it serves clients: the one that leads to its {@code {port}}. If a
+   * node in the sandbox does not use that, it is the one that leads to its lowest published port.
+   *
+   * @throws MqException if the node is in the sandbox and has no published port
+   */
   public int port() {
-    return port;
+    requireReachable();
+    return port.intValue();
+  }
+
+  private void requireReachable() {
+    if (port == null) {
+      throw new MqException(
+          name + " has no published port; add the field port or publish to the cluster file.");
+    }
   }
 
   /**
@@ -57,17 +71,18 @@ public final class Node {
 
   /** Returns a URL such as {@code http://127.0.0.1:27042}, without a slash at the end. */
   public String url() {
+    requireReachable();
     return url;
   }
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof Node node && name.equals(node.name) && url.equals(node.url);
+    return other instanceof Node node && name.equals(node.name) && Objects.equals(url, node.url);
   }
 
   @Override
   public int hashCode() {
-    return url.hashCode();
+    return name.hashCode();
   }
 
   /** Returns its name. */

@@ -32,7 +32,8 @@ final class StepFaults {
   private static final int MAX_ACTIVE = 1_000;
 
   /** The selectors for which a schedule would take any node if there is no leader. */
-  private static final Pattern NEEDS_LEADER = Pattern.compile("\\b(leader|followers)\\b");
+  private static final Pattern NEEDS_LEADER =
+      Pattern.compile("(?<![^\\s,|])(leader|followers)(?![^\\s,|])");
 
   private record Active(String name, Injected injected, Optional<String> escape) {}
 
@@ -41,8 +42,8 @@ final class StepFaults {
   private final Target target;
   private final Map<Long, Active> active = new HashMap<>();
 
-  /** The victims since no fault was active. */
-  private final Set<NodeId> victims = new TreeSet<>();
+  /** The nodes that faults have stopped since none was active. */
+  private final Set<NodeId> stopped = new TreeSet<>();
 
   private long lastId;
 
@@ -78,7 +79,11 @@ final class StepFaults {
       throw ClusterException.usage(name + ": " + e.getMessage() + ".");
     }
     system.traits().require(List.of(fault));
-    return begin(name + " of " + resolved, fault.inject(target));
+    Injected injected = fault.inject(target);
+    if (kind.has(Impact.RESTARTS)) {
+      stopped.addAll(injected.victims());
+    }
+    return begin(name + " of " + resolved, injected);
   }
 
   /** Cuts links in one direction. */
@@ -113,13 +118,12 @@ final class StepFaults {
           name + " had no effect: it matches no running node, or no link between two of them.");
     }
     active.put(++lastId, new Active(name, injected, target.takeEscape()));
-    victims.addAll(injected.victims());
     return Json.object("fault", lastId, "nodes", nodes.describe(injected.victims()));
   }
 
   /**
-   * Ends a fault, if it is active. After the last one, waits until its victims answer. Before that
-   * they may be unable to, for lack of a quorum.
+   * Ends a fault, if it is active. After the last one, waits until restarted nodes answer. Before
+   * that they may be unable to, for lack of a quorum.
    */
   void clear(long id) {
     Active ended = active.get(id);
@@ -139,8 +143,8 @@ final class StepFaults {
       throw ClusterException.failed(ended.name() + " is unproven: " + doubt.get() + ".");
     }
     if (active.isEmpty()) {
-      List<NodeId> present = system.nodes().stream().filter(victims::contains).toList();
-      victims.clear();
+      List<NodeId> present = system.nodes().stream().filter(stopped::contains).toList();
+      stopped.clear();
       nodes.cluster().start(present, Nodes.PATIENCE_MILLIS, Progress.NONE);
     }
   }

@@ -110,7 +110,7 @@ public final class TestSession {
       PrintWriter out,
       Function<Exception, String> messages) {
     this.clusters = clusters;
-    this.file = file.temporary();
+    this.file = Nodes.reachable(file).temporary();
     this.runs = runs;
     this.test = new Channel(out);
     this.messages = messages;

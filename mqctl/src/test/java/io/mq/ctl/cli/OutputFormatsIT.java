@@ -81,6 +81,7 @@ class OutputFormatsIT {
           "restart",
           "resume",
           "run",
+          "session",
           "start",
           "stop",
           "tls",

@@ -2,13 +2,14 @@ package io.mq.ctl.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.junit.MqCluster;
+import io.mq.junit.Node;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,19 +22,16 @@ class NodeNamesIT {
     Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost stack_mq\n");
     Path file =
         Files.writeString(folder.resolve("nodes.yaml"), "nodes: [{ip: stack_mq}, {ip: stack_mq}]");
-    try (Tool mqctl = new Tool(Map.of("MQ_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts));
+    try (MqCluster cluster =
+            TestClusters.fromFile(file).withEnv("MQ_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts);
         HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      // Only a new JVM reads the file of hosts.
-      mqctl.runProgram(mqctl.launcher(), "cluster", "up", "-f", file.toString()).done();
-
-      for (String url : mqctl.clientUrls("default")) {
-        URI list = URI.create(url.replace("stack_mq", "127.0.0.1") + "/?Action=ListQueues");
+      for (Node node : cluster.start().nodes()) {
+        URI list = URI.create("http://127.0.0.1:" + node.port() + "/?Action=ListQueues");
         HttpResponse<String> response =
             http.send(HttpRequest.newBuilder(list).build(), HttpResponse.BodyHandlers.ofString());
 
         assertEquals(200, response.statusCode(), response.body());
       }
-      mqctl.runProgram(mqctl.launcher(), "cluster", "down", "--purge").done();
     }
   }
 }

@@ -44,8 +44,11 @@ public final class SessionCommand extends BaseCommand {
       description = "Cluster file")
   Path file;
 
-  @Option(names = "--supervised", description = "Prepare for faults of disks and clocks")
-  boolean supervised;
+  @Option(names = "--disk-faults", description = "As disk_faults: true in the file")
+  boolean diskFaults;
+
+  @Option(names = "--clock-faults", description = "As clock_faults: true in the file")
+  boolean clockFaults;
 
   @Override
   protected ExitCode run() throws Exception {
@@ -54,13 +57,10 @@ public final class SessionCommand extends BaseCommand {
         ChaosCommand.read(this, Optional.ofNullable(file))
             .orElseGet(
                 () -> ClusterFile.ofSize(Objects.requireNonNullElse(nodes, Clusters.DEFAULT_SIZE)));
+    settings = diskFaults ? settings.supervised() : settings;
+    settings = clockFaults ? settings.withOwnClocks() : settings;
     try (ShutdownGuard _ = new ShutdownGuard()) {
-      new TestSession(
-              context().clusters(),
-              supervised ? settings.supervised() : settings,
-              this::chaosRun,
-              out(),
-              ErrorHandler::message)
+      new TestSession(context().clusters(), settings, this::chaosRun, out(), ErrorHandler::message)
           .serve(context().in());
     }
     return ExitCode.OK;

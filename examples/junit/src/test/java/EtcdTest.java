@@ -1,0 +1,43 @@
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.mq.junit.Fault;
+import io.mq.junit.MqCluster;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class EtcdTest {
+
+  @RegisterExtension MqCluster etcd = MqCluster.fromFile("etcd.yaml").withDiskFaults();
+
+  @Test
+  void a_write_survives_a_power_loss_of_all_nodes() throws Exception {
+    new EtcdClient(etcd.node("n1"), false).put("colour", "green");
+
+    try (Fault outage = etcd.powerLoss("all")) {
+      assertEquals(3, outage.nodes().size());
+    }
+
+    assertEquals("green", new EtcdClient(etcd.node("n2"), false).get("colour"));
+  }
+
+  @Test
+  void linearizable_reads_are_never_stale() {
+    etcd.workload("lin-kv")
+        .clients(node -> new EtcdClient(node, false))
+        .faults("partition", "kill")
+        .duration(Duration.ofSeconds(20))
+        .run()
+        .assertOk();
+  }
+
+  @Test
+  void serializable_reads_can_be_stale() {
+    etcd.workload("lin-kv")
+        .clients(node -> new EtcdClient(node, true))
+        .faults("partition")
+        .duration(Duration.ofSeconds(15))
+        .run()
+        .assertViolation();
+  }
+}
