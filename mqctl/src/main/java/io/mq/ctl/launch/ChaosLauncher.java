@@ -102,7 +102,9 @@ public final class ChaosLauncher {
     if (millis.isEmpty() || !spec.startsCluster() || result.wasInterrupted()) {
       return result;
     }
-    log.accept("A test has failed; running the tests again without faults.");
+    log.accept(
+        "A test has failed; running the tests again for %d s without faults."
+            .formatted(Math.ceilDiv(millis.get(), 1_000)));
     Schedule calm =
         new Schedule(result.verdict().facts().schedule().seed(), millis.get(), List.of());
     ChaosRun.Settings inFolder =
@@ -119,6 +121,9 @@ public final class ChaosLauncher {
       return judged;
     } catch (ClusterException e) {
       log.accept("The run without faults failed: " + e.getMessage());
+      return result;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // The violation is still worth reporting.
       return result;
     }
   }

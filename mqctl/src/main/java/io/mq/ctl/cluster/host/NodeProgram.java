@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.MemberStatus;
@@ -60,6 +61,8 @@ public interface NodeProgram {
     variables.putAll(environment(state, node));
     if (!node.servesAdminApi()) {
       variables.put(DetachedServer.MARK, DetachedServer.mark(folder, node));
+      OtherProgram program = state.program().orElseThrow().program();
+      variables.putAll(AssertionFolder.of(folder, program, node.id()).create().variables());
     }
     if (state.disks().isSupervised()
         || SupervisorClient.hasOwnClocks(state)
