@@ -104,7 +104,7 @@ final class Effects {
     FaultSpec spec = spec(fault.kind(), fault.settings());
     FaultSpec seeded = spec.effect().isRandom() ? spec.seeded(target.random().nextLong()) : spec;
     List<NodeId> nodes = victims.get();
-    String where = spec.peers().contains(NodeId.CLIENT) ? " with the clients" : "";
+    String where = spec.peers().contains(NodeId.CLIENT) ? " on the links to the clients" : "";
     return target.inject(
         FaultPlan.of(seeded, nodes, target.all()),
         nodes,
