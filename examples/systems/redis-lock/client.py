@@ -16,23 +16,23 @@ held: dict[str, Lock] = {}
 
 
 def answer(node: str, body: dict[str, Any]) -> dict[str, Any]:
-    match body["type"]:
-        case "init":
-            for name, address in body["addresses"].items():
-                host, port = address.split(":")
-                servers[name] = Redis(host, int(port))
-        case "status":
-            servers[node].ping()
-            return {"role": "leader"}
-        case "acquire":
-            lock = servers[node].lock(body["key"], timeout=EXPIRY_SECONDS)
-            if not lock.acquire(blocking=False):
-                return {"type": "error", "code": 11, "text": "another client holds the lock"}
-            held[body["key"]] = lock
-        case "release":
-            held.pop(body["key"]).release()
-        case other:
-            return {"type": "error", "code": 10, "text": f"{other} is not supported"}
+    kind = body["type"]
+    if kind == "init":
+        for name, address in body["addresses"].items():
+            host, port = address.split(":")
+            servers[name] = Redis(host, int(port))
+    elif kind == "status":
+        servers[node].ping()
+        return {"role": "leader"}
+    elif kind == "acquire":
+        lock = servers[node].lock(body["key"], timeout=EXPIRY_SECONDS)
+        if not lock.acquire(blocking=False):
+            return {"type": "error", "code": 11, "text": "another client holds the lock"}
+        held[body["key"]] = lock
+    elif kind == "release":
+        held.pop(body["key"]).release()
+    else:
+        return {"type": "error", "code": 10, "text": f"{kind} is not supported"}
     return {}
 
 

@@ -140,7 +140,8 @@ def sleeps_in_its_wait(thread):
             call = file.read().split()
     except OSError:
         return True
-    return call[0] in ("0", "230", "243", "449") or call[0] == "202" and call[2] in ("0x189", "0x86") and call[4] != "0x0"
+    is_timed_futex = call[0] == "202" and call[2] in ("0x189", "0x86") and call[4] != "0x0"
+    return is_timed_futex or call[0] in ("0", "230", "243", "449")
 
 
 def expect_none_early():

@@ -40,6 +40,7 @@ record Extension(
           "version",
           "needs",
           "disk_faults",
+          "clock_faults",
           "name");
 
   static Extension read(ConfigValue project, Set<String> services) throws ConfigException {
