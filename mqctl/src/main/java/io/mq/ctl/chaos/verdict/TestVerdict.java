@@ -47,6 +47,7 @@ public final class TestVerdict {
     return history
         .worst()
         .filter(_ -> TestsWorkload.wrote(history.history()))
+        .filter(_ -> facts.clocks().doubt().isEmpty())
         .map(worst -> new TestVerdict(history, facts, worst));
   }
 
