@@ -95,6 +95,8 @@ public final class Fields {
       field("version", Scope.CLIENT, Syntaxes.VERSION_COMMAND, List.of());
   public static final Field<String> CONVERGE =
       optional("converge", Scope.CLIENT, Syntaxes.TIME_TO_CONVERGE);
+  public static final Field<Long> START_TIMEOUT =
+      optional("start_timeout", Scope.CLIENT, Syntaxes.START_MILLIS);
   public static final Field<MemberCommands> MEMBERS =
       optional("members", Scope.CLIENT, MemberCommands.SYNTAX);
 

@@ -57,6 +57,9 @@ final class Syntaxes {
       written(
           (value, _) -> diskMode(value), mode -> mode == Mode.STRICT ? "strict" : mode == Mode.ON);
 
+  static final Syntax<Long> START_MILLIS =
+      written((value, _) -> Durations.parseMillis(timeToConverge(value)), millis -> millis + "ms");
+
   /** A path relative to the file. */
   static final Syntax<String> PATH = resolved(TEXT, Syntaxes::absolute);
 

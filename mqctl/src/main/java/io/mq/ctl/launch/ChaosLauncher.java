@@ -170,7 +170,7 @@ public final class ChaosLauncher {
               name,
               temporary.map(each -> equipped(each, schedule::needs)),
               Optional.empty(),
-              START_MILLIS,
+              temporary.get().description().find(Fields.START_TIMEOUT).orElse(START_MILLIS),
               Progress.NONE);
       try (SystemUnderTest system = Systems.open(cluster, settings.workload().workload())) {
         return run(system, schedule, cluster);

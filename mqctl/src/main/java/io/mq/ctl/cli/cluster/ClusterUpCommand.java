@@ -128,8 +128,12 @@ final class ClusterUpCommand extends BaseCommand {
               () -> ClusterException.usage("--temporary only works in a script (mqctl run FILE)."))
           .use(cluster);
     }
-    Cluster started =
-        context().clusters().up(cluster, settings, from, timeoutMillis("60s"), progress());
+    long millis =
+        settings
+            .filter(_ -> timeout == null)
+            .flatMap(given -> given.description().find(Fields.START_TIMEOUT))
+            .orElse(timeoutMillis("60s"));
+    Cluster started = context().clusters().up(cluster, settings, from, millis, progress());
     ClusterHealth health = started.health();
     printer().rows(StatusCommand.table(started, health));
     AccessFindings.of(started.state(), health).forEach(finding -> warn(finding.sentence()));
