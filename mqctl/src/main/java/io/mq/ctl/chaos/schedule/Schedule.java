@@ -33,6 +33,12 @@ public record Schedule(OptionalLong seed, long durationMillis, List<PlannedFault
     return new Schedule(seed, durationMillis, others);
   }
 
+  /** Returns the schedule without the faults that begin after a time; it then ends there. */
+  public Schedule until(long millis) {
+    List<PlannedFault> begun = faults.stream().filter(each -> each.atMillis() <= millis).toList();
+    return begun.equals(faults) ? this : new Schedule(seed, Math.min(millis, durationMillis), begun);
+  }
+
   /** Returns the same schedule with another duration. */
   public Schedule withDuration(long millis) {
     return new Schedule(seed, millis, faults);

@@ -6,22 +6,31 @@ import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.chaos.schedule.ScheduleShrinker;
+import io.mq.ctl.chaos.verdict.HistoryVerdict;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.support.ClusterException;
+import io.mq.shared.check.CheckSettings;
+import io.mq.shared.history.History;
+import io.mq.shared.history.HistoryEvent.FaultEvent;
+import io.mq.shared.history.Operation;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,6 +47,9 @@ import picocli.CommandLine.Parameters;
     },
     footer = "  mqctl chaos shrink runs/latest --time 5m")
 final class ChaosShrinkCommand extends BaseCommand {
+
+  /** The first test starts a moment after the schedule. */
+  private static final long SLACK_MILLIS = 1_000;
 
   @Parameters(paramLabel = "RUN", description = "Folder of a run with a violation")
   Path run;
@@ -88,7 +100,7 @@ final class ChaosShrinkCommand extends BaseCommand {
             this::note);
     ScheduleShrinker shrinker =
         new ScheduleShrinker(
-            failing,
+            spec.tests().isPresent() ? reached(failing, folder) : failing,
             schedule -> fails(launcher, schedule, kinds, test),
             tries,
             time.millis(),
@@ -116,6 +128,26 @@ final class ChaosShrinkCommand extends BaseCommand {
     record.put("again", spec.command(small.toString()));
     printer().record(record);
     return ExitCode.OK;
+  }
+
+  /**
+   * Returns the part of a schedule that a run of the user's tests has reached. Their first failure
+   * ends the schedule, so later faults can be dropped without a trial.
+   */
+  private static Schedule reached(Schedule schedule, RunFolder folder) throws IOException {
+    History history = HistoryVerdict.check(folder.history(), CheckSettings.DEFAULT).history();
+    long endNanos =
+        LongStream.concat(
+                history.operations().stream().mapToLong(Operation::endNanos),
+                history.faults().stream().mapToLong(FaultEvent::timeNanos))
+            .max()
+            .orElse(0);
+    return history.operations().stream()
+        .filter(Phase.DURING::has)
+        .map(Operation::callNanos)
+        .min(Comparator.naturalOrder())
+        .map(startNanos -> schedule.until((endNanos - startNanos) / 1_000_000 + SLACK_MILLIS))
+        .orElse(schedule);
   }
 
   private static boolean fails(

@@ -70,6 +70,15 @@ class ScheduleTest {
   }
 
   @Test
+  void a_schedule_ends_early_only_if_that_drops_a_fault() {
+    Schedule whole = ScheduleGenerator.generate(1, List.of("kill"), FIVE, 5_000, 20_000);
+
+    assertEquals(
+        new Schedule(whole.seed(), 9_000, whole.faults().subList(0, 1)), whole.until(9_000));
+    assertEquals(whole, whole.until(16_000));
+  }
+
+  @Test
   void only_network_faults_are_restricted_to_messages() {
     Schedule schedule = ScheduleGenerator.generate(1, KINDS, FIVE, 500, 200_000);
 
