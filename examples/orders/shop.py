@@ -4,6 +4,7 @@ The program has both halves of the shop. Run it twice, once for the orders and o
 
     PUT  /orders/ID   {"amount": 25}                 takes an order and has it paid; may be repeated
     POST /charges     {"order": ID, "amount": 25}    charges the customer
+    GET  /charges                                    says how often each order was charged
     GET  /charges/ID                                 lists the amounts that were charged for an order
     GET  /health
 
@@ -19,6 +20,7 @@ import queue
 import sqlite3
 import threading
 import time
+from collections import Counter
 from http.client import HTTPConnection, HTTPException
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
@@ -95,6 +97,8 @@ class Handler(BaseHTTPRequestHandler):
             charge = (str(body["order"]), int(body["amount"]), self.headers.get("Idempotency-Key"))
             self.database.run("INSERT OR IGNORE INTO charges VALUES (?, ?, ?)", *charge)
             return 200, {"status": "charged"}
+        if (self.command, self.path) == ("GET", "/charges"):
+            return 200, Counter(self.database.run("SELECT order_id FROM charges"))
         if (self.command, resource) == ("GET", "charges"):
             return 200, self.database.run("SELECT amount FROM charges WHERE order_id = ?", order)
         if (self.command, resource) == ("GET", "health"):

@@ -6,6 +6,7 @@ import time
 import uuid
 from contextlib import closing
 from http.client import HTTPConnection, HTTPException
+from typing import Any
 from urllib.parse import urlsplit
 
 ORDERS = os.environ.get("MQ_N1_URL", "http://127.0.0.1:8001")
@@ -13,15 +14,17 @@ PAYMENTS = os.environ.get("MQ_N2_URL", "http://127.0.0.1:8002")
 
 
 def test_each_order_is_charged_once() -> None:
-    orders = [uuid.uuid4() for _ in range(100)]
+    orders = {str(uuid.uuid4()) for _ in range(100)}
     for order in orders:
         assert call("PUT", f"{ORDERS}/orders/{order}", {"amount": 25}) == {"status": "paid"}
-    for order in orders:
-        charges = call("GET", f"{PAYMENTS}/charges/{order}")
-        assert charges == [25]
+
+    charges = call("GET", f"{PAYMENTS}/charges")
+    assert orders <= charges.keys()
+    charged_twice = [order for order, count in charges.items() if count > 1]
+    assert not charged_twice
 
 
-def call(method: str, url: str, body: object = None) -> object:
+def call(method: str, url: str, body: object = None) -> Any:
     """Sends a request, and repeats it for up to 30 seconds while the service is unavailable."""
     target = urlsplit(url)
     deadline = time.monotonic() + 30

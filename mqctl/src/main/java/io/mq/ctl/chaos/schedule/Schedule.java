@@ -36,7 +36,9 @@ public record Schedule(OptionalLong seed, long durationMillis, List<PlannedFault
   /** Returns the schedule without the faults that begin after a time; it then ends there. */
   public Schedule until(long millis) {
     List<PlannedFault> begun = faults.stream().filter(each -> each.atMillis() <= millis).toList();
-    return begun.equals(faults) ? this : new Schedule(seed, Math.min(millis, durationMillis), begun);
+    return begun.equals(faults)
+        ? this
+        : new Schedule(seed, Math.min(millis, durationMillis), begun);
   }
 
   /** Returns the same schedule with another duration. */
