@@ -1,6 +1,7 @@
 # Three nodes of etcd. README.md says what to try.
 name: etcd
 nodes: 3
+sandbox: true
 needs:
   etcd: run apt-get install etcd-server
   python3: run apt-get install python3
@@ -8,17 +9,17 @@ command:
   - etcd
   - --name={node}
   - --data-dir=data
-  - --listen-client-urls=http://{ip}:{port}
-  - --advertise-client-urls=http://{ip}:{port}
-  - --listen-peer-urls=http://{ip}:{internal_port}
-  - --initial-advertise-peer-urls=http://{ip}:{peer_port}
+  - --listen-client-urls=http://0.0.0.0:2379
+  - --advertise-client-urls=http://{node}:2379
+  - --listen-peer-urls=http://0.0.0.0:2380
+  - --initial-advertise-peer-urls=http://{node}:2380
   - --initial-cluster={peers}
   - --initial-cluster-state={cluster_state}
-# All nodes must know each other by the same addresses, so {peer_port} is the same for all of them.
-peer: "{node}=http://{ip}:{peer_port}"
+port: 2379
+peer: "{node}=http://{node}:2380"
 members:
-  remove: [python3, member.py, remove, "{other.ip}:{other.port}", "http://{ip}:{peer_port}"]
-  add: [python3, member.py, add, "{other.ip}:{other.port}", "http://{ip}:{peer_port}"]
+  remove: [python3, member.py, remove, "{node}", "{other.node}"]
+  add: [python3, member.py, add, "{node}", "{other.node}"]
 client: [python3, client.py]
 keeps_data: true
 workload: lin-kv

@@ -1,4 +1,4 @@
-"""Adds or removes a member of etcd, unless that has been done: member.py add|remove HOST:PORT PEER_URL."""
+"""Adds or removes a member of etcd, unless that has been done: member.py add|remove NODE OTHER_NODE."""
 
 import json
 import sys
@@ -7,17 +7,18 @@ import urllib.request
 from typing import Any
 
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))  # Ignores http_proxy.
-change, address, peer = sys.argv[1:]
+change, node, other = sys.argv[1:]
+peer = f"http://{node}:2380"
 
 
 def call(path: str, body: dict[str, Any]) -> Any:
     try:
-        with DIRECT.open(f"http://{address}/v3/{path}", json.dumps(body).encode(), timeout=2) as answer:
+        with DIRECT.open(f"http://{other}:2379/v3/{path}", json.dumps(body).encode(), timeout=2) as answer:
             return json.load(answer)
     except urllib.error.HTTPError as e:
         sys.exit(json.load(e)["error"])
     except OSError as e:
-        sys.exit(f"{address}: {e}")
+        sys.exit(f"{other}: {e}")
 
 
 # A node lists the members from its own state. After a linearizable read, that is up to date.

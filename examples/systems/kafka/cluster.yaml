@@ -1,21 +1,19 @@
 # Three nodes of Kafka in KRaft mode, each a broker and a controller. README.md says what to try.
 name: kafka
 nodes: 3
+sandbox: true
 needs:
   java: run apt-get install openjdk-17-jre-headless
   "{folder}/lib": run mvn -f examples/systems/kafka dependency:copy-dependencies
   import kafka: run apt-get install python3-kafka, or pip install kafka-python==2.0.2
-# Brokers replicate through the port of the clients, and controllers have one of their own.
-peers_dial: both
-peer: "{number}@{ip}:{peer_port}"
+peer: "{number}@{node}:9093"
 files:
   server.properties: |
     process.roles=broker,controller
     node.id={number}
     controller.quorum.voters={peers}
     controller.listener.names=CONTROLLER
-    listeners=PLAINTEXT://{ip}:{port},CONTROLLER://{ip}:{internal_port}
-    advertised.listeners=PLAINTEXT://{ip}:{proxied_port}
+    listeners=PLAINTEXT://:9092,CONTROLLER://:9093
     log.dirs=data
     num.partitions=3
     default.replication.factor=3
@@ -33,6 +31,7 @@ command:
       -cp "{folder}/lib/*"
     [ -e data/meta.properties ] || "$@" kafka.tools.StorageTool format -t bXEtY2hhb3Mta2Fma2EtMQ -c server.properties || exit
     exec "$@" kafka.Kafka server.properties
+port: 9092
 client: [/usr/bin/python3, client.py]
 keeps_data: true
 workload: kafka

@@ -1,4 +1,4 @@
-# Three nodes of NATS with JetStream. README.md says what to try.
+# Three nodes of NATS with JetStream, on the proxies instead of in a sandbox. README.md says what to try.
 name: nats
 nodes: 3
 needs:

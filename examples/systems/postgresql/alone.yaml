@@ -1,11 +1,13 @@
 # One PostgreSQL server. The variable SETTING changes one setting, such as synchronous_commit=off.
 name: postgresql-alone
 nodes: 1
+sandbox: true
 needs:
   /usr/lib/postgresql: run apt-get install postgresql
   psql: run apt-get install postgresql-client
   import psycopg2: run apt-get install python3-psycopg2
-user: postgres
+files:
+  /etc/pg_hba.conf: host all all all trust
 command:
   - sh
   - -c
@@ -14,12 +16,13 @@ command:
     [ -e pgdata ] || initdb -D pgdata -U mq --auth=trust --no-locale || exit
     # A power loss during a start can leave this file empty, and PostgreSQL then refuses to start.
     [ -s pgdata/postmaster.pid ] || rm -f pgdata/postmaster.pid
-    exec postgres -D pgdata -c listen_addresses={ip} -c port={port} -c unix_socket_directories= \
-      -c shared_buffers=16MB -c dynamic_shared_memory_type=mmap -c "${SETTING:-fsync=on}"
+    exec postgres -D pgdata -c listen_addresses='*' -c hba_file=/etc/pg_hba.conf \
+      -c shared_buffers=16MB -c "${SETTING:-fsync=on}"
+port: 5432
 setup:
   - psql
   - --no-psqlrc
-  - --dbname=host={ip} port={port} user=mq dbname=postgres
+  - --dbname=host=n1 user=mq dbname=postgres
   - >-
     --command=CREATE TABLE IF NOT EXISTS registers (key text PRIMARY KEY, value jsonb);
     CREATE TABLE IF NOT EXISTS elements (key text, element jsonb)

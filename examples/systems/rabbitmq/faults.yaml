@@ -1,5 +1,5 @@
 # One node at a time. If all were killed, each would wait for the one that was killed last.
-duration: 25s
+duration: 28s
 faults:
-  - {at: 6s, kind: pause, nodes: n2, for: 4s}
-  - {at: 14s, kind: kill, nodes: n1, for: 1s}
+  - {at: 3s, kind: partition, nodes: n1 | n2 n3, for: 12s}
+  - {at: 20s, kind: kill, nodes: n2, for: 3s}

@@ -2,6 +2,7 @@
 # what to try.
 name: zookeeper
 nodes: 5
+sandbox: true
 needs:
   java: run apt-get install openjdk-17-jre-headless
   "{folder}/lib": run mvn -f examples/systems/zookeeper dependency:copy-dependencies
@@ -20,13 +21,12 @@ files:
     tickTime=500
     initLimit=20
     syncLimit=10
-    clientPort={port}
-    clientPortAddress={ip}
+    clientPort=2181
     admin.enableServer=false
     4lw.commands.whitelist=srvr
     {peer_lines}
-peer: "server.{number}={ip}:{internal_port}:{peer_port}"
-no_network_faults: a node of ZooKeeper listens on the very ports that its peers use
+peer: "server.{number}={node}:2888:3888"
+port: 2181
 client: [/usr/bin/python3, client.py]
 keeps_data: true
 workload: g-set

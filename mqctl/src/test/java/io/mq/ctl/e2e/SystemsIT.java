@@ -37,21 +37,27 @@ class SystemsIT {
   }
 
   @Test
-  void etcd_serves_on_without_its_isolated_leader() throws Exception {
+  void etcd_on_the_proxies_serves_on_without_its_isolated_leader() throws Exception {
     RequiredProgram.find("etcd");
-    // With the default of 1 s, a busy machine may cost etcd its leader before the fault does.
-    Path cluster = folder.resolve("cluster.yaml");
-    Files.writeString(
-        cluster,
-        Files.readString(EXAMPLES.resolve("etcd/cluster.yaml"))
-            .replace("  - etcd\n", "  - etcd\n  - --election-timeout=3000\n")
-            .replace("client.py", EXAMPLES.resolve("etcd/client.py").toString()));
+    Path cluster =
+        Tool.root().resolve("mqctl/src/test/resources/io/mq/ctl/e2e/etcd-on-proxies.yaml");
 
     Ended run = judge(cluster.toString(), "lin-kv", schedule("isolate", "leader", "8s", "11s"));
 
     assertEquals(0, run.status(), run.toString());
     assertTrue(run.out().contains("all linearizable; effective faults: 1 isolate"), run.toString());
     assertTrue(logs().contains("stepped down to follower since quorum is not active"), this::logs);
+  }
+
+  @Test
+  void etcd_gives_a_wiped_member_its_data_back() throws Exception {
+    RequiredProgram.find("etcd");
+
+    Ended run = judge("etcd/cluster.yaml", "g-set", "-c 3 " + schedule("wipe", "n2", "1s", "4s"));
+
+    assertEquals(0, run.status(), run.toString());
+    assertTrue(run.out().contains("no element lost; effective faults: 1 wipe"), run.toString());
+    assertTrue(logs().contains("removed member"), this::logs);
   }
 
   @Test
@@ -163,7 +169,10 @@ class SystemsIT {
     Path cluster = folder.resolve("cluster.yaml");
     String text = Files.readString(example.resolve("cluster.yaml"));
     String client = "env, STALE_READS=1, python3, " + example.resolve("client.py");
-    Files.writeString(cluster, text.replace("python3, client.py", client));
+    Files.writeString(
+        cluster,
+        text.replace("python3, client.py", client)
+            .replace("member.py", example.resolve("member.py").toString()));
 
     Ended run =
         judge(cluster.toString(), "lin-kv", "--faults partition --interval 4s --duration 15s");
@@ -210,7 +219,9 @@ class SystemsIT {
   @Test
   void a_system_without_a_leader_is_told_what_is_missing() throws Exception {
     Path cluster = folder.resolve("cluster.yaml");
-    Files.writeString(cluster, "nodes: 1\ncommand: [sleep, 1h]\nclient: [python3, client.py]\n");
+    Files.writeString(
+        cluster,
+        "nodes: 1\ncommand: [sleep, 1h]\nclient: [python3, client.py]\nstart_timeout: 5s\n");
     Files.writeString(
         folder.resolve("client.py"),
         """
@@ -221,7 +232,7 @@ class SystemsIT {
             print(json.dumps({"body": answer}), flush=True)
         """);
     try (Tool mqctl = new Tool()) {
-      Ended up = mqctl.run("cluster up --timeout 5s -f " + cluster);
+      Ended up = mqctl.run("cluster up -f " + cluster);
 
       assertEquals(3, up.status(), up.toString());
       assertTrue(up.err().contains("none reported the role leader within 5000 ms"), up.toString());

@@ -1,8 +1,10 @@
 """Prints the ways in which n3 of an example system hears from n1: reaches.py SYSTEM CLUSTER_JSON."""
 
 import base64
+import http.client
 import json
 import socket
+import subprocess
 import sys
 import time
 import urllib.request
@@ -79,9 +81,19 @@ def redis():
         others = Redis(n3["ip"], n3["port"]).sentinel_sentinels("mq")
         return any(each["last-ok-ping-reply"] < 1500 for each in others)
 
-    Redis(n1["ip"], n1["internalPort"]).set(token, 1)
-    data = soon(lambda: Redis(n3["ip"], n3["internalPort"]).exists(token))
+    Redis(n1["ip"]).set(token, 1)
+    data = soon(lambda: Redis(n3["ip"]).exists(token))
     return {"data": data, "sentinels": soon(pings_are_answered)}
+
+
+def serf():
+    def hears():
+        connection = http.client.HTTPConnection(n3["ip"], 8000, timeout=10)
+        connection.request("GET", "/" + token)
+        return connection.getresponse().status == 200
+
+    subprocess.run(["serf", "event", "-rpc-addr=n1:7373", "-coalesce=false", token], check=True, capture_output=True)
+    return {"data": soon(hears)}
 
 
 def postgresql():
