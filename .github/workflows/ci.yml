@@ -18,6 +18,9 @@ jobs:
       # --init reaps the nodes that tests kill. --privileged lifts Docker's profiles, which forbid
       # the namespaces of the sandbox, and lets a step change the setting of the runner.
       options: --init --privileged
+      volumes:
+        # Debian 12 has only version 1 of Docker Compose. The runner's is a static program.
+        - /usr/libexec/docker/cli-plugins/docker-compose:/usr/local/bin/docker-compose:ro
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates git maven npm pipx procps
       - name: Allow the user namespaces of the sandbox

@@ -2,14 +2,14 @@
 services:
   primary:
     image: redis:7
-    command: redis-server --appendonly yes --appendfsync ${FSYNC:-everysec}
+    command: redis-server --protected-mode no --appendonly yes --appendfsync ${FSYNC:-everysec}
     volumes: [primary-data:/data]
     ports: ["6379"]
     healthcheck:
       test: redis-cli ping | grep -q PONG
   replica:
     image: redis:7
-    command: redis-server --replicaof primary 6379 --appendonly yes
+    command: redis-server --protected-mode no --replicaof primary 6379 --appendonly yes
     deploy: {replicas: 2}
     depends_on:
       primary: {condition: service_healthy}

@@ -14,6 +14,7 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
@@ -313,7 +314,10 @@ public final class Cluster {
     permit(Ability.PROCESSES, "stop nodes");
     try (ClusterLock _ = ClusterLock.take(folder)) {
       List<NodeId> all = state().nodeIds();
-      List<NodeId> stopped = new NodeProcesses(this, progress).stop(all, graceMillis);
+      // The first process of a container often ignores SIGTERM, and its data is about to go.
+      boolean isHurried = purge && !state().description().get(Fields.CONTAINERS).isEmpty();
+      List<NodeId> stopped =
+          new NodeProcesses(this, progress).stop(all, isHurried ? 0 : graceMillis);
       host().runner().shutDown(folder, state(), graceMillis, progress);
       if (purge) {
         host().runner().purge(folder, state(), progress);

@@ -5,6 +5,7 @@ import io.mq.ctl.config.ClusterFileReader;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -28,7 +29,10 @@ public final class ComposeFile {
   }
 
   /** Returns true for a compose file, and false if the file cannot be read. */
-  private static boolean is(Path file) {
+  public static boolean is(Path file) {
+    if (!Files.isRegularFile(file)) {
+      return false; // A pipe can be read only once.
+    }
     try {
       String text = ConfigValue.read(file);
       return COMPOSE_KEY.matcher(text).find() && !CLUSTER_KEY.matcher(text).find();
@@ -48,8 +52,7 @@ public final class ComposeFile {
       Consumer<String> warnings,
       Consumer<String> progress)
       throws ConfigException {
-    // A pipe can be read only once, and Docker Compose needs a folder for the file's paths.
-    if (!file.toFile().isFile() || !is(file)) {
+    if (!is(file)) {
       return new ClusterFileReader(warnings).read(file);
     }
     Tools tools = new Tools(environment);

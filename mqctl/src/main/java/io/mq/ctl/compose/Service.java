@@ -3,6 +3,7 @@ package io.mq.ctl.compose;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.Container.Dependency;
 import io.mq.ctl.config.Container.HealthCheck;
+import io.mq.ctl.config.Container.Port;
 import io.mq.ctl.config.Container.Program;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
@@ -34,13 +35,6 @@ record Service(String name, ConfigValue keys) {
           List.of("shm_size", "--shm-size"),
           List.of("stdin_open", "--interactive"),
           List.of("tty", "--tty"));
-
-  /**
-   * An entry of {@code ports}.
-   *
-   * @param published on this machine; empty if any free port will do
-   */
-  record Port(int target, Optional<Integer> published) {}
 
   int replicas() throws ConfigException {
     Optional<ConfigValue> count = Values.object(keys, "deploy").field("replicas");
@@ -85,6 +79,7 @@ record Service(String name, ConfigValue keys) {
     return lines;
   }
 
+  /** Returns the entries of {@code ports}; those for which any free port will do publish 0. */
   List<Port> tcpPorts() throws ConfigException {
     List<Port> ports = new ArrayList<>();
     for (ConfigValue port : Values.list(keys, "ports")) {
@@ -92,10 +87,10 @@ record Service(String name, ConfigValue keys) {
         ports.add(
             new Port(
                 port.field("target").orElse(port).number(1, MAX_PORT),
-                firstPort(Values.texts(port, "published").stream())));
+                firstPort(Values.texts(port, "published").stream()).orElse(0)));
       }
     }
-    return ports;
+    return ports.stream().distinct().toList();
   }
 
   /** Returns the value of <code>{port}</code>: the first that it publishes, or else exposes. */

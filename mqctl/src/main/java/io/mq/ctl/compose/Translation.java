@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -74,6 +76,7 @@ final class Translation {
       add(service, images.get(service.name()), mounts);
     }
     requireHealthChecks();
+    requireDistinctPorts();
     Description description = description(folder, warnings);
     Optional<String> refusal = Container.diskRefusal(containers);
     if (refusal.isPresent() && description.get(Fields.DISK_FAULTS) != DiskSettings.Mode.OFF) {
@@ -124,6 +127,19 @@ final class Translation {
     }
   }
 
+  private void requireDistinctPorts() throws ConfigException {
+    Set<Integer> taken = new HashSet<>();
+    for (Container container : containers) {
+      for (Container.Port port : container.ports()) {
+        if (!taken.add(port.published())) {
+          throw new ConfigException(
+              "services.%s.ports: %d is published twice, and all ports share the loopback address"
+                  .formatted(container.service(), port.published()));
+        }
+      }
+    }
+  }
+
   private void add(Service service, Images.Found image, Mounts all) throws ConfigException {
     Role role = roles.get(service.name());
     Optional<List<String>> data = Optional.ofNullable(extension.data().get(service.name()));
@@ -136,6 +152,9 @@ final class Translation {
                 || Stream.of(Fields.READY, Fields.PORT, Fields.CLIENT)
                     .map(Field::name)
                     .anyMatch(extension.fields()::containsKey));
+    // Only one replica can have a given port of this machine.
+    List<Container.Port> fixed =
+        service.tcpPorts().stream().filter(port -> port.published() > 0).toList();
     for (int replica = 1; replica <= service.replicas(); replica++) {
       List<String> names = service.names(Values.text(project, "name", "mq"), replica, services);
       containers.add(
@@ -146,6 +165,7 @@ final class Translation {
               image.image(),
               service.program(image),
               mounts,
+              replica == 1 ? fixed : List.of(),
               service.dependencies(),
               health,
               usesReady,
@@ -157,10 +177,9 @@ final class Translation {
       String node = "n" + nodes.size();
       requireNoOtherNode(names, node);
       perNode.put(node, Json.object("names", names));
-      for (Service.Port port : service.tcpPorts()) {
-        // Only one replica can have a given port of this machine.
-        Optional<Integer> outside = replica == 1 ? port.published() : Optional.empty();
-        published.add(outside.map(number -> number + ":").orElse("") + node + ":" + port.target());
+      for (Container.Port port : service.tcpPorts()) {
+        boolean isFixed = containers.getLast().ports().contains(port);
+        published.add((isFixed ? port.published() + ":" : "") + node + ":" + port.target());
       }
     }
   }

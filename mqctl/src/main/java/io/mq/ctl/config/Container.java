@@ -24,6 +24,7 @@ public record Container(
     Image image,
     Program program,
     List<Mount> mounts,
+    List<Port> ports,
     List<Dependency> dependencies,
     Optional<HealthCheck> health,
     boolean usesReady,
@@ -102,6 +103,9 @@ public record Container(
       TEXT
     }
   }
+
+  /** A TCP port that the compose file publishes under a fixed number. */
+  public record Port(int published, int target) {}
 
   /** A service that starts earlier. */
   public record Dependency(String service, boolean mustBeReady) {}

@@ -35,6 +35,7 @@ public final class Doctor {
     results.addAll(MachineChecks.diskSpace(home, clusters));
     results.add(MachineChecks.openFiles());
     results.add(SandboxChecks.run(clusters.stream().anyMatch(ClusterState::isSandboxed)));
+    results.addAll(SandboxChecks.containers(environment, false));
     results.addAll(ClusterChecks.pinnedPorts(clusters));
     results.addAll(ClusterChecks.states(home));
     results.addAll(ClusterChecks.leftovers(home));

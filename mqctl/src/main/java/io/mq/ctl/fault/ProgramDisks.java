@@ -64,19 +64,15 @@ public final class ProgramDisks extends Disks {
   @Override
   protected DiskRecord recordOf(NodeId node, long sinceMillis) {
     DiskRecord record = SupervisorClient.record(state, node, sinceMillis);
-    boolean sawNoWrite =
-        record.syncs().isEmpty()
-            && !record.losses().isEmpty()
-            && record.losses().stream().allMatch(PowerLoss::droppedNothing);
-    // Its data may lie beside the volumes, where a power loss is no more than a kill.
-    return Containers.of(state, node)
-        .filter(container -> sawNoWrite && container.data() == Container.Data.IN_OWN_VOLUMES)
-        .map(
-            container ->
-                record.withUnmodelled(
-                    "%s wrote nothing to its volumes; name the folder of its data in x-mq.data.%1$s, or write [] there if it has none"
-                        .formatted(container.service())))
-        .orElse(record);
+    if (record.losses().isEmpty()
+        || !record.losses().stream().allMatch(PowerLoss::droppedNothing)
+        || !Containers.hasUnusedVolumes(cluster.folder(), state, node)) {
+      return record;
+    }
+    return record.withUnmodelled(
+        ("%s wrote nothing to its volumes; name the folder of its data in x-mq.data.%1$s, or write"
+                + " [] there if it has none")
+            .formatted(Containers.of(state, node).orElseThrow().service()));
   }
 
   @Override

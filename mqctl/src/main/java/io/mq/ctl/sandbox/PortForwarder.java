@@ -20,12 +20,15 @@ final class PortForwarder implements Closeable {
 
   private static final int CONNECT_TIMEOUT_MILLIS = 30_000;
 
-  private final ServerSocket server = new ServerSocket();
+  private final ServerSocket server;
   private final Semaphore slots = new Semaphore(MAX_CONNECTIONS);
   private final InetSocketAddress target;
   private final Hosts sandbox;
 
-  PortForwarder(int port, InetSocketAddress target, Hosts sandbox) throws IOException {
+  /** Listens with an unbound socket, which may belong to the network of another machine. */
+  PortForwarder(ServerSocket server, int port, InetSocketAddress target, Hosts sandbox)
+      throws IOException {
+    this.server = server;
     this.sandbox = sandbox;
     this.target = target;
     try {

@@ -10,7 +10,9 @@ import io.mq.ctl.sandbox.net.PacketSwitch;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.StandardProtocolFamily;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ public final class Sandbox implements Hosts {
   private final Path folder;
   private final Map<NodeId, Machine> machines = new ConcurrentHashMap<>();
   private final Map<Port, PortForwarder> forwarders = new HashMap<>();
+  private final List<PortForwarder> onClients = new ArrayList<>();
 
   /** Creates the sandbox of the cluster in a folder. {@link #open} starts it. */
   public Sandbox(Path folder) {
@@ -42,19 +45,35 @@ public final class Sandbox implements Hosts {
     }
     machines.get(NodeId.CLIENT).boot();
     List<Port> published = new ArrayList<>();
-    for (Port port : SandboxConfig.read(folder).ports()) {
+    SandboxConfig wanted = SandboxConfig.read(folder);
+    for (Port port : wanted.ports()) {
       published.add(new Port(port.node(), port.inside(), forward(port).getPort()));
     }
-    new SandboxConfig(published).write(folder);
+    for (Port port : wanted.onClients()) {
+      forwardOnClients(port);
+    }
+    new SandboxConfig(published, wanted.onClients()).write(folder);
     return network;
   }
 
   private synchronized InetSocketAddress forward(Port port) throws IOException {
     if (!forwarders.containsKey(port)) {
-      InetSocketAddress target = new InetSocketAddress(Addresses.of(port.node()), port.inside());
-      forwarders.put(port, new PortForwarder(port.outside(), target, this));
+      forwarders.put(
+          port, new PortForwarder(new ServerSocket(), port.outside(), target(port), this));
     }
     return forwarders.get(port).address();
+  }
+
+  private synchronized void forwardOnClients(Port port) throws IOException {
+    ServerSocketChannel server =
+        machines
+            .get(NodeId.CLIENT)
+            .inNetwork(() -> ServerSocketChannel.open(StandardProtocolFamily.INET));
+    onClients.add(new PortForwarder(server.socket(), port.outside(), target(port), this));
+  }
+
+  private static InetSocketAddress target(Port port) {
+    return new InetSocketAddress(Addresses.of(port.node()), port.inside());
   }
 
   @Override
@@ -79,6 +98,9 @@ public final class Sandbox implements Hosts {
   @Override
   public synchronized void close() throws IOException {
     for (PortForwarder forwarder : forwarders.values()) {
+      forwarder.close();
+    }
+    for (PortForwarder forwarder : onClients) {
       forwarder.close();
     }
     for (Machine machine : machines.values()) {

@@ -12,8 +12,9 @@ import java.util.List;
  * for each machine, and the file {@link #HOSTS}.
  *
  * @param ports those to publish. The sandbox fills in the ones that it has chosen
+ * @param onClients those to publish on the loopback address of the clients' machine
  */
-public record SandboxConfig(List<Port> ports) {
+public record SandboxConfig(List<Port> ports, List<Port> onClients) {
 
   /** The file that all machines see as {@code /etc/hosts}. */
   public static final String HOSTS = "hosts";

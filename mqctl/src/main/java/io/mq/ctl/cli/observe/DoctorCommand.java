@@ -3,6 +3,7 @@ package io.mq.ctl.cli.observe;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Table;
+import io.mq.ctl.compose.ComposeFile;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.ClusterFileReader;
 import io.mq.ctl.config.OtherProgram;
@@ -14,6 +15,7 @@ import io.mq.ctl.doctor.SandboxChecks;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -56,6 +58,14 @@ public final class DoctorCommand extends BaseCommand {
   }
 
   private List<CheckResult> program() throws ConfigException {
+    if (ComposeFile.is(file)) {
+      List<CheckResult> results = new ArrayList<>(List.of(SandboxChecks.run(true)));
+      results.addAll(SandboxChecks.containers(context().environment(), true));
+      if (results.stream().allMatch(each -> each.level() == Level.OK)) {
+        var _ = readCluster(file); // Refuses what a run would refuse.
+      }
+      return results;
+    }
     ClusterFile settings = new ClusterFileReader(this::warn).read(file);
     if (settings.program().filter(OtherProgram::isSandboxed).isPresent()) {
       return List.of(SandboxChecks.run(true));

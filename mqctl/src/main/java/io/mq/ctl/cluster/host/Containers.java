@@ -8,6 +8,7 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.config.Container;
 import io.mq.ctl.config.Container.Image;
 import io.mq.ctl.config.Fields;
+import io.mq.ctl.sandbox.UserNamespace;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.File;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -41,6 +43,8 @@ import java.util.stream.Collectors;
 public final class Containers {
 
   private static final String SCRIPT = "container.sh";
+  private static final String FIND_NEW_FILE =
+      "find \"$0\" -type f -size +0 -newer \"$0/.container-created\" -print -quit | grep -q ^";
   private static final long LOAD_MINUTES = 30;
   private static final int LOG_LINES = 8;
 
@@ -76,6 +80,21 @@ public final class Containers {
     return named.isEmpty() || word.matches("n[0-9]+")
         ? word
         : named.stream().map(NodeId::toString).collect(Collectors.joining(","));
+  }
+
+  /**
+   * Returns true if a container has volumes for its data, but has never put a byte there. Its data
+   * may then lie beside them, where a power loss is no more than a kill.
+   */
+  public static boolean hasUnusedVolumes(ClusterFolder folder, ClusterState state, NodeId node) {
+    if (of(state, node).filter(each -> each.data() == Container.Data.IN_OWN_VOLUMES).isEmpty()) {
+      return false;
+    }
+    // Only root of the sandbox can read the files of all users.
+    String volumes = new Containers(folder, state).volumes(node).toString();
+    return UserNamespace.failure(
+            Inside.onClients(folder, state, List.of("/bin/sh", "-c", FIND_NEW_FILE, volumes)))
+        .isPresent();
   }
 
   private static List<NodeId> where(ClusterState state, Predicate<Container> test, boolean wanted) {
@@ -179,19 +198,30 @@ public final class Containers {
     return List.of("flock", "--shared", "--nonblock", "--conflict-exit-code=0", file, "false");
   }
 
-  /** Writes the files that a node needs to start. The sandbox must be running. */
+  /** Writes the settings of a node's container, and fills its mounts. */
   void prepare(NodeId node) {
-    Container container = of(state, node).orElseThrow();
+    try {
+      new ContainerSettings(this, state, node).write();
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot prepare the container of " + node + ": " + e + ".");
+    }
+  }
+
+  /**
+   * Writes the script, and copies an image unless the cluster has it. The sandbox must be running.
+   *
+   * @param environment that of mqctl, with which podman and docker find the user's images
+   */
+  void install(Container container, Map<String, String> environment) {
     try (InputStream script = Containers.class.getResourceAsStream(SCRIPT)) {
       ClusterFolder.writePrivately(
           common().resolve(SCRIPT), new String(script.readAllBytes(), StandardCharsets.UTF_8));
       if (!Files.exists(loaded(container.image()))) {
-        load(container);
+        load(container, environment);
       }
-      new ContainerSettings(this, state, node).write();
     } catch (IOException e) {
       throw ClusterException.failed(
-          "cannot prepare the container of %s: %s.".formatted(container.service(), e.getMessage()));
+          "cannot copy the image of %s: %s.".formatted(container.service(), e.getMessage()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw ClusterException.failed("interrupted while an image was copied.");
@@ -199,16 +229,19 @@ public final class Containers {
   }
 
   /** The image is loaded inside the sandbox, so that its files get the ids that they have there. */
-  private void load(Container container) throws IOException, InterruptedException {
+  private void load(Container container, Map<String, String> environment)
+      throws IOException, InterruptedException {
     Image image = container.image();
     Path log = common().resolve("load.log");
     ClusterFolder.writePrivately(log, "");
     List<String> load = script("load", loaded(image), List.of());
+    ProcessBuilder save = new ProcessBuilder("env", image.engine(), "image", "save", image.id());
+    save.environment().clear();
+    save.environment().putAll(environment);
     List<Process> pipeline =
         ProcessBuilder.startPipeline(
             List.of(
-                new ProcessBuilder(image.engine(), "image", "save", image.id())
-                    .redirectInput(new File("/dev/null"))
+                save.redirectInput(new File("/dev/null"))
                     .redirectError(Redirect.appendTo(log.toFile())),
                 new ProcessBuilder(Inside.onClients(folder, state, load))
                     .redirectErrorStream(true)

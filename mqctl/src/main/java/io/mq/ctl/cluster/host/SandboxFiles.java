@@ -42,7 +42,7 @@ final class SandboxFiles {
   void writeShared() {
     ClusterFolder.writePrivately(folder.path().resolve(SandboxConfig.HOSTS), hosts());
     try {
-      new SandboxConfig(ports()).write(folder.path());
+      new SandboxConfig(ports(), portsOnClients()).write(folder.path());
     } catch (IOException e) {
       throw ClusterException.failed("cannot write " + e.getMessage() + ".");
     }
@@ -71,6 +71,17 @@ final class SandboxFiles {
         int outside = port.outside().map(first -> first + ids.indexOf(id)).orElse(0);
         ports.add(new Port(id, port.inside().orElse(state.node(id).port()), outside));
       }
+    }
+    return ports;
+  }
+
+  /** Tests that were written for a compose file expect its published ports at localhost. */
+  private List<Port> portsOnClients() {
+    List<Port> ports = new ArrayList<>();
+    for (NodeId id : state.nodeIds()) {
+      Containers.of(state, id).stream()
+          .flatMap(container -> container.ports().stream())
+          .forEach(port -> ports.add(new Port(id, port.target(), port.published())));
     }
     return ports;
   }

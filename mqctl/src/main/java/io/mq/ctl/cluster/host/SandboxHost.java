@@ -53,6 +53,8 @@ final class SandboxHost extends LocalHost {
   public NodeRecord start(
       ClusterFolder folder, ClusterState state, NodeRecord node, Map<String, String> environment) {
     NodeProgram program = NodeProgram.find(environment, state.program().map(ProgramState::program));
+    Containers.of(state, node.id())
+        .ifPresent(container -> new Containers(folder, state).install(container, environment));
     return node.with(Optional.of(program.start(folder, state, node)));
   }
 

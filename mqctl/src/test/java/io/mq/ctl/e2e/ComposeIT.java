@@ -1,0 +1,277 @@
+package io.mq.ctl.e2e;
+
+import static io.mq.ctl.Waits.waitFor;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.e2e.Tool.Ended;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compose files with the real podman, and a stand-in for the image of Redis. */
+@EnabledOnOs(OS.LINUX)
+class ComposeIT {
+
+  private static final Path RESOURCES =
+      Tool.root().resolve("mqctl/src/test/resources/io/mq/ctl/e2e");
+  private static final String IMAGE = "docker.io/library/redis:7 redis-server redis-cli";
+
+  /** Has one image, which podman does not have. */
+  private static final String DOCKER =
+      """
+      #!/bin/sh
+      case "$1 $2 $3" in
+        "image inspect only-docker") cat "${0%/*}/image.json" ;;
+        "image save "*) cat "${0%/*}/image.tar" ;;
+        *) exit 1 ;;
+      esac
+      """;
+
+  private static final String SHOP =
+      """
+      name: shop
+      services:
+        db:
+          image: redis:7
+          container_name: mine
+          command: redis-server /etc/redis.conf
+          volumes: [kept:/data, ./redis.conf:/etc/redis.conf:ro, exchange:/exchange]
+          ports: ["16379:6379"]
+          healthcheck: {test: [CMD, redis-cli, ping]}
+        fill:
+          image: only-docker
+          pull_policy: never
+          user: root
+          entrypoint: [sh, -c, 'redis-cli -h db set motto "$$MOTTO" > /exchange/filled']
+          environment: {MOTTO: "it's {port} $$5"}
+          volumes: [exchange:/exchange]
+          depends_on: {db: {condition: service_healthy}}
+        web:
+          image: docker.io/library/redis:7
+          build: {context: ., dockerfile_inline: "FROM redis:7\\nRUN echo built > /origin"}
+          init: true
+          restart: on-failure
+          command: [sh, -c, 'echo start >> /data/starts; [ $$(grep -c . /data/starts) != 1 ] && sleep 999']
+          volumes: [./files:/data]
+          depends_on: {fill: {condition: service_completed_successfully}}
+      volumes: {kept: {name: mine}, exchange: {}}
+      """;
+
+  @TempDir Path folder;
+  private final Map<String, String> variables = new HashMap<>();
+  private Tool mqctl;
+
+  /** Gives podman a store of its own, which stands for the user's. */
+  @BeforeEach
+  void open() throws IOException {
+    Stream.of("podman", "crun", "catatonit", "newuidmap", "docker-compose", "redis-server")
+        .forEach(RequiredProgram::find);
+    Path bin = Files.createDirectory(folder.resolve("bin"));
+    Path storage =
+        Files.writeString(
+            folder.resolve("storage.conf"),
+            """
+            [storage]
+            driver = "vfs"
+            graphroot = "%1$s/store"
+            rootless_storage_path = "%1$s/store"
+            runroot = "%1$s/run"
+            """
+                .formatted(folder));
+    variables.put("CONTAINERS_STORAGE_CONF", storage.toString());
+    variables.put("PATH", bin + ":" + System.getenv("PATH"));
+    variables.put("FSYNC", "no");
+    mqctl = new Tool(variables);
+  }
+
+  @AfterEach
+  void close() throws IOException, InterruptedException {
+    if (mqctl != null) {
+      mqctl.close();
+      shell("rm -rf store 2> /dev/null || podman unshare rm -rf store");
+    }
+  }
+
+  private ProcessBuilder process(String... command) {
+    ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
+    builder.environment().putAll(variables);
+    return builder.redirectErrorStream(true);
+  }
+
+  private String shell(String script) throws IOException, InterruptedException {
+    Process shell = process("sh", "-ec", script, RESOURCES.toString()).start();
+    String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, shell.waitFor(), output);
+    return output;
+  }
+
+  @Test
+  void services_run_as_with_docker_and_nothing_of_the_user_changes() throws Exception {
+    assertTrue(
+        Files.writeString(folder.resolve("bin/docker"), DOCKER).toFile().setExecutable(true));
+    Files.writeString(folder.resolve("redis.conf"), "protected-mode no\nsave 3600 1\n");
+    Files.writeString(Files.createDirectory(folder.resolve("files")).resolve("note"), "mine\n");
+    shell(
+        """
+        id=$("$0/image.sh" %s)
+        podman image inspect "$id" > bin/image.json
+        podman image save "$id" > bin/image.tar
+        podman create --network none --name mine --volume mine:/data redis:7 true
+        echo mine > store/volumes/mine/_data/dump.rdb
+        """
+            .formatted(IMAGE));
+    String belongings =
+        """
+        podman ps --all --format '{{.ID}} {{.Names}} {{.State}}'
+        podman images --filter dangling=false --format '{{.ID}} {{.Names}}'
+        find files redis.conf store/volumes -printf '%p %U %m %s %T@\\n' | sort
+        """;
+    String before = shell(belongings);
+    Path file = Files.writeString(folder.resolve("compose.yaml"), SHOP);
+
+    // A temporary cluster takes a free port instead of the one that the file publishes.
+    String script =
+        """
+        cluster up --temporary -f %s
+        exec client -- redis-cli -p 16379 get motto
+        exec db -- cat /exchange/filled
+        exec web -- sh -c 'until [ $(grep -c . /data/starts) = 2 ]; do sleep 0.1; done; cat /origin /data/note; echo changed > /data/note'
+        exec db -- sh -c 'echo its own file > /tmp/file'
+        stop db
+        start db
+        exec mine -- sh -c 'redis-cli get motto; cat /tmp/file; grep Uid /proc/1/status'
+        """
+            .formatted(file);
+    Ended run =
+        mqctl.runProgram(
+            mqctl.launcher(),
+            "run",
+            Files.writeString(folder.resolve("story.mq"), script).toString());
+
+    assertSays(
+        0,
+        "it's \\{port} \\$5\n.*OK\n.*built\nmine\n.*it's \\{port} \\$5\nits own file\nUid:\t999",
+        run);
+    assertEquals(before, shell(belongings));
+    assertEquals(List.of(), clusters(mqctl.state()));
+  }
+
+  @Test
+  void the_example_loses_a_write_in_a_power_loss() throws Exception {
+    shell("\"$0/image.sh\" " + IMAGE);
+    Path schedule =
+        Files.writeString(
+            folder.resolve("schedule.yaml"),
+            "{duration: 3s, faults: [{at: 1s, kind: power-loss, nodes: primary}]}");
+
+    Ended run =
+        mqctl.run(
+            "chaos run -f %s -c 1 --schedule %s --runs %s -- /counter.sh"
+                .formatted(
+                    Tool.root().resolve("examples/compose/compose.yaml"),
+                    schedule,
+                    folder.resolve("runs")));
+
+    assertSays(4, "VIOLATION .*the counter went back", run);
+  }
+
+  @Test
+  void a_power_loss_is_refused_if_it_would_miss_the_data() throws Exception {
+    shell("tar -c -T /dev/null | podman import - empty");
+    Path file =
+        Files.writeString(
+            folder.resolve("compose.yaml"), "services: {app: {image: empty, command: app}}");
+
+    Ended run = mqctl.run("chaos run -f " + file + " --faults power-loss -- true");
+
+    assertSays(2, "app has no volume on which disk faults could act; .* x-mq.data.app", run);
+  }
+
+  @Test
+  void faults_act_without_root_and_nothing_is_left_after_sigkill() throws Exception {
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.writeString(
+        folder.resolve("schedule.yaml"),
+        """
+        duration: 10m
+        faults:
+          - {at: 1s, kind: kill, nodes: replica-1, for: 1s}
+          - {at: 2s, kind: partition, nodes: "primary | rest", for: 2s}
+          - {at: 5s, kind: power-loss, nodes: primary, for: 10m}
+        """);
+    String script =
+        """
+        "$MQ/mqctl/src/test/resources/io/mq/ctl/e2e/image.sh" %s
+        exec "$MQ/mqctl/bin/mqctl" chaos run -f "$MQ/examples/compose/compose.yaml" -c 1 \\
+          --schedule ../schedule.yaml -- sh -c 'timeout 1 redis-cli -h primary incr n || exit 75'
+        """
+            .formatted(IMAGE);
+    Path output = folder.resolve("output");
+    Process run =
+        process(RESOURCES.resolve("without-root.sh").toString(), Tool.root().toString(), script)
+            .redirectOutput(output.toFile())
+            .start();
+    Path home = folder.resolve("home");
+    List<ProcessHandle> started = new ArrayList<>();
+    try {
+      waitFor("the power loss")
+          .until(() -> !run.isAlive() || Files.readString(output).contains("lost power"));
+      assertSays(
+          0,
+          "kill: n2 killed.* held back [1-9].* n1 lost power, which dropped [1-9]",
+          new Ended(0, Files.readString(output), ""));
+      started.addAll(run.descendants().toList());
+      assertEquals(2, started.stream().filter(ComposeIT::isRedis).count());
+    } finally {
+      run.destroyForcibly().waitFor();
+      endPauseProcess(home);
+    }
+
+    waitFor("the end of all processes")
+        .until(() -> started.stream().noneMatch(ProcessHandle::isAlive));
+    assertEquals(List.of(), clusters(home.resolve("state")));
+  }
+
+  private static boolean isRedis(ProcessHandle process) {
+    try {
+      return Files.readString(Path.of("/proc/" + process.pid() + "/comm")).equals("redis-server\n");
+    } catch (IOException e) {
+      return false; // It was a test that has ended.
+    }
+  }
+
+  /** Rootless podman keeps its user namespace alive with this process. */
+  private static void endPauseProcess(Path home) throws IOException {
+    Path file = home.resolve("run/libpod/tmp/pause.pid");
+    if (Files.exists(file)) {
+      ProcessHandle.of(Long.parseLong(Files.readString(file).strip()))
+          .ifPresent(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  private static List<Path> clusters(Path state) throws IOException {
+    try (Stream<Path> all = Files.list(state.resolve("mqctl/clusters"))) {
+      return all.toList();
+    }
+  }
+
+  private static void assertSays(int status, String pattern, Ended ended) {
+    assertEquals(status, ended.status(), ended.toString());
+    assertTrue((ended.out() + ended.err()).matches("(?s).*" + pattern + ".*"), ended.toString());
+  }
+}
