@@ -82,14 +82,15 @@ public final class TestVerdict {
     if (control.failures().contains(worst.topic())) {
       return verdict(NO_FAULT, "It also fails without faults, in " + folder + ".");
     }
+    List<TestEnd> ends =
+        control.history().history().operations().stream()
+            .filter(test -> Phase.DURING.has(test) || Phase.AFTER.has(test))
+            .map(TestEnd::of)
+            .filter(end -> end != TestEnd.CANCELLED)
+            .distinct()
+            .toList();
     boolean hasPassed =
-        control.status() != Status.VIOLATION
-            && control.facts().interrupted().isEmpty()
-            && control.history().history().operations().stream().anyMatch(Phase.DURING::has)
-            && control.history().history().operations().stream()
-                .filter(Phase.DURING::has)
-                .map(TestEnd::of)
-                .allMatch(end -> end == TestEnd.PASSED || end == TestEnd.CANCELLED);
+        control.status() != Status.VIOLATION && ends.equals(List.of(TestEnd.PASSED));
     return verdict(
         when(),
         hasPassed
