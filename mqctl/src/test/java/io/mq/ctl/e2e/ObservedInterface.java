@@ -57,6 +57,7 @@ final class ObservedInterface {
       fault list
       heal
       bench put|-d 100ms --warmup 0s
+      chaos run|--schedule STATE/schedule.yaml --runs STATE/runs -- true
       chaos run|--schedule STATE/schedule.yaml -c 2 --rate 20 --runs STATE/runs
       chaos check|STATE/fixture/run/history.jsonl
       """;

@@ -44,10 +44,15 @@ final class OutputTail {
     total += count;
   }
 
+  /** Returns true if the beginning was dropped. */
+  synchronized boolean isCut() {
+    return total > MAX_BYTES;
+  }
+
   /** Returns the text as it was printed. */
   synchronized String raw() {
     int size = (int) Math.min(total, MAX_BYTES);
-    int start = total > MAX_BYTES ? (int) (total % MAX_BYTES) : 0;
+    int start = isCut() ? (int) (total % MAX_BYTES) : 0;
     byte[] bytes = new byte[size];
     System.arraycopy(ring, start, bytes, 0, size - start);
     System.arraycopy(ring, 0, bytes, size - start, start);
@@ -57,7 +62,7 @@ final class OutputTail {
   /** Returns printable lines of a limited length. */
   synchronized List<String> lines() {
     List<String> lines = new ArrayList<>();
-    if (total > MAX_BYTES) {
+    if (isCut()) {
       lines.add("[" + (total - MAX_BYTES) + " earlier bytes were dropped]");
     }
     raw().stripTrailing().lines().forEach(line -> lines.add(printable(line, MAX_LINE_CHARS)));

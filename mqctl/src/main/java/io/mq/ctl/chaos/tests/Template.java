@@ -27,13 +27,20 @@ record Template(
 
   static final int MAX_COMMANDS = 1_000;
 
+  /** The exit code of the {@link #listing} if there is no such folder. */
+  static final int NO_FOLDER = 66;
+
+  /** Has no commands. */
+  static final Template NONE =
+      new Template(Optional.empty(), List.of(), List.of(), Optional.empty(), List.of());
+
   /**
    * Prints each file in a folder and its subfolders whose name has a prefix, after an x if it is
    * executable. A shell does that, because the folder may be in a container.
    */
   private static final String LIST =
       """
-      [ -d "$1" ] || { echo "it is not a folder"; exit 1; }
+      [ -d "$1" ] || exit 66
       CDPATH= cd -- "$1" || exit
       for f in * */*; do
         case ${f##*/} in first_*|*_driver_*|anytime_*|eventually_*|finally_*)

@@ -49,7 +49,7 @@ public final class TestRun implements AutoCloseable {
   /** Parallel drivers share it, and a serial driver has it alone. */
   private final ReadWriteLock turns = new ReentrantReadWriteLock(true);
 
-  private Template template;
+  private Template template = Template.NONE;
   private volatile boolean isStopping;
 
   /** Whether more tests could not change the verdict. */
@@ -84,14 +84,24 @@ public final class TestRun implements AutoCloseable {
    */
   public boolean prepare(long patienceMillis) throws InterruptedException {
     runner.start();
-    template = runner.template();
-    template.skipped().forEach(recorder::skip);
+    isDecided = !awaitSetup() || !chooseCommands();
     Optional<Command> first = template.first();
-    isDecided =
-        !awaitSetup()
-            || (first.isPresent()
-                && runAlone(first.get(), Phase.BEFORE, patienceMillis) != TestEnd.PASSED);
+    if (first.isPresent()
+        && runAlone(first.get(), Phase.BEFORE, patienceMillis) != TestEnd.PASSED) {
+      isDecided = true;
+    }
     return !isOver();
+  }
+
+  private boolean chooseCommands() throws InterruptedException {
+    try {
+      template = runner.template();
+      template.skipped().forEach(recorder::skip);
+      return true;
+    } catch (IOException e) {
+      recorder.doubt("the tests cannot be listed: " + e.getMessage() + "; see the run's logs");
+      return false;
+    }
   }
 
   private boolean awaitSetup() throws InterruptedException {

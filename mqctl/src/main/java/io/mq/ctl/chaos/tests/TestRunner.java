@@ -75,25 +75,29 @@ final class TestRunner implements AutoCloseable {
     poller.start();
   }
 
-  /** Returns the commands of this seed. */
-  Template template() throws InterruptedException {
+  /**
+   * Returns the commands of this seed.
+   *
+   * @throws ClusterException if the template is wrong
+   * @throws IOException if it cannot be listed, for example because its container has exited
+   */
+  Template template() throws IOException, InterruptedException {
     if (plan.template().isEmpty()) {
       return Template.of(plan.command());
     }
     String folder = plan.template().get();
-    try {
-      TestProcess listing = start(Template.listing(folder), Map.of());
-      if (listing.await(LISTING_MILLIS).orElse(-1) != 0) {
-        throw new IOException(String.join(" ", TestResult.last(listing.output().lines(), 3)));
-      }
-      String text = listing.output().raw();
-      if (text.length() >= OutputTail.MAX_BYTES / 4) {
-        throw new IOException("it has too many commands");
-      }
-      return Template.choose(folder, text, seed);
-    } catch (IOException e) {
-      throw ClusterException.usage("--tests: cannot list " + folder + ": " + e.getMessage() + ".");
+    TestProcess listing = start(Template.listing(folder), Map.of());
+    int exitCode = listing.await(LISTING_MILLIS).orElse(-1);
+    if (exitCode == Template.NO_FOLDER) {
+      throw ClusterException.usage("--tests: " + folder + " is not a folder where the tests run.");
     }
+    if (exitCode != 0) {
+      throw new IOException(String.join(" ", TestResult.last(listing.output().lines(), 3)));
+    }
+    if (listing.output().isCut()) {
+      throw ClusterException.usage("--tests: " + folder + " has too many commands.");
+    }
+    return Template.choose(folder, listing.output().raw(), seed);
   }
 
   /**
