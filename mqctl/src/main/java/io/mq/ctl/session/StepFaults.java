@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The faults that a test begins and ends one by one. A fault that does not act is an error, so that
- * a test cannot pass without it. For one thread at a time.
+ * The faults that a test begins and ends one by one. A fault that hits no node, or that a node has
+ * escaped, is an error, so that a test does not pass for that reason. For one thread at a time.
  */
 final class StepFaults {
 
