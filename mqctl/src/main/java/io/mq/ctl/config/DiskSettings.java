@@ -3,9 +3,7 @@ package io.mq.ctl.config;
 import java.util.Optional;
 
 /**
- * <<<<<<< HEAD What a cluster file says about disk faults of another program; see {@code
- * docs/testing/power-loss.md}. ======= What a cluster file says about disk faults of another
- * program. >>>>>>> 2c88c70c (wip)
+ * What a cluster file says about disk faults of another program.
  *
  * @param damage a glob for the files in a data folder that {@code bit-flip} and {@code truncate}
  *     choose from
