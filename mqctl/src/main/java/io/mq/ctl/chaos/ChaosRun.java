@@ -278,7 +278,7 @@ public final class ChaosRun {
         recoverAndDrain(0);
       }
       // One failed start does not show that data can never be read again.
-      int nodes = system.nodes().size();
+      int nodes = system.targets().size();
       boolean wasRetried =
           interrupted.isEmpty()
               && !hasProgramFailed()

@@ -86,8 +86,8 @@ record Service(String name, ConfigValue keys) {
       if (Values.text(port, "protocol", "tcp").equals("tcp")) {
         ports.add(
             new Port(
-                port.field("target").orElse(port).number(1, MAX_PORT),
-                firstPort(Values.texts(port, "published").stream()).orElse(0)));
+                firstPort(Values.texts(port, "published").stream()).orElse(0),
+                port.field("target").orElse(port).number(1, MAX_PORT)));
       }
     }
     return ports.stream().distinct().toList();

@@ -137,6 +137,7 @@ class ComposeFileTest {
     assertEquals(
         List.of(80, 80, 5432, 5432),
         file.nodes().stream().map(node -> node.port().orElseThrow()).toList());
+    assertEquals("[8080:n1:80, n2:80]", file.description().get(Fields.PUBLISH).toString());
     Container web = all.get(1);
     assertEquals(List.of("web-2", "web", "shop-web-2"), web.names());
     assertEquals(List.of("/entry", "serve", "--motto", "a $HOME"), web.program().command());

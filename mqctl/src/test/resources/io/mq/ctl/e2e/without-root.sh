@@ -22,5 +22,5 @@ if [[ $EUID = 0 ]]; then
   unset CONTAINERS_STORAGE_CONF
 fi
 cd home
-export MQ HOME=$PWD XDG_STATE_HOME=$PWD/state XDG_RUNTIME_DIR=$PWD/run
+export MQ MQ_BUILT=$MQ HOME=$PWD XDG_STATE_HOME=$PWD/state XDG_RUNTIME_DIR=$PWD/run
 exec "${user[@]}" sh -ec "$2"

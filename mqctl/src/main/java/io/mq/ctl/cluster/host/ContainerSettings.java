@@ -57,6 +57,7 @@ final class ContainerSettings {
     create.add("--user=" + program.user());
     create.addAll(program.options());
     List<String> variables = program.environment().stream().map(each -> "--env=" + each).toList();
+    create.addAll(variables);
     for (Mount mount : container.mounts()) {
       add(mount);
     }
@@ -67,7 +68,6 @@ final class ContainerSettings {
         .variables()
         .forEach((name, path) -> create.add("--env=" + name + "=" + path));
     set("service", container.service());
-    create.addAll(variables);
     set("image", files.loaded(container.image()));
     set("volumes", files.volumes(node));
     set("shared", shared);
