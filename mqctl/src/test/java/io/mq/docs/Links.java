@@ -28,7 +28,8 @@ final class Links {
       Pattern.compile("https?://\\S+|\\b(docs/[\\w/-]+\\.md(#[\\w-]+)?)");
 
   /** Folders that tools write, and those with the stored data of earlier releases. */
-  private static final Set<String> SKIPPED = Set.of(".git", "target", "node_modules", "releases");
+  private static final Set<String> SKIPPED =
+      Set.of(".git", "target", "lib", "node_modules", "releases");
 
   private final Path root;
   private final List<Path> files = new ArrayList<>();
