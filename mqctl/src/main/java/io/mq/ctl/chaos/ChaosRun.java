@@ -195,7 +195,9 @@ public final class ChaosRun {
     if (!facts.disks().records().isEmpty()) {
       Files.writeString(folder.syncs(), Json.write(facts.disks().syncs()) + "\n");
     }
-    RunVerdict verdict = RunVerdict.judge(folder, facts, settings.minimumAcknowledged());
+    Optional<String> ownFailure = system.ownFailure();
+    RunVerdict judged = RunVerdict.judge(folder, facts, settings.minimumAcknowledged());
+    RunVerdict verdict = ownFailure.map(judged::voidedBy).orElse(judged);
     Result result =
         new Result(
             folder, verdict, MaelstromFigures.read(folder, verdict.history().history()), version);
@@ -274,7 +276,7 @@ public final class ChaosRun {
             });
       }
       final long healedNanos = clock.nanos();
-      if (interrupted.isEmpty() && !hasProgramFailed()) {
+      if (interrupted.isEmpty() && !hasProgramFailed() && system.ownFailure().isEmpty()) {
         recoverAndDrain(0);
       }
       // One failed start does not show that data can never be read again.

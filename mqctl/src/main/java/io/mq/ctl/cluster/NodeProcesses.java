@@ -197,8 +197,11 @@ public final class NodeProcesses {
             .reduce("", String::concat)
             .stripTrailing();
     if (!late.isEmpty()) {
+      String hint = "\nIn a sandbox, a server must listen on {ip} or 0.0.0.0, not on localhost.";
       return ClusterException.unreachable(
-          late + "\nThey keep running; mqctl status shows when they answer.");
+          late
+              + (cluster.state().isSandboxed() ? hint : "")
+              + "\nThey keep running; mqctl status shows when they answer.");
     }
     boolean isMqnode = cluster.state().kind().isMqnode();
     return ClusterException.unreachable(

@@ -17,6 +17,9 @@ public final class Entrance {
   /** The folder in a machine's folder that holds its own files, and is its root. */
   public static final String ROOT = "root";
 
+  /** A file that exists only inside a sandbox. */
+  static final Path MARK = Path.of("/run/mqctl-sandbox");
+
   static final String NODE = "node.pid";
   static final String IDLE = "idle.pid";
 
@@ -43,6 +46,11 @@ public final class Entrance {
           .formatted(NODE, IDLE, ROOT, DROP_CAPABILITIES);
 
   private Entrance() {}
+
+  /** Returns true if this process runs on a machine of a sandbox. */
+  public static boolean isInside() {
+    return Files.exists(MARK);
+  }
 
   /**
    * Returns the command line that runs a command on a machine, in the current folder if the machine

@@ -83,8 +83,13 @@ final class Layout {
     for (Path file : identity) {
       layout.put(resolved("/etc/" + file.getFileName()), new Shared(file, false));
     }
+    layout.replace(Entrance.MARK, new Text(""));
     for (MachineSpec.File file : spec.files()) {
-      Path path = Path.of(file.path());
+      Path path = Path.of(file.path()).normalize();
+      if (Files.isDirectory(path) || path.startsWith("/proc") || path.startsWith("/sys")) {
+        throw new IOException(
+            "cannot write " + path + " of files: it is a folder, or the kernel's");
+      }
       Path folder = resolved(path.getParent().toString());
       layout.open(folder);
       layout.replace(folder.resolve(path.getFileName()), new Text(file.text()));

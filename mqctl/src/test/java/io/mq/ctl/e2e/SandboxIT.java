@@ -123,6 +123,12 @@ class SandboxIT {
     assertEquals(release, Files.readString(Path.of("/etc/os-release")));
     assertEquals("sown", Files.readString(mqctl.folder("a").resolve("n1/data/seed")));
 
+    String purge =
+        "XDG_STATE_HOME=%s %s --cluster a cluster down --purge"
+            .formatted(mqctl.state(), mqctl.launcher());
+    Ended refused = exec("a", "client", purge);
+    assertTrue(refused.err().contains("from inside a sandbox"), refused.toString());
+
     // Neither a link nor a mount may lead the deletion to the project.
     exec("a", "n1", "ln -s " + folder + " /tmp/link; mkdir -p /tmp/x/y; chmod 0 /tmp/x").done();
     List<ProcessHandle> inside = processes("a");
@@ -206,6 +212,31 @@ class SandboxIT {
     waitFor("the command has ended").until(() -> haveEnded(commands));
     assertThrows(IOException.class, () -> ping(status));
     assertTrue(Files.exists(script));
+  }
+
+  @Test
+  void a_system_is_not_blamed_if_the_sandbox_is_killed() throws IOException, InterruptedException {
+    String python = RequiredProgram.find("python3").toRealPath().toString();
+    Path program = Tool.root().resolve("mqctl/src/test/resources/io/mq/ctl/e2e/durable-set.py");
+    String text =
+        """
+        nodes: 1
+        sandbox: true
+        command: [%s, %s, server, "yes", "{port}", "{ip}"]
+        client: [%1$s, %2$s, client]
+        """
+            .formatted(python, program);
+    mqctl.run("cluster up -f " + file(text)).done();
+    Path log = mqctl.folder("default").resolve("n1/data/set.log");
+    Process run =
+        mqctl.begin("chaos run --workload g-set -c 1 --faults none --duration 5s --runs " + folder);
+    waitFor("the load has begun").until(() -> log.toFile().length() > 100);
+
+    ProcessHandle.of(mqctl.proxiesPid("default")).orElseThrow().destroyForcibly();
+
+    assertEquals(5, run.waitFor());
+    String said = Files.readString(mqctl.state().resolve("begun-stdout"));
+    assertTrue(said.contains("the sandbox ended during the run"), said);
   }
 
   @Test

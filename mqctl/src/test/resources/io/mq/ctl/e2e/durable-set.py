@@ -68,7 +68,7 @@ elif sys.argv[1] == "maelstrom":
     converse(lambda _, body: store.answer(body))
 else:
     store = Store("set.log", sys.argv[2] == "yes")
-    server = socket.create_server(("127.0.0.1", int(sys.argv[3])))
+    server = socket.create_server((sys.argv[4] if len(sys.argv) > 4 else "127.0.0.1", int(sys.argv[3])))
     while True:
         with server.accept()[0] as connection:
             try:

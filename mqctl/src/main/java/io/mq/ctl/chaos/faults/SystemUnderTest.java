@@ -181,6 +181,11 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
     return false;
   }
 
+  /** Returns which part of mqctl itself has failed, so that the system cannot be judged. */
+  default Optional<String> ownFailure() {
+    return Optional.empty();
+  }
+
   /** Resumes those nodes that are paused. */
   void resume(List<NodeId> nodes);
 

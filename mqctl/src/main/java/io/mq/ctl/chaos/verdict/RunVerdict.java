@@ -254,6 +254,11 @@ public record RunVerdict(
     return new RunVerdict(Status.VIOLATION, reason, summary, evidence, hints, history, facts);
   }
 
+  /** Returns the verdict on this run if its outcome may be mqctl's own doing. */
+  public RunVerdict voidedBy(String reason) {
+    return withoutViolation(history, facts, Optional.of(reason));
+  }
+
   private static Summary summary(Headline headline, String caveat) {
     return new Summary(
         headline.title() + ".",

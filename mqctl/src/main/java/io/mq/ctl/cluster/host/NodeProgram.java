@@ -289,6 +289,9 @@ public interface NodeProgram {
       String cwd = program.cwd().orElseGet(() -> folder.dataFolder(node.id()).toString());
       List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, cwd));
       NodeUser.of(program).ifPresent(user -> words.addAll(user.launcher()));
+      if (program.isSandboxed() && NodeUser.leavesRoot(program)) {
+        words.addAll(List.of("env", "HOME=" + NodeUser.realPath(Path.of(cwd))));
+      }
       return words;
     }
 

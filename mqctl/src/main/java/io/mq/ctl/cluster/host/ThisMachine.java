@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.sandbox.Entrance;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -27,6 +28,12 @@ public final class ThisMachine {
 
   /** Completes a saved state with what was started, but not saved because mqctl was killed. */
   static ClusterState recover(ClusterFolder folder, ClusterState saved) {
+    if (Entrance.isInside()) {
+      // All processes would seem to have ended, and the data of running nodes could be deleted.
+      throw ClusterException.usage(
+          "mqctl cannot control cluster %s from inside a sandbox; run it outside."
+              .formatted(saved.name()));
+    }
     ClusterState state = saved;
     for (NodeRecord node : saved.nodes()) {
       state = state.with(node.id(), find(folder, folder.nodeFolder(node.id()), node.process()));

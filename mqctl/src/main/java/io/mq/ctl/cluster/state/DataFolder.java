@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -347,6 +348,10 @@ public final class DataFolder {
   /** Deletes a file or directory if it exists. Follows no symbolic link. */
   static void deleteTree(Path root) throws IOException {
     if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
+      if (!Files.isReadable(root) || !Files.isWritable(root) || !Files.isExecutable(root)) {
+        // Programs protect folders of their own, as Go does with its modules.
+        Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
+      }
       for (Path entry : entries(root)) {
         deleteTree(entry);
       }

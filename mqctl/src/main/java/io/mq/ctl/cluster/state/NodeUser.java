@@ -65,6 +65,16 @@ public record NodeUser(UserPrincipal principal) {
     }
   }
 
+  /** Returns true if root runs the nodes as another user, whose home is their working folder. */
+  public static boolean leavesRoot(OtherProgram program) {
+    return isRoot()
+        && program
+            .system()
+            .flatMap(OtherSystem::user)
+            .filter(name -> !name.equals("root"))
+            .isPresent();
+  }
+
   private static boolean isRoot() {
     return System.getProperty("user.name").equals("root");
   }

@@ -15,10 +15,12 @@ import io.mq.ctl.cluster.host.DetachedServer;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.PauseGuard;
+import io.mq.ctl.cluster.host.ProxyProcess;
 import io.mq.ctl.cluster.host.SupervisorClient;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.Container;
 import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
@@ -57,6 +59,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
   private final PauseGuard pauseGuard = new PauseGuard();
   private final ClientLogs clientLogs = new ClientLogs();
   private final long proxyLogSize;
+  private final Optional<ProgramState> sidecar;
   private final Map<NodeId, Long> logSizes = new TreeMap<>();
 
   protected ClusterSystem(Cluster cluster) {
@@ -66,6 +69,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
     this.leasedFaults = new LeasedFaults(faults);
     nodes().forEach(node -> logSizes.put(node, cluster.log(node).size()));
     proxyLogSize = new NodeLog(cluster.folder().proxyLogFile()).size();
+    sidecar = cluster.state().program().filter(ProxyProcess::isRunning);
   }
 
   /** Returns the traits of a cluster that runs another program. */
@@ -181,6 +185,15 @@ public abstract class ClusterSystem implements SystemUnderTest {
   @Override
   public final boolean hasEscaped(NodeId node) {
     return nodes().contains(node) && DetachedServer.serves(cluster.state(), node);
+  }
+
+  /** The nodes lose their network with the sidecar, and in a sandbox they are killed. */
+  @Override
+  public final Optional<String> ownFailure() {
+    return sidecar
+        .filter(atStart -> !ProxyProcess.isRunning(atStart))
+        .map(gone -> gone.program().isSandboxed() ? "sandbox" : "proxies")
+        .map("mqctl's process for the %s ended during the run; see logs/proxies.log"::formatted);
   }
 
   @Override
