@@ -111,14 +111,23 @@ final class TestChecker {
         if (history.faults().isEmpty()
             || history.faults().getFirst().index() > test.returnIndex()) {
           doubt(test, " without any fault");
-        } else if (availability.isEmpty()) {
+        } else if (availability.isEmpty() && doubts.isEmpty()) {
           doubt(
               test,
-              ", which a fault may explain; use --availability 0 if faults may cause that, or"
+              activeFaults(test)
+                  + "; use --availability 0 if faults may cause that, or"
                   + " --availability total if they must not");
         }
       }
     }
+  }
+
+  private String activeFaults(Operation test) {
+    List<String> faults =
+        history.faultsDuring(test).stream()
+            .map(fault -> fault.action() + " of " + fault.node())
+            .toList();
+    return faults.isEmpty() ? " after a fault" : " during " + some(faults);
   }
 
   private void checkAfter(Operation test) {

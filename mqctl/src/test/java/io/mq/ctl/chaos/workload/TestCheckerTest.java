@@ -90,6 +90,15 @@ class TestCheckerTest {
   }
 
   @Test
+  void a_test_without_an_answer_names_the_active_fault() {
+    History history = new Run(Map.of()).kill(HUNG).builder.build();
+
+    String reason = Workloads.check(history, CheckSettings.DEFAULT).verdict().reason();
+
+    assertEquals("the test \"t\" did not end (why) during kill of n1", reason.split(";", -1)[0]);
+  }
+
+  @Test
   void no_fault_excuses_what_happened_before_it() {
     Run run = new Run(Map.of("availability", "0")).test("t", DURING, HUNG).kill(PASSED);
 
