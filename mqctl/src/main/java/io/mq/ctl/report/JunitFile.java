@@ -31,7 +31,7 @@ public final class JunitFile {
   static final int MAX_MESSAGE = 500;
   static final int MAX_DETAILS = 32_000;
 
-  /** After so many characters in all, passed or other cases lose their details. */
+  /** Further cases have no details once this many characters of them have been kept. */
   static final int MAX_ALL_DETAILS = 2_000_000;
 
   /** With more cases, the file is rewritten only once a second. */
