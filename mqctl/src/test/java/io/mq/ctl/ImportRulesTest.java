@@ -65,7 +65,7 @@ class ImportRulesTest {
   @Test
   void services_know_nothing_of_the_command_line() {
     neverUses(
-        "io.mq.ctl.[cluster|fault|trigger|proxy|sandbox|power|clock|linux|doctor|chaos|config|support|systems|launch|jepsen|report|ui]..",
+        "io.mq.ctl.[cluster|fault|trigger|proxy|sandbox|power|clock|linux|doctor|chaos|compose|config|support|systems|launch|jepsen|report|ui]..",
         resideInAnyPackage("picocli..", "org.jline..", "io.mq.ctl.cli.."));
   }
 
@@ -87,7 +87,7 @@ class ImportRulesTest {
             "java..",
             "com.sun.management",
             "io.mq.shared..",
-            "io.mq.ctl.[cluster|config|fault|sandbox|support].."));
+            "io.mq.ctl.[cluster|compose|config|fault|sandbox|support].."));
   }
 
   @Test

@@ -56,7 +56,6 @@ class ComposeIT {
         fill:
           image: only-docker
           pull_policy: never
-          user: root
           entrypoint: [sh, -c, 'redis-cli -h db set motto "$$MOTTO" > /exchange/filled']
           environment: {MOTTO: "it's {port} $$5"}
           volumes: [exchange:/exchange]

@@ -50,8 +50,13 @@ load() {
 }
 
 podman() {
+  local driver options
+  driver=$(< "$images.driver")
+  options=(--storage-driver "$driver" --storage-opt "$driver.imagestore=$images")
+  # Otherwise a killed node lives on until Linux has synced the whole disk under the overlay.
+  [[ $driver != overlay ]] || options+=(--storage-opt overlay.mountopt=volatile)
   command podman --root "$folder/store" --volumepath "$volumes" --runtime-flag "root=$run/crun" \
-    --storage-driver "$(< "$images.driver")" --storage-opt "$(< "$images.driver").imagestore=$images" "$@"
+    "${options[@]}" "$@"
 }
 
 # The container keeps its own files across restarts, as with docker restart, until its data is wiped.
@@ -75,8 +80,13 @@ is_running() {
   [[ $("${crun[@]}" state "$(< "$folder/id")" 2> /dev/null) == *'"running"'* ]]
 }
 
+# Runs a command as the container's user, whose ids podman has looked up in the image.
 inside() {
-  exec "${launcher[@]}" "${crun[@]}" exec "${exec_options[@]}" "${forwarded[@]}" "$(< "$folder/id")" "$@"
+  local id user='"user": *\{[^}]*"uid": *([0-9]+)[^}]*"gid": *([0-9]+)'
+  id=$(< "$folder/id")
+  [[ $(< "$run/crun/$id/config.json") =~ $user ]] || exit 125
+  exec "${launcher[@]}" "${crun[@]}" exec --user "${BASH_REMATCH[1]}:${BASH_REMATCH[2]}" \
+    "${exec_options[@]}" "${forwarded[@]}" "$id" "$@"
 }
 
 is_healthy() {
@@ -120,6 +130,8 @@ stop() {
 # Runs the container to its end, and sets status.
 run_once() {
   local container watcher=''
+  # Linux refuses to mount an overlay again while this says that it was not synced.
+  rm -rf "$folder"/store/overlay/*/work/work/incompat
   podman start --attach --sig-proxy=false node &
   container=$!
   if [[ $ends != must ]]; then
