@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,14 +107,14 @@ class ComposeIT {
     }
   }
 
-  private ProcessBuilder process(String... command) {
+  private ProcessBuilder builder(String... command) {
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     builder.environment().putAll(variables);
     return builder.redirectErrorStream(true);
   }
 
   private String shell(String script) throws IOException, InterruptedException {
-    Process shell = process("sh", "-ec", script, RESOURCES.toString()).start();
+    Process shell = builder("sh", "-ec", script, RESOURCES.toString()).start();
     String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, shell.waitFor(), output);
     return output;
@@ -222,7 +223,7 @@ class ComposeIT {
             .formatted(IMAGE);
     Path output = folder.resolve("output");
     Process run =
-        process(RESOURCES.resolve("without-root.sh").toString(), Tool.root().toString(), script)
+        builder(RESOURCES.resolve("without-root.sh").toString(), Tool.root().toString(), script)
             .redirectOutput(output.toFile())
             .start();
     Path home = folder.resolve("home");
@@ -234,6 +235,9 @@ class ComposeIT {
           0,
           "kill: n2 killed.* held back [1-9].* n1 lost power, which dropped [1-9]",
           new Ended(0, Files.readString(output), ""));
+      Path cluster = clusters(home.resolve("state")).getFirst();
+      started.add(process(cluster.resolve("pid")).orElseThrow());
+      started.addAll(started.getFirst().descendants().toList());
       started.addAll(run.descendants().toList());
       assertEquals(2, started.stream().filter(ComposeIT::isRedis).count());
     } finally {
@@ -258,9 +262,12 @@ class ComposeIT {
   private static void endPauseProcess(Path home) throws IOException {
     Path file = home.resolve("run/libpod/tmp/pause.pid");
     if (Files.exists(file)) {
-      ProcessHandle.of(Long.parseLong(Files.readString(file).strip()))
-          .ifPresent(ProcessHandle::destroyForcibly);
+      process(file).ifPresent(ProcessHandle::destroyForcibly);
     }
+  }
+
+  private static Optional<ProcessHandle> process(Path pidFile) throws IOException {
+    return ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip()));
   }
 
   private static List<Path> clusters(Path state) throws IOException {
