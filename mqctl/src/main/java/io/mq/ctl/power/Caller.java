@@ -121,11 +121,11 @@ final class Caller {
 
   /**
    * Returns true if the thread has ended, even if it has not been reaped yet. The first process of
-   * a pid namespace sleeps at its end until all others have been reaped.
+   * a pid namespace sleeps or idles at its end until all others have been reaped.
    */
   boolean hasEnded() {
     try {
-      return isEnding() && field(lines("status"), "State:").matches("[ZXS].*");
+      return isEnding() && field(lines("status"), "State:").matches("[ZXSI].*");
     } catch (IOException e) {
       return true;
     }
