@@ -134,6 +134,9 @@ public final class NewCluster {
   private static int proxyPorts(ClusterFile file) {
     int nodes = file.nodes().size();
     OtherProgram program = file.program().orElseThrow();
+    if (isSandboxed(file)) {
+      return nodes + 1;
+    }
     int links = program.system().isPresent() ? nodes : nodes * (nodes - 1);
     return links * program.peersDial().each().size() + 1;
   }
@@ -142,7 +145,15 @@ public final class NewCluster {
       OtherProgram program, ClusterFile file, Iterator<Integer> free) {
     int controlPort = free.next();
     List<ProgramState.Proxy> proxies = new ArrayList<>();
-    for (int from = 1; from <= file.nodes().size() && !isSandboxed(file); from++) {
+    for (int from = 1; from <= file.nodes().size(); from++) {
+      if (isSandboxed(file)) {
+        if (program.system().isEmpty()) {
+          // mqctl itself is the client of the RRMQ API, and runs outside the sandbox.
+          proxies.add(
+              new ProgramState.Proxy(NodeId.CLIENT, new NodeId(from), PeerPort.PORT, free.next()));
+        }
+        continue;
+      }
       if (program.system().isPresent()) {
         NodeId id = new NodeId(from);
         for (PeerPort port : program.peersDial().each()) {

@@ -35,11 +35,10 @@ public final class Description {
     boolean isReady = root.field(Fields.READY.name()).isPresent();
     boolean isSystem = isReady || root.field(Fields.CLIENT.name()).isPresent();
     boolean isSandboxed = Fields.SANDBOX.read(root, warnings).orElseThrow();
-    if (isSandboxed && !(hasCommand && isSystem)) {
+    if (isSandboxed && !hasCommand) {
       throw new ConfigException(
           root.field(Fields.SANDBOX.name()).orElseThrow().place()
-              + "requires the field command, and client or ready; mqnode and programs with the"
-              + " RRMQ API get their faults without a sandbox");
+              + "requires the field command; mqnode gets all its faults without a sandbox");
     }
     Description read = DEFAULT;
     for (Field<?> field : Fields.all()) {

@@ -74,6 +74,8 @@ public final class Fields {
   public static final Field<Boolean> CLOCK_FAULTS =
       field("clock_faults", PROGRAM, Syntaxes.FLAG, false);
   public static final Field<String> DAMAGE = optional("damage", PROGRAM, Syntaxes.GLOB);
+  public static final Field<Boolean> SANDBOX =
+      field("sandbox", Scope.PROGRAM, Syntaxes.FLAG, false);
   public static final Field<List<String>> CLIENT = optional("client", PROGRAM, Syntaxes.COMMAND);
   public static final Field<List<String>> READY = optional("ready", PROGRAM, Syntaxes.PROBE);
 
@@ -100,7 +102,6 @@ public final class Fields {
   public static final Field<MemberCommands> MEMBERS =
       optional("members", Scope.CLIENT, MemberCommands.SYNTAX);
 
-  public static final Field<Boolean> SANDBOX = field("sandbox", Scope.CLIENT, Syntaxes.FLAG, false);
   public static final Field<Integer> PORT = optional("port", Scope.SANDBOX, Syntaxes.PORT);
   public static final Field<String> DATA_PATH =
       optional("data_path", Scope.SANDBOX, Syntaxes.MOUNT_POINT);

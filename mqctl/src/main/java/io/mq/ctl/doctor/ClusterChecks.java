@@ -136,7 +136,7 @@ final class ClusterChecks {
               pinned.add(
                   new Pinned(cluster.name(), "the proxies", LOOPBACK, program.controlPort()));
               for (ProgramState.Proxy proxy : program.proxies()) {
-                String ip = cluster.node(proxy.to()).ip();
+                String ip = cluster.isSandboxed() ? LOOPBACK : cluster.node(proxy.to()).ip();
                 pinned.add(new Pinned(cluster.name(), "the proxies", ip, proxy.port()));
               }
             });

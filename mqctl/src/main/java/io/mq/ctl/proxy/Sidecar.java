@@ -2,7 +2,6 @@ package io.mq.ctl.proxy;
 
 import io.mq.ctl.power.Supervisor;
 import io.mq.ctl.power.Supervisor.Job;
-import io.mq.shared.client.Http;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultTable;
 import io.mq.shared.fault.FaultView;
@@ -20,11 +19,7 @@ import java.util.function.Consumer;
  */
 public final class Sidecar implements AutoCloseable {
 
-  static final int CONNECT_TIMEOUT_MILLIS = 300;
-  private static final int MAX_IDLE_CONNECTIONS = 8;
-
   private final Consumer<String> log;
-  private final Http http = new Http(CONNECT_TIMEOUT_MILLIS, MAX_IDLE_CONNECTIONS);
   private final Map<NodeId, WatchedNode> nodes = new ConcurrentHashMap<>();
   private final FaultTables faults;
   private final SupervisedDisks disks;
@@ -66,7 +61,7 @@ public final class Sidecar implements AutoCloseable {
       return WatchedNode.of(node, node.probes().get(), hosts);
     }
     if (config.client().isEmpty()) {
-      return WatchedNode.ofRrmq(node, http);
+      return WatchedNode.ofRrmq(node, hosts);
     }
     Consumer<String> errors =
         line -> log.accept("client for the status of " + node.id() + ": " + line);
@@ -127,6 +122,5 @@ public final class Sidecar implements AutoCloseable {
       network.close();
     }
     faults.close();
-    http.close();
   }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 final class WatchedNode implements AutoCloseable {
 
   private static final long POLL_MILLIS = 200;
+  private static final int CONNECT_TIMEOUT_MILLIS = 300;
   private static final long TIMEOUT_MILLIS = 700;
 
   /** Includes the start of the program. */
@@ -81,15 +82,20 @@ final class WatchedNode implements AutoCloseable {
 
   /** Returns a node whose status the probes of its cluster file tell. */
   static WatchedNode of(ProxyConfig.Node node, NodeProbes probes, Hosts hosts) {
-    Dialer dialer = (host, port) -> hosts.route(node.id(), host, port);
-    Http http = new Http(Sidecar.CONNECT_TIMEOUT_MILLIS, 1, Credentials.NONE, dialer);
+    Http http = http(node, hosts);
     return new WatchedNode(
         node, () -> new Status(probes.role(http, hosts), 0, Optional.empty()), http::close);
   }
 
   /** Returns a node that speaks the RRMQ API. */
-  static WatchedNode ofRrmq(ProxyConfig.Node node, Http http) {
-    return new WatchedNode(node, () -> ask(node, http), () -> {});
+  static WatchedNode ofRrmq(ProxyConfig.Node node, Hosts hosts) {
+    Http http = http(node, hosts);
+    return new WatchedNode(node, () -> ask(node, http), http::close);
+  }
+
+  private static Http http(ProxyConfig.Node node, Hosts hosts) {
+    Dialer dialer = (host, port) -> hosts.route(node.id(), host, port);
+    return new Http(CONNECT_TIMEOUT_MILLIS, 1, Credentials.NONE, dialer);
   }
 
   private static Status ask(ProxyConfig.Node node, Http http) throws IOException {

@@ -58,8 +58,7 @@ class SandboxFieldsTest {
 
   @Test
   void mistakes_are_refused_with_the_reason() {
-    assertRefused("nodes: 3\nsandbox: true", "mqnode and programs with the RRMQ API");
-    assertRefused("nodes: 3\ncommand: x\nsandbox: true", "client or ready");
+    assertRefused("nodes: 3\nsandbox: true", "mqnode gets all its faults without a sandbox");
     for (String path : List.of("data", "/", "/proc/x", "/a/../etc")) {
       assertRefused(SANDBOX + "data_path: " + path, "expected an absolute path");
     }

@@ -240,6 +240,25 @@ class SandboxIT {
   }
 
   @Test
+  void the_file_of_an_rrmq_program_needs_only_the_one_line() throws IOException {
+    RequiredProgram.find("python3");
+    Path example = Tool.root().resolve("examples/programs");
+    Files.copy(example.resolve("naive.py"), folder.resolve("naive.py"));
+    String file = file(Files.readString(example.resolve("naive.yaml")) + "sandbox: true\n");
+
+    mqctl.run("cluster up -f " + file).done();
+    mqctl.run("topic create orders").done();
+    mqctl.run("put orders first").done();
+    assertEquals("first", mqctl.run("get orders").done());
+
+    String run = "chaos run --faults isolate --interval 1s --duration 4s --runs " + folder;
+    // Whether a run this short meets the program's bugs is up to chance.
+    String said = mqctl.run(run).toString();
+    assertTrue(Pattern.compile("held back [1-9]\\d* of \\d+ packets").matcher(said).find(), said);
+    assertTrue(Pattern.compile("operations \\([1-9]\\d* done").matcher(said).find(), said);
+  }
+
+  @Test
   void a_command_that_fails_takes_its_helpers_along() throws IOException {
     String text =
         "nodes: 1\nsandbox: true\nready: 80\n" + "command: [sh, -c, 'setsid -f sleep 600; exit 1']";

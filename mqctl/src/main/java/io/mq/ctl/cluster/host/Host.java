@@ -72,7 +72,7 @@ public interface Host {
   /** Returns where the nodes of a cluster run. */
   static Host of(ClusterState cluster) {
     if (ThisMachine.runs(cluster)) {
-      return cluster.isSandboxed() ? new SandboxHost() : local();
+      return cluster.isSandboxed() ? new SandboxHost(cluster) : local();
     }
     Optional<HelmRelease> release = cluster.attachment().get().release();
     return release.isPresent() ? new PodHost(cluster, release.get()) : new AttachedHost(cluster);

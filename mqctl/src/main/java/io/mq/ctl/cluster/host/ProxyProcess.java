@@ -123,7 +123,7 @@ public final class ProxyProcess {
                         folder.nodeFolder(node.id()).toString(),
                         probes(node)))
             .toList(),
-        noNetworkFaults.isPresent()
+        noNetworkFaults.isPresent() || state.isSandboxed()
             ? List.of()
             : program.proxies().stream().map(this::link).toList(),
         Inside.onClients(folder, state, system.map(OtherSystem::client).orElse(List.of())),

@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.NodeUser;
+import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.PublishedPort;
@@ -65,6 +66,9 @@ final class SandboxFiles {
 
   private List<Port> ports() {
     List<Port> ports = new ArrayList<>();
+    for (ProgramState.Proxy proxy : state.program().orElseThrow().proxies()) {
+      ports.add(new Port(proxy.to(), state.node(proxy.to()).port(), proxy.port()));
+    }
     for (PublishedPort port : program.description().get(Fields.PUBLISH)) {
       List<NodeId> ids = port.node().map(List::of).orElse(state.nodeIds());
       for (NodeId id : ids) {

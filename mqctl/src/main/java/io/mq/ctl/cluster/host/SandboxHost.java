@@ -10,6 +10,7 @@ import io.mq.ctl.sandbox.UserNamespace;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -27,6 +28,12 @@ final class SandboxHost extends LocalHost {
 
   private static final String RECLAIM = "chown -hR 0:0 \"$0\"; chmod -R u+rwX \"$0\"";
 
+  private final ClusterState cluster;
+
+  SandboxHost(ClusterState cluster) {
+    this.cluster = cluster;
+  }
+
   /** Returns the user namespace in which the sidecar of a program runs. */
   static UserNamespace userNamespace(OtherProgram program) {
     return NodeUser.inSandbox(program)
@@ -36,13 +43,20 @@ final class SandboxHost extends LocalHost {
 
   @Override
   public Route route() {
-    return new Route(SandboxHost::dial, 0, _ -> {});
+    return new Route(this::dial, 0, _ -> {});
   }
 
   /**
-   * Reaches only the sidecar. This machine's network may have other hosts at the nodes' addresses.
+   * Reaches only the sidecar, and the ports that it forwards for mqctl. This machine's network may
+   * have other hosts at the nodes' addresses.
    */
-  private static InetSocketAddress dial(String host, int port) throws IOException {
+  private InetSocketAddress dial(String host, int port) throws IOException {
+    for (ProgramState.Proxy proxy : cluster.program().orElseThrow().proxies()) {
+      NodeRecord node = cluster.node(proxy.to());
+      if (node.host().equals(host) && node.port() == port) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), proxy.port());
+      }
+    }
     if (!host.equals(ProgramState.CONTROL_IP)) {
       throw new IOException(host + " is in a sandbox; use mqctl exec, or publish the port");
     }

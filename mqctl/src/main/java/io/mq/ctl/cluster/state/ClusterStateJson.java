@@ -157,9 +157,10 @@ final class ClusterStateJson {
     List<ProgramState.Proxy> proxies = new ArrayList<>();
     for (JsonObject each : json.objects("proxies")) {
       PeerPort reaches = PeerPort.parse(each.text("reaches")).orElse(PeerPort.INTERNAL_PORT);
+      boolean isFromOutside = each.text("from").equals(NodeId.CLIENT.toString());
+      NodeId from = isFromOutside ? NodeId.CLIENT : nodeId(each, "from");
       proxies.add(
-          new ProgramState.Proxy(
-              nodeId(each, "from"), nodeId(each, "to"), reaches, (int) each.number("port")));
+          new ProgramState.Proxy(from, nodeId(each, "to"), reaches, (int) each.number("port")));
     }
     return new ProgramState(program, (int) json.number("controlPort"), proxies, process(json));
   }

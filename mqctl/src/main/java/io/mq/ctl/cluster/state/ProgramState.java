@@ -22,7 +22,8 @@ public record ProgramState(
   /**
    * A proxy through which one node reaches another.
    *
-   * @param from the same as {@code to} if all other nodes use this proxy
+   * @param from the same as {@code to} if all other nodes use this proxy; {@link NodeId#CLIENT} if
+   *     it leads from this machine into a sandbox
    * @param reaches the port of {@code to} to which it connects
    * @param port on which it listens
    */

@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.systems.base.ClusterSystem;
+import io.mq.shared.client.Credentials;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
 import io.mq.shared.client.HttpResponse;
@@ -25,13 +26,14 @@ public final class RrmqProgram extends ClusterSystem {
   private static final int CONNECT_MILLIS = 300;
   private static final int CONNECTIONS = 64;
 
-  private final Http http = new Http(CONNECT_MILLIS, CONNECTIONS);
+  private final Http http;
 
   private final Traits traits;
 
   public RrmqProgram(Cluster cluster, Traits traits) {
     super(cluster);
     this.traits = traits;
+    http = new Http(CONNECT_MILLIS, CONNECTIONS, Credentials.NONE, cluster.host().route().dialer());
   }
 
   @Override
