@@ -3,6 +3,7 @@ package io.mq.shared.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.mq.shared.client.Outcome.Done;
 import io.mq.shared.client.Outcome.Refused;
@@ -18,7 +19,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 
+@Execution(CONCURRENT)
 class MqClientTest {
 
   private static final String SESSION_7 = "{\"session\":7,\"idleMillis\":300000}";
@@ -352,7 +355,8 @@ class MqClientTest {
   @Tag("e2e")
   void without_sessions_a_put_is_not_retried() {
     FakeNode plain = node().answers(404, "{\"success\":false}").keepsSilent();
-    MqSession session = session(within(3_000, 60_000), plain.url());
+    // The only attempt lasts until the deadline. A retry would begin after three seconds.
+    MqSession session = session(within(3_000, 8_000), plain.url());
 
     assertInstanceOf(Unknown.class, session.put("t", "a"));
 
