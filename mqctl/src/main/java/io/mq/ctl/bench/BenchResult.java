@@ -1,5 +1,6 @@
 package io.mq.ctl.bench;
 
+import java.util.Optional;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -12,6 +13,7 @@ import org.HdrHistogram.Histogram;
  * @param refused requests that did not take effect
  * @param unknown requests that may have taken effect
  * @param ranEmpty whether the run ended early because the topic was empty
+ * @param rise of the messages per second, if they were still rising at the end
  * @param lastProblem why a request failed last; empty if none did
  */
 public record BenchResult(
@@ -26,6 +28,7 @@ public record BenchResult(
     double messagesPerSecond,
     Latency latencyMicros,
     boolean ranEmpty,
+    Optional<Trend.Rise> rise,
     String lastProblem) {
 
   /** Latencies; all 0 without successful requests. */
@@ -47,7 +50,12 @@ public record BenchResult(
   }
 
   static BenchResult of(
-      BenchPlan plan, double seconds, Counts total, boolean ranEmpty, String lastProblem) {
+      BenchPlan plan,
+      double seconds,
+      Counts total,
+      boolean ranEmpty,
+      Optional<Trend.Rise> rise,
+      String lastProblem) {
     return new BenchResult(
         plan,
         rounded(seconds),
@@ -60,6 +68,7 @@ public record BenchResult(
         rounded(total.messages / seconds),
         Latency.of(total.latencyMicros),
         ranEmpty,
+        rise,
         lastProblem);
   }
 

@@ -42,6 +42,7 @@ public final class BenchRun {
   private final BenchPlan plan;
   private final Consumer<Progress> progress;
   private final CountDownLatch running;
+  private final Trend trend = new Trend();
   private Counts counts = new Counts();
   private String lastProblem = "";
   private volatile boolean stopping;
@@ -121,7 +122,7 @@ public final class BenchRun {
     double seconds = seconds(System.nanoTime() - measuredNanos);
     boolean ranEmpty = plan.operation() == BenchPlan.Operation.GET && allStopped;
     synchronized (this) {
-      return BenchResult.of(plan, seconds, total, ranEmpty, lastProblem);
+      return BenchResult.of(plan, seconds, total, ranEmpty, trend.rise(), lastProblem);
     }
   }
 
@@ -136,11 +137,16 @@ public final class BenchRun {
       allStopped = running.await(Math.max(wait, 0), TimeUnit.NANOSECONDS);
       Counts last = takeCounts();
       long now = System.nanoTime();
+      double rate = last.messages / seconds(now - lastNanos);
+      // The rest of a second at the end has too few requests for a reliable rate.
+      if (!warmingUp && now - lastNanos > PROGRESS_NANOS / 2) {
+        trend.add(rate);
+      }
       progress.accept(
           new Progress(
               warmingUp,
               seconds(now - startNanos),
-              last.messages / seconds(now - lastNanos),
+              rate,
               last.latencyMicros.getValueAtPercentile(50),
               last.latencyMicros.getValueAtPercentile(99),
               last.refused,

@@ -4,6 +4,7 @@ import io.mq.ctl.bench.BenchClient;
 import io.mq.ctl.bench.BenchPlan;
 import io.mq.ctl.bench.BenchResult;
 import io.mq.ctl.bench.BenchRun;
+import io.mq.ctl.bench.Trend;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ExitCode;
@@ -124,6 +125,7 @@ abstract class BenchmarkCommand extends BaseCommand {
       }
     }
     printer().record(record(result));
+    result.rise().ifPresent(this::noteRise);
     if (result.ranEmpty()) {
       note("The topic was empty before the end; use a larger --prefill.");
     }
@@ -131,6 +133,16 @@ abstract class BenchmarkCommand extends BaseCommand {
       note("Some requests failed, the last one with: " + result.lastProblem() + ".");
     }
     return result.operations() == 0 ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  private void noteRise(Trend.Rise rise) {
+    note(
+        String.format(
+            Locale.ROOT,
+            "The rate was still rising, from %.0f to %.0f messages/s. JVMs get faster while they"
+                + " compile; for steady figures, use a longer --warmup.",
+            rise.from(),
+            rise.to()));
   }
 
   private ClientSettings settingsForUrls() {
@@ -217,6 +229,7 @@ abstract class BenchmarkCommand extends BaseCommand {
     record.put("refused", result.refused());
     record.put("unknown", result.unknown());
     record.put("ran_empty", result.ranEmpty());
+    record.put("still_rising", result.rise().isPresent());
     return record;
   }
 }
