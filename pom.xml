@@ -72,9 +72,11 @@
          the tests tagged e2e, -Psoak also those that are long or limit the wall time. -->
     <e2e.tests>**/ReadmeTourIT.java,**/InterfaceIT.java</e2e.tests>
     <tests.left.out>e2e,soak</tests.left.out>
+    <!-- Tests with very many cases try one in five. -Pe2e and -Psoak try all. -->
+    <cases.stride>5</cases.stride>
     <!-- End-to-end tests often wait, so more run at a time than there are cores. Most of their nodes run for
          seconds: too short for the second compiler. -->
-    <e2e.forks>3</e2e.forks>
+    <e2e.forks>4</e2e.forks>
     <e2e.java.options>-XX:TieredStopAtLevel=1</e2e.java.options>
     <test.jvm>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
     <!-- Tests that mostly wait are marked CONCURRENT and run beside the others of their class. -->
@@ -326,6 +328,8 @@
           <configuration>
             <parameters>true</parameters>
             <proc>none</proc>
+            <!-- Forked, so that the profiles can give flags to the JVM that runs javac. -->
+            <fork>true</fork>
           </configuration>
         </plugin>
         <plugin>
@@ -351,6 +355,12 @@
             <!-- Most tests end before the second compiler pays. -->
             <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables>
+              <cases.stride>${cases.stride}</cases.stride>
+            </systemPropertyVariables>
+            <properties>
+              <configurationParameters>${test.concurrency}</configurationParameters>
+            </properties>
           </configuration>
         </plugin>
         <plugin>
@@ -419,6 +429,7 @@
       <properties>
         <e2e.tests>**/*IT.java</e2e.tests>
         <tests.left.out>soak</tests.left.out>
+        <cases.stride>1</cases.stride>
       </properties>
     </profile>
     <profile>
@@ -444,6 +455,7 @@
       <properties>
         <e2e.tests>**/*IT.java</e2e.tests>
         <tests.left.out/>
+        <cases.stride>1</cases.stride>
         <!-- Tests that measure time run alone, with the nodes as users run them. -->
         <e2e.forks>1</e2e.forks>
         <e2e.java.options/>
@@ -483,40 +495,84 @@
       </modules>
     </profile>
     <profile>
-      <!-- The whole check; -Dquick leaves it out for inner loops and a launcher's first build. -->
+      <!-- Warnings are errors. -Dquick leaves this out for inner loops and a launcher's first build. -->
       <id>checked</id>
       <activation>
         <property>
           <name>!quick</name>
         </property>
       </activation>
-      <modules>
-        <module>scripts/format</module>
-      </modules>
       <build>
         <pluginManagement>
           <plugins>
             <plugin>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <!-- Forked, for Error Prone needs these flags on the JVM that runs javac. -->
-                <fork>true</fork>
                 <compilerArgs>
                   <!-- processing: no annotation processor runs, so it would warn of every annotation.
                        serial: nothing here is ever serialized by Java, exceptions included. -->
                   <arg>-Xlint:all,-processing,-serial</arg>
                   <arg>-Werror</arg>
+                  <!-- The second compiler would cost more processor time than it saves. -->
+                  <arg>-J-XX:+UseSerialGC</arg>
+                  <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <!-- javac starts with 8 MiB, and would spend a sixth of its time growing its heap. -->
+                  <arg>-J-Xms768m</arg>
+                </compilerArgs>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- Its classes are kept apart: other builds must not take unchecked ones as up to date. -->
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <output.directory>target/quick</output.directory>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Dquick=test leaves the tests in. -->
+      <id>quick-without-tests</id>
+      <activation>
+        <property>
+          <name>quick</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The format check and Error Prone, which .ci/run adds. They take several times as long as the compiler. -->
+      <id>analysis</id>
+      <modules>
+        <module>scripts/format</module>
+      </modules>
+      <properties>
+        <!-- Classes that Error Prone has not seen must not count as up to date. -->
+        <output.directory>target/analysis</output.directory>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <!-- StringSplitter wants Guava's; our splits are of our own texts. JdkObsolete would
                        have NavigableSet for every SortedSet, which promises more than is meant. -->
                   <arg>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:JdkObsolete:OFF</arg>
-                  <!-- The second compiler would cost more processor time than it saves. -->
-                  <arg>-J-XX:+UseSerialGC</arg>
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <!-- javac starts with 8 MiB, and would spend a sixth of its time growing its heap. -->
-                  <arg>-J-Xms768m</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -540,31 +596,6 @@
           </plugins>
         </pluginManagement>
       </build>
-    </profile>
-    <profile>
-      <!-- Its classes are kept apart: the whole check must not take unchecked ones as up to date. -->
-      <id>quick</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
-      <properties>
-        <output.directory>target/quick</output.directory>
-      </properties>
-    </profile>
-    <profile>
-      <!-- -Dquick=test leaves the tests in. -->
-      <id>quick-without-tests</id>
-      <activation>
-        <property>
-          <name>quick</name>
-          <value>true</value>
-        </property>
-      </activation>
-      <properties>
-        <maven.test.skip>true</maven.test.skip>
-      </properties>
     </profile>
   </profiles>
 </project>

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.Cases;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.ClusterFileReader;
@@ -139,7 +140,7 @@ class FileParsersTest {
     parser.parse(Files.writeString(file, valid));
     Random random = new Random(1);
     int refused = 0;
-    for (int i = 0; i < 2_000; i++) {
+    for (int i = 0; i < Cases.of(2_000); i++) {
       List<String> tokens =
           new ArrayList<>(TOKEN.matcher(valid).results().map(MatchResult::group).toList());
       for (int changes = 1 + random.nextInt(2); changes > 0; changes--) {
@@ -158,7 +159,7 @@ class FileParsersTest {
         throw new AssertionError(text, e);
       }
     }
-    assertTrue(refused > 500, "most changes are mistakes");
+    assertTrue(refused > Cases.of(500), "most changes are mistakes");
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ class FullQueuesTest {
   }
 
   @Test
+  @Tag("e2e")
   void given_full_queues_then_puts_fail_until_gets_make_room() throws Exception {
     int put = putUntilFull();
 
@@ -79,6 +81,7 @@ class FullQueuesTest {
   }
 
   @Test
+  @Tag("e2e")
   void given_full_queues_then_they_survive_a_restart() throws Exception {
     int put = putUntilFull();
 

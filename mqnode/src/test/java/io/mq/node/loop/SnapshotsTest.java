@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +72,7 @@ class SnapshotsTest {
   }
 
   @Test
+  @Tag("e2e")
   void given_a_follower_that_needs_compacted_entries_then_it_gets_the_snapshot() throws Exception {
     done(new Command.CreateTopic("t"));
     NodeId behind = cluster.anyFollower().status().raft().self();
@@ -148,6 +150,7 @@ class SnapshotsTest {
   }
 
   @Test
+  @Tag("e2e")
   void given_a_restart_and_a_snapshot_then_all_checkpoints_agree() throws Exception {
     done(new Command.CreateTopic("t"));
     NodeId behind = cluster.anyFollower().status().raft().self();

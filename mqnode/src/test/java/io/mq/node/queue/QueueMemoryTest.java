@@ -5,6 +5,7 @@ import static io.mq.node.queue.Queues.plain;
 import static io.mq.node.queue.Queues.withId;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.Cases;
 import io.mq.node.queue.QueueState.DamagedException;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Message;
@@ -43,8 +44,11 @@ class QueueMemoryTest {
     System.setProperty("jol.skipHotspotSAAttach", "true");
   }
 
-  static Stream<Named<Consumer<Queues>>> kinds() {
-    return Stream.of(topics(), messages(), leases(), ids(), sessions()).flatMap(List::stream);
+  static List<Named<Consumer<Queues>>> kinds() {
+    return Cases.of(
+        Stream.of(topics(), messages(), leases(), ids(), sessions())
+            .flatMap(List::stream)
+            .toList());
   }
 
   @ParameterizedTest
@@ -74,7 +78,7 @@ class QueueMemoryTest {
     RandomCommands commands = new RandomCommands(random.split());
     PutBodies bodies = new PutBodies();
     QueueState state = new QueueState();
-    for (int index = 1; index <= 10_000; index++) {
+    for (int index = 1; index <= Cases.of(10_000); index++) {
       Command command = commands.next();
       long before = state.memoryBytes();
       long estimate = state.maxGrowthBytes(command, _ -> List.of());

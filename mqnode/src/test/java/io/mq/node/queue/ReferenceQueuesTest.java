@@ -3,6 +3,7 @@ package io.mq.node.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.Cases;
 import io.mq.node.queue.QueueState.DamagedException;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
@@ -13,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compares {@link QueueState}, restored from snapshots now and then, with {@link ReferenceQueues}.
@@ -24,8 +25,12 @@ class ReferenceQueuesTest {
 
   private final PutBodies bodies = new PutBodies();
 
+  static List<Long> seeds() {
+    return Cases.of(List.of(21L, 22L, 23L, 24L, 25L, 26L));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {21, 22, 23, 24, 25, 26})
+  @MethodSource("seeds")
   void every_answer_matches_the_reference_across_snapshots(long seed) throws DamagedException {
     SplittableRandom random = new SplittableRandom(seed);
     RandomCommands commands = RandomCommands.forReference(random.split());

@@ -2,6 +2,8 @@ package io.mq.node.raft;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.Cases;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -11,7 +13,7 @@ class MutantTest {
 
   @TestFactory
   Stream<DynamicTest> a_core_that() {
-    return Mutants.ALL.entrySet().stream()
+    return Cases.of(List.copyOf(Mutants.ALL.entrySet())).stream()
         .map(
             mutant ->
                 DynamicTest.dynamicTest(

@@ -2,12 +2,13 @@ package io.mq.node.raft;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.Cases;
 import org.junit.jupiter.api.Test;
 
 class RandomScheduleTest {
 
   /** More with {@code -Dschedule.seeds=10000}. */
-  private static final int SEEDS = Integer.getInteger("schedule.seeds", 300);
+  private static final int SEEDS = Integer.getInteger("schedule.seeds", Cases.of(300));
 
   @Test
   void every_schedule_is_safe_and_recovers() {

@@ -3,6 +3,7 @@ package io.mq.node.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.Cases;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import java.nio.ByteBuffer;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Three nodes with the default timing (election timeout 300 to 600 ms), whose forces take long. */
 class SlowDisksTest {
 
-  private static final int SEEDS = 20;
+  private static final int SEEDS = Cases.of(20);
   private static final int SECOND = 100;
 
   /** A pending force of some writes. */

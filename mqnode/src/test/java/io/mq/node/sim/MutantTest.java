@@ -3,6 +3,7 @@ package io.mq.node.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.Cases;
 import io.mq.node.raft.MutantHunt;
 import io.mq.node.raft.Mutants;
 import io.mq.node.raft.Rules;
@@ -36,11 +37,11 @@ class MutantTest {
   @Test
   void every_planted_bug_is_noticed() throws Exception {
     List<Callable<Row>> hunts = new ArrayList<>();
-    for (Mutant mutant : mutants()) {
+    for (Mutant mutant : Cases.of(mutants())) {
       Row uncaught = new Row(mutant.name(), mutant.lesson(), "", SEEDS);
       hunts.add(() -> hunt(mutant).orElse(uncaught));
     }
-    for (Map.Entry<String, Rules> mutant : Mutants.ALL.entrySet()) {
+    for (Map.Entry<String, Rules> mutant : Cases.of(List.copyOf(Mutants.ALL.entrySet()))) {
       if (RuleMutants.SCRIPTED.containsKey(RuleMutants.name(mutant.getKey()))) {
         hunts.add(() -> scripted(mutant.getKey(), mutant.getValue()));
       }
@@ -53,7 +54,7 @@ class MutantTest {
       }
     }
     print(rows);
-    assertTrue(rows.size() >= 30, "only " + rows.size() + " mutants");
+    assertTrue(rows.size() >= Cases.of(30), "only " + rows.size() + " mutants");
     assertEquals(
         List.of(), rows.stream().filter(row -> row.caughtBy().isEmpty()).map(Row::mutant).toList());
   }
@@ -63,7 +64,7 @@ class MutantTest {
   void a_node_without_a_planted_bug_and_without_snapshots_stays_clean_over_the_same_seeds() {
     List<SimOptions> runs = new ArrayList<>();
     for (Profile profile : Profile.values()) {
-      for (long seed = 1; seed <= SEEDS; seed++) {
+      for (long seed = 1; seed <= Cases.of(SEEDS); seed++) {
         runs.add(SimOptions.draw(seed, profile, 0, DURATION_NANOS));
       }
     }

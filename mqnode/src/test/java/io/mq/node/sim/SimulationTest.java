@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.mq.node.Cases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Many seeds of every profile, and what makes the simulator trustworthy. */
 class SimulationTest {
 
-  private static final int SEEDS = 100;
+  private static final int SEEDS = Cases.of(100);
   private static final long SHORT_NANOS = 15 * Scheduler.SECONDS;
   private static final long LONG_NANOS = 60 * Scheduler.SECONDS;
 
@@ -35,7 +36,13 @@ class SimulationTest {
                 counters.add(result.counters());
               }
             });
-    assertTrue(counters.committedEntries > 10_000, "hardly anything was committed");
+    assertTrue(counters.committedEntries > Cases.of(10_000), "hardly anything was committed");
+    if (Cases.areAllTried()) {
+      assertEvenRareFaultsStruck(profile, counters);
+    }
+  }
+
+  private static void assertEvenRareFaultsStruck(Profile profile, Counters counters) {
     if (profile == Profile.DISK) {
       assertTrue(counters.repairs > 15, "hardly any damaged disk was repaired");
     }
@@ -47,7 +54,7 @@ class SimulationTest {
   @Test
   void addresses_that_change_amid_crashes_and_changes_of_members_break_no_promise() {
     int recorded = 0;
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= Cases.of(20); seed++) {
       StringBuilder moves = new StringBuilder();
       for (int i = 1; i * 150L * Scheduler.MILLIS < SHORT_NANOS; i++) {
         moves.append(i * 150).append("ms move n").append(i % 3 + 1).append(';');
@@ -63,7 +70,7 @@ class SimulationTest {
       // Answers to the simulated operator begin with the leader's name.
       recorded += (int) trace.stream().filter(line -> line.matches(".* op +done: .*")).count();
     }
-    assertTrue(recorded > 100, "only " + recorded + " moves were recorded");
+    assertTrue(recorded > Cases.of(100), "only " + recorded + " moves were recorded");
   }
 
   private static long duration(long seed) {

@@ -3,6 +3,7 @@ package io.mq.node.sqs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.Cases;
 import io.mq.node.api.ClientApi;
 import io.mq.node.api.HttpCaller;
 import io.mq.node.auth.Authenticator;
@@ -162,7 +163,7 @@ final class ParsersTest {
       assertEquals(2, send(sample).statusCode() / 100, sample.toString());
     }
     Random random = new Random(1);
-    for (int i = 0; i < 2_000; i++) {
+    for (int i = 0; i < Cases.of(2_000); i++) {
       Sample sample = VALID.get(i % VALID.size());
       List<String> tokens =
           new ArrayList<>(TOKEN.matcher(sample.body()).results().map(MatchResult::group).toList());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.Cases;
 import io.mq.ctl.chaos.txn.SimulatedDatabase.Bug;
 import io.mq.ctl.chaos.txn.SimulatedDatabase.Load;
 import io.mq.ctl.chaos.txn.Transactions.Model;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** {@code -Dtwin.histories=100000} sets the number of random histories for each level and model. */
 class TransactionCheckerTest {
 
-  private static final int HISTORIES = Integer.getInteger("twin.histories", 1_000);
+  private static final int HISTORIES = Integer.getInteger("twin.histories", Cases.of(1_000));
 
   @Test
   void agrees_with_the_exhaustive_twin_where_reads_show_the_order_of_all_writes() {

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.workload;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.Cases;
 import io.mq.shared.check.Violation;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +15,7 @@ class CheckerComparisonTest {
   @ParameterizedTest
   @ValueSource(ints = {3, 4, 5, 6})
   void checker_agrees_with_brute_force_if_values_are_unique(int largest) {
-    assertCovers(CheckerComparison.compare(8471 + largest, 20_000, largest, true));
+    assertCovers(CheckerComparison.compare(8471 + largest, Cases.of(20_000), largest, true));
   }
 
   @Tag("e2e")
@@ -26,7 +27,7 @@ class CheckerComparisonTest {
 
   @Test
   void checker_agrees_with_brute_force_if_values_repeat() {
-    assertCovers(CheckerComparison.compare(8471, 20_000, 7, false));
+    assertCovers(CheckerComparison.compare(8471, Cases.of(20_000), 7, false));
   }
 
   /** Requires all kinds of violations, and linearizable histories. */
