@@ -15,6 +15,7 @@
        as thread-safe (.mvn/jvm.config). It writes its cache in this module, before any other starts. -->
   <modules>
     <module>shared</module>
+    <module>picocli</module>
     <module>mqnode</module>
     <module>junit</module>
     <module>mqctl</module>
@@ -154,9 +155,9 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>info.picocli</groupId>
-        <artifactId>picocli</artifactId>
-        <version>${picocli.version}</version>
+        <groupId>io.mq</groupId>
+        <artifactId>mq-picocli</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.javalin</groupId>

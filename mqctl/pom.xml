@@ -34,8 +34,8 @@
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -252,6 +252,13 @@
           <groupId>io.mq</groupId>
           <artifactId>mqnode</artifactId>
           <version>${project.version}</version>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <!-- For the same list: mq-picocli is this library. -->
+          <groupId>info.picocli</groupId>
+          <artifactId>picocli</artifactId>
+          <version>${picocli.version}</version>
           <scope>provided</scope>
         </dependency>
       </dependencies>

@@ -27,8 +27,8 @@
       <artifactId>mq-shared</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>io.javalin</groupId>

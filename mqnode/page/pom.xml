@@ -27,8 +27,8 @@
           <artifactId>*</artifactId>
         </exclusion>
         <exclusion>
-          <groupId>info.picocli</groupId>
-          <artifactId>*</artifactId>
+          <groupId>io.mq</groupId>
+          <artifactId>mq-picocli</artifactId>
         </exclusion>
         <exclusion>
           <groupId>io.prometheus</groupId>
