@@ -172,13 +172,15 @@ launch() {
   # nodes optimize much later whatever was not hot in the training run.
   # -Xlog:disable: hides the warning about an unusable cache, which only costs time.
   cache_flags="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTReplayTraining -Xlog:disable"
-  set -- "-Dmq.home=$root" -jar "$jar" "$@"
+  # Otherwise picocli searches every jar for Groovy.
+  set -- -Dpicocli.disable.closures=true "-Dmq.home=$root" -jar "$jar" "$@"
   if [ -n "${MQ_AOT_TRAIN-}" ]; then
     # A training run: the JVM writes the cache when it ends.
     set -- "-XX:AOTCacheOutput=$MQ_AOT_TRAIN" "$@"
+    unset MQ_AOT_TRAIN # The programs that it starts must not write the same file.
   elif cache_fits; then
     set -- "-XX:AOTCache=$aot" "$@"
   fi
   # shellcheck disable=SC2086 # flags are words
-  exec "$java_home/bin/java" $collector $flags $cache_flags ${MQ_JAVA_OPTS-} "$@"
+  exec "$java_home/bin/java" $collector $cache_flags $flags ${MQ_JAVA_OPTS-} "$@"
 }
