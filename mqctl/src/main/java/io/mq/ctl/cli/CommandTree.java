@@ -68,11 +68,12 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * All commands by name. Builds only the branch that the first word names, because building all of
- * them takes longer than most commands. Help and error messages get the whole tree.
+ * All commands by name. Builds only the branch that a line names, because building all of them
+ * takes longer than most commands. Help and error messages get the whole tree.
  */
 public final class CommandTree implements Commands {
 
@@ -164,7 +165,7 @@ public final class CommandTree implements Commands {
 
   @Override
   public CommandSpec model(List<String> words) {
-    return build(words.isEmpty() ? ALL : branch(words.getFirst())).getCommandSpec();
+    return build(branch(words)).getCommandSpec();
   }
 
   /** Runs a command line on the streams of the context. */
@@ -187,7 +188,7 @@ public final class CommandTree implements Commands {
       return ExitCode.USAGE.status();
     }
     try {
-      CommandLine root = built.computeIfAbsent(branch(line.getFirst()), this::build);
+      CommandLine root = built.computeIfAbsent(branch(line), this::build);
       root.setOut(out);
       root.setErr(err);
       return root.execute(line.toArray(String[]::new));
@@ -208,8 +209,28 @@ public final class CommandTree implements Commands {
         });
   }
 
-  private String branch(String firstWord) {
-    return NAMES.contains(firstWord) && !firstWord.equals("help") ? firstWord : ALL;
+  private String branch(List<String> words) {
+    int first = skipGlobalOptions(words);
+    String name = first < words.size() ? words.get(first) : ALL;
+    return NAMES.contains(name) && !name.equals("help") ? name : ALL;
+  }
+
+  /** Returns the position of the first word that is no global option, or asks for help. */
+  private int skipGlobalOptions(List<String> words) {
+    if (words.isEmpty() || !words.getFirst().startsWith("-")) {
+      return 0;
+    }
+    Map<String, OptionSpec> options =
+        CommandSpec.forAnnotatedObject(new Root(context, CommandTree::new)).optionsMap();
+    int position = 0;
+    while (position < words.size()) {
+      OptionSpec option = options.get(words.get(position));
+      if (option == null || option.usageHelp()) {
+        break;
+      }
+      position += 1 + option.arity().min();
+    }
+    return position;
   }
 
   private CommandLine build(String branch) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LauncherTest {
 
   private static final String SOURCE = "shared/src/main/Source.java";
+  private static final String FIRST_COMPILER_ONLY = "-XX:TieredStopAtLevel=1";
 
   @TempDir private Path folder;
   private Path checkout;
@@ -84,6 +85,19 @@ class LauncherTest {
     assertFalse(chosen.contains("-XX:+UseG1GC"), chosen);
   }
 
+  @Test
+  void only_short_commands_do_without_the_second_compiler() throws Exception {
+    for (String line : List.of("status", "-o json put t bench", "--cluster run cluster up -n 5")) {
+      assertTrue(launch("mqctl", Map.of(), line.split(" ")).contains(FIRST_COMPILER_ONLY), line);
+    }
+    for (String line :
+        List.of(
+            "bench put", "-q -o json chaos check h", "proxies f", "put t -", "cluster backup f")) {
+      assertFalse(launch("mqctl", Map.of(), line.split(" ")).contains(FIRST_COMPILER_ONLY), line);
+    }
+    assertFalse(launch("mqctl", Map.of()).contains(FIRST_COMPILER_ONLY), "the shell");
+  }
+
   /** Changes the source a minute after everything else, as some shells compare whole seconds. */
   private void pull(String text) throws IOException {
     FileTime earlier = FileTime.from(Instant.now().minusSeconds(60));
@@ -95,8 +109,10 @@ class LauncherTest {
     write(SOURCE, text);
   }
 
-  private String launch(String name, Map<String, String> variables) throws Exception {
+  private String launch(String name, Map<String, String> variables, String... arguments)
+      throws Exception {
     ProcessBuilder builder = new ProcessBuilder(checkout.resolve(name + "/bin/" + name).toString());
+    builder.command().addAll(List.of(arguments));
     builder.environment().clear();
     builder.environment().putAll(variables);
     builder.environment().put("PATH", checkout.resolve("tools") + ":" + System.getenv("PATH"));

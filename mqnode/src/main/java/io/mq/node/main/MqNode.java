@@ -63,6 +63,9 @@ public final class MqNode implements Callable<Integer> {
     // A node calls only its peers. Proxy properties, as in JAVA_TOOL_OPTIONS, are not meant for
     // them.
     ProxySelector.setDefault(ProxySelector.of(null));
+    // Otherwise Jetty starts JMX to learn the size of a reference, a tenth of a node's start. It
+    // uses the number only to pad a queue, and 16 is right for every heap below 32 GiB.
+    System.getProperties().putIfAbsent("org.eclipse.jetty.util.referencesPerCacheLine", "16");
     CommandLine command = arguments.length == 0 ? null : subcommand(arguments[0]);
     System.exit(
         command == null

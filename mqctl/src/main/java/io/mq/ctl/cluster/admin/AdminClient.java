@@ -121,7 +121,7 @@ public final class AdminClient implements AutoCloseable {
    *     in all methods of this class
    */
   public AdminState state(NodeRecord node) throws IOException {
-    return askState(node).as(AdminState.class);
+    return AdminStateJson.read(askState(node));
   }
 
   /** Returns the status of a node that runs another program. */
