@@ -15,6 +15,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -256,6 +257,39 @@ class SandboxIT {
     String said = mqctl.run(run).toString();
     assertTrue(Pattern.compile("held back [1-9]\\d* of \\d+ packets").matcher(said).find(), said);
     assertTrue(Pattern.compile("operations \\([1-9]\\d* done").matcher(said).find(), said);
+  }
+
+  /** Go protects its cache of modules like this, and root would not notice. */
+  @Test
+  void an_ordinary_user_can_purge_folders_that_a_node_has_protected() throws Exception {
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    file(
+        """
+        nodes: 1
+        sandbox: true
+        data_path: /data
+        ready: test -n ready
+        command: [sh, -c, 'mkdir -p /tmp/a/b /data/a/b; chmod 0 /tmp/a /data/a; exec sleep 600']
+        """);
+    String script =
+        """
+        PATH=$MQ/mqctl/bin:$PATH
+        mqctl cluster up -f ../cluster.yaml
+        mqctl exec n1 -- sh -c 'until [ -d /data/a ] && [ ! -r /data/a ]; do sleep 0.1; done'
+        mqctl cluster down --purge
+        test -z "$(find state -name n1)"
+        """;
+    Path launcher = Tool.root().resolve("mqctl/src/test/resources/io/mq/ctl/e2e/without-root.sh");
+    Path output = folder.resolve("output");
+
+    Process run =
+        new ProcessBuilder(launcher.toString(), Tool.root().toString(), script)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+
+    assertEquals(0, run.waitFor(), Files.readString(output));
   }
 
   @Test

@@ -13,7 +13,7 @@ if [[ $EUID = 0 ]]; then
   MQ=$PWD/mq
   mkdir "$MQ"
   mount --bind -o ro "$1" "$MQ"
-  cp "$(type -P docker-compose)" bin/
+  [[ ! -d bin ]] || cp "$(type -P docker-compose)" bin/
   echo nobody:200000:65536 > ids
   mount --bind ids /etc/subuid
   mount --bind ids /etc/subgid
