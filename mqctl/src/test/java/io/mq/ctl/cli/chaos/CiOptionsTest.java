@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The options {@code --junit}, {@code --jobs} and {@code --budget}, in the cases that need no running node. */
+/**
+ * The options {@code --junit}, {@code --jobs} and {@code --budget}, in the cases that need no
+ * running node.
+ */
 class CiOptionsTest {
 
   @TempDir Path folder;
