@@ -236,10 +236,13 @@ class ComposeIT {
           "kill: n2 killed.* held back [1-9].* n1 lost power, which dropped [1-9]",
           new Ended(0, Files.readString(output), ""));
       Path cluster = clusters(home.resolve("state")).getFirst();
-      started.add(process(cluster.resolve("pid")).orElseThrow());
-      started.addAll(started.getFirst().descendants().toList());
+      ProcessHandle supervisor = process(cluster.resolve("pid")).orElseThrow();
+      // The replica that was killed may still be starting.
+      waitFor("both replicas")
+          .until(() -> supervisor.descendants().filter(ComposeIT::isRedis).count() == 2);
+      started.add(supervisor);
+      started.addAll(supervisor.descendants().toList());
       started.addAll(run.descendants().toList());
-      assertEquals(2, started.stream().filter(ComposeIT::isRedis).count());
     } finally {
       run.destroyForcibly().waitFor();
       endPauseProcess(home);
