@@ -31,6 +31,9 @@ public final class HttpServer implements AutoCloseable {
 
   private static final int SESSION_SECONDS = 60;
 
+  /** The difference in size between the buffers of two of Jetty's pools. */
+  private static final int POOL_STEP_BYTES = 4 << 10;
+
   /**
    * A virtual thread that loads or initializes a class keeps its carrier thread, also while it
    * waits for a lock. If the first requests of a node fill all carriers in this way, the holder of
@@ -129,6 +132,9 @@ public final class HttpServer implements AutoCloseable {
           http.setUriCompliance(http.getUriCompliance().without("mq", Violation.UTF16_ENCODINGS));
           // Each connection would have a cache of its own, many times as large as all else in it.
           http.setHeaderCacheSize(0);
+          // Jetty keeps a pool for each size of buffer, and searches it from the start. With the
+          // size of a request's buffer, each response would pass those of all requests in flight.
+          http.setResponseHeaderSize(http.getInputBufferSize() + POOL_STEP_BYTES);
         });
     // Topics may contain slashes, sent as %2F.
     config.jetty.modifyServletContextHandler(
