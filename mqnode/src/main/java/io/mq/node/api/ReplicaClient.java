@@ -174,7 +174,7 @@ public final class ReplicaClient {
           case Command.ChangeSettings(_, _, TopicSettings settings) -> settings.attributes();
           case Command _ -> Map.of();
         };
-    int chars = attributes.toString().length();
+    int chars = attributes.isEmpty() ? 0 : attributes.toString().length();
     if (chars > MAX_ATTRIBUTE_CHARS) {
       throw ApiException.badRequest(
           "the attributes of a topic may have "

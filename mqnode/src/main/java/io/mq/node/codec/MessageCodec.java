@@ -166,10 +166,7 @@ public final class MessageCodec {
   }
 
   private static ByteBuffer append(AppendRequest request) {
-    int bytes = 6 * Long.BYTES;
-    for (Entry entry : request.entries()) {
-      bytes += entry.sizeBytes();
-    }
+    int bytes = Math.toIntExact(6 * Long.BYTES + Entry.sizeBytes(request.entries()));
     ByteBuffer frame = Frame.allocate(APPEND_REQUEST, bytes);
     frame.putLong(request.term().value());
     frame.putLong(request.prevIndex().value());

@@ -56,9 +56,6 @@ public sealed interface RepairMessage extends SnapshotMessage {
    */
   record Health(boolean isIntact, boolean hasRoom) implements RepairMessage {
 
-    /** The best state. */
-    public static final Health GOOD = new Health(true, true);
-
     /** Returns a higher number for a better leader. Damage weighs more: it also stops consumers. */
     public int rank() {
       return (isIntact ? 2 : 0) + (hasRoom ? 1 : 0);

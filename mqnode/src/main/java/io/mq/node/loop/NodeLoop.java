@@ -76,6 +76,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   private static final int MAX_TICKS_AT_ONCE = 100;
 
   private final Mailbox<Runnable> mailbox = new Mailbox<>(MAX_MAILBOX);
+  private final List<Runnable> events = new ArrayList<>();
   private final AtomicLong persisted = new AtomicLong();
   private final long tickNanos;
   private final Replica replica;
@@ -87,6 +88,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   private LongSupplier clock = System::nanoTime;
   private long nextTick;
   private long reported;
+  private int lingeringBatches;
   private boolean statusIsOld;
   private volatile ReplicaStatus status;
   private volatile long lastTurnNanos = System.nanoTime();
@@ -350,40 +352,43 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   }
 
   private void run() {
-    List<Runnable> events = new ArrayList<>();
-    int lingeringBatches = 0;
     nextTick = clock.getAsLong() + tickNanos;
     try {
       while (running) {
-        // Sleep through ticks without work: an idle node wakes up only for heartbeats.
-        int quiet = statusIsOld ? 0 : replica.quietTicks();
-        long wait = nextTick + quiet * tickNanos - clock.getAsLong();
-        // Limit the wait, in case the clock has jumped back.
-        mailbox.await(Math.min(wait, (quiet + 1) * tickNanos));
-        if (lingeringBatches > 0) {
-          // Like PostgreSQL's commit_delay: more requests share one message and one fsync.
-          LockSupport.parkNanos(LINGER_NANOS);
-        }
-        lastTurnNanos = System.nanoTime(); // Not the clock of the timers, which faults can move.
-        mailbox.drainTo(events, MAX_BATCH);
-        lingeringBatches =
-            events.size() >= LARGE_BATCH ? LINGERING_BATCHES : Math.max(0, lingeringBatches - 1);
-        // Quiet ticks passed before these events arrived. Ticks missed in a stall run after them: a
-        // message from the leader may keep this node from starting an election.
-        boolean timePassed = quiet > 0 && passQuietTicks(quiet);
-        events.forEach(Runnable::run);
-        statusIsOld |= reportPersisted() || !events.isEmpty();
-        events.clear();
-        timePassed |= runDueTicks();
-        if (timePassed) {
-          status = replica.status();
-          statusIsOld = false;
-        }
-        replica.endBatch();
+        turn();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Handles one batch. The JVM compiles a method much sooner than the body of an endless loop. */
+  private void turn() throws InterruptedException {
+    // Sleep through ticks without work: an idle node wakes up only for heartbeats.
+    int quiet = statusIsOld ? 0 : replica.quietTicks();
+    long wait = nextTick + quiet * tickNanos - clock.getAsLong();
+    // Limit the wait, in case the clock has jumped back.
+    mailbox.await(Math.min(wait, (quiet + 1) * tickNanos));
+    if (lingeringBatches > 0) {
+      // Like PostgreSQL's commit_delay: more requests share one message and one fsync.
+      LockSupport.parkNanos(LINGER_NANOS);
+    }
+    lastTurnNanos = System.nanoTime(); // Not the clock of the timers, which faults can move.
+    mailbox.drainTo(events, MAX_BATCH);
+    lingeringBatches =
+        events.size() >= LARGE_BATCH ? LINGERING_BATCHES : Math.max(0, lingeringBatches - 1);
+    // Quiet ticks passed before these events arrived. Ticks missed in a stall run after them: a
+    // message from the leader may keep this node from starting an election.
+    boolean timePassed = quiet > 0 && passQuietTicks(quiet);
+    events.forEach(Runnable::run);
+    statusIsOld |= reportPersisted() || !events.isEmpty();
+    events.clear();
+    timePassed |= runDueTicks();
+    if (timePassed) {
+      status = replica.status();
+      statusIsOld = false;
+    }
+    replica.endBatch();
   }
 
   private boolean reportPersisted() {

@@ -71,7 +71,9 @@ final class NodeMonitor implements AutoCloseable {
   }
 
   void forced(long nanos) {
-    instruments.ifPresent(each -> each.forced(nanos));
+    if (instruments.isPresent()) {
+      instruments.get().forced(nanos);
+    }
   }
 
   void observe(ReplicaEvent event) {

@@ -223,11 +223,13 @@ final class Topics {
   private Result put(TopicQueue topic, PreparedPut put, boolean remembersIds, long index) {
     SortedMap<Integer, Long> duplicates = topic.duplicates(put, NO_DUPLICATES);
     Collection<TopicQueue> copies = subscribers.of(topic.name());
-    copies.forEach(copy -> update(copy, () -> {}));
-    if (topic.isFullFor(put, duplicates)
-        || copies.stream()
-            .filter(TopicQueue::mayRefuse)
-            .anyMatch(copy -> copy.isFullFor(put, copy.duplicates(put, duplicates)))) {
+    boolean isFull = topic.isFullFor(put, duplicates);
+    for (TopicQueue copy : copies) {
+      update(copy, () -> {});
+      isFull =
+          isFull || (copy.mayRefuse() && copy.isFullFor(put, copy.duplicates(put, duplicates)));
+    }
+    if (isFull) {
       return new Result.Refused(Refusal.TOPIC_FULL);
     }
     for (TopicQueue copy : copies) {
@@ -311,7 +313,8 @@ final class Topics {
   private boolean staysFullFor(
       TopicQueue topic, List<Message> messages, long atMillis, int format) {
     Collection<TopicQueue> copies = subscribers.of(topic.name());
-    if (!topic.mayRefuse() && copies.stream().noneMatch(TopicQueue::mayRefuse)) {
+    if (!topic.mayRefuse()
+        && (copies.isEmpty() || copies.stream().noneMatch(TopicQueue::mayRefuse))) {
       return false;
     }
     PreparedPut put = new PreparedPut(messages, format);

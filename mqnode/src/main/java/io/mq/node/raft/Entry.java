@@ -108,6 +108,15 @@ public final class Entry {
     return PAYLOAD_AT + payloadBytes;
   }
 
+  /** Returns the size of all these entries. */
+  public static long sizeBytes(List<Entry> entries) {
+    long bytes = 0;
+    for (Entry entry : entries) {
+      bytes += entry.sizeBytes();
+    }
+    return bytes;
+  }
+
   /** Returns the position in the log. */
   public LogIndex index() {
     return new LogIndex(index);

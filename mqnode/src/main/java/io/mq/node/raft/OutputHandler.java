@@ -59,7 +59,11 @@ public final class OutputHandler {
 
   /** Carries out an output, before the core's next step. */
   public void handle(Output output) {
-    output.restore().ifPresent(effects::restore);
+    // Loops, because until the JVM has optimized this method, creating a lambda that captures
+    // something is a call into the JVM. Most of these lists are empty, and a put takes many steps.
+    if (output.restore().isPresent()) {
+      effects.restore(output.restore().get());
+    }
     if (output.write().isPresent()) {
       lastWrite = output.write().get().sequence();
       effects.write(output.write().get());
@@ -67,11 +71,21 @@ public final class OutputHandler {
     if (output.repaired()) {
       effects.repaired();
     }
-    output.sendNow().forEach(effects::send);
-    output.sendSnapshot().forEach(effects::sendSnapshot);
-    output.sendAfterPersist().forEach(this::sendAfterPersist);
-    output.committed().forEach(effects::apply);
-    output.reads().forEach(effects::answer);
+    for (Envelope envelope : output.sendNow()) {
+      effects.send(envelope);
+    }
+    for (NodeId follower : output.sendSnapshot()) {
+      effects.sendSnapshot(follower);
+    }
+    for (Envelope envelope : output.sendAfterPersist()) {
+      sendAfterPersist(envelope);
+    }
+    for (Entry entry : output.committed()) {
+      effects.apply(entry);
+    }
+    for (Output.ReadAnswer answer : output.reads()) {
+      effects.answer(answer);
+    }
   }
 
   private void sendAfterPersist(Envelope envelope) {

@@ -154,9 +154,7 @@ final class RaftLog {
 
   /** Returns the size of the entries after {@code from}, up to {@code to}. */
   long bytesBetween(LogIndex from, LogIndex to) {
-    return entries.subList(offset(from.next()), offset(to) + 1).stream()
-        .mapToLong(Entry::sizeBytes)
-        .sum();
+    return Entry.sizeBytes(entries.subList(offset(from.next()), offset(to) + 1));
   }
 
   void commit(LogIndex index) {
@@ -167,6 +165,9 @@ final class RaftLog {
 
   /** Returns the next committed entries to apply, each one once. */
   List<Entry> takeCommitted(long maxBytes) {
+    if (appliedIndex.equals(commitIndex)) {
+      return List.of();
+    }
     List<Entry> page = slice(appliedIndex.next(), commitIndex, maxBytes);
     appliedIndex = appliedIndex.plus(page.size());
     return page;

@@ -199,10 +199,9 @@ final class ReplicaState {
 
   /** Returns the leader of this term, if known. */
   Optional<NodeId> leader() {
-    return switch (role) {
-      case Role.Follower follower -> follower.leader;
-      case Role.PreCandidate _, Role.Candidate _ -> Optional.empty();
-      case Role.Leader _ -> Optional.of(self);
-    };
+    if (role instanceof Role.Follower follower) {
+      return follower.leader;
+    }
+    return role instanceof Role.Leader ? Optional.of(self) : Optional.empty();
   }
 }

@@ -110,7 +110,9 @@ final class Replication {
       return;
     }
     LogIndex first = state.log.lastIndex().next();
-    payloads.forEach(payload -> append(leader, Entry.Kind.COMMAND, payload));
+    for (ByteBuffer payload : payloads) {
+      append(leader, Entry.Kind.COMMAND, payload);
+    }
     state.out.answer(new Output.Proposal.Appended(first, state.term()));
     sendEntries(leader);
   }
@@ -352,7 +354,7 @@ final class Replication {
       if (entries.isEmpty() && !progress.isProbing()) {
         break;
       }
-      long bytes = entries.stream().mapToLong(Entry::sizeBytes).sum();
+      long bytes = Entry.sizeBytes(entries);
       Message.AppendRequest request = request(leader, next.previous(), entries);
       state.out.sendNow(node, request);
       progress.sent(request.lastIndex(), bytes);

@@ -207,10 +207,9 @@ final class DiskHealth {
   private Optional<NodeId> successor(long tick) {
     boolean leads = core.role() == RaftStatus.RoleName.LEADER;
     suspectUntilTick = leads ? suspectUntilTick : 0;
-    RepairMessage.Health own =
-        new RepairMessage.Health(
-            damaged.isEmpty() && tick >= suspectUntilTick, environment.hasRoom());
-    if (!leads || own.equals(RepairMessage.Health.GOOD) || core.handingOver().isPresent()) {
+    boolean isIntact = damaged.isEmpty() && tick >= suspectUntilTick;
+    boolean hasRoom = environment.hasRoom();
+    if (!leads || (isIntact && hasRoom) || core.handingOver().isPresent()) {
       hasAsked = false;
       queryTick = Math.max(leads ? queryTick : 0, tick + QUERY_TICKS);
       return Optional.empty();
@@ -219,6 +218,7 @@ final class DiskHealth {
       return Optional.empty();
     }
     List<NodeId> candidates = candidates();
+    RepairMessage.Health own = new RepairMessage.Health(isIntact, hasRoom);
     Optional<NodeId> best = hasAsked ? best(candidates, own) : Optional.empty();
     answers.clear();
     hasAsked = best.isEmpty();

@@ -365,7 +365,11 @@ public final class Replica {
   private void proposeBatch() {
     List<Request> requests = List.copyOf(batch);
     batch.clear();
-    Output output = core.step(new Input.Propose(requests.stream().map(Request::payload).toList()));
+    List<ByteBuffer> payloads = new ArrayList<>(requests.size());
+    for (Request request : requests) {
+      payloads.add(request.payload());
+    }
+    Output output = core.step(new Input.Propose(payloads));
     switch (output.proposal().orElseThrow()) {
       case Proposal.Appended(LogIndex first, Term term) -> {
         for (int i = 0; i < requests.size(); i++) {
@@ -533,7 +537,9 @@ public final class Replica {
         Command command = CommandCodec.decode(entry.payload());
         upgrade.requireSupport(command);
         Result result = queues.apply(command, entry.index().value(), entry.timeMillis());
-        client.ifPresent(proposer -> deliveries.answer(result, proposer));
+        if (client.isPresent()) {
+          deliveries.answer(result, client.get());
+        }
         waiting.applied(command, queues.filledTopics());
       }
       checkpoints.applied(entry, queues).ifPresent(environment::observe);

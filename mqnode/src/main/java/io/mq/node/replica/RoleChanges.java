@@ -77,7 +77,9 @@ final class RoleChanges {
 
   /** Must be called after every step of the core. */
   void stepped(long tick) {
-    if (current().equals(reported)) {
+    if (core.role() == reported.role()
+        && core.term().equals(reported.term())
+        && core.leader().equals(reported.leader())) {
       transferring &= core.handingOver().isPresent(); // The transfer may have timed out.
       return;
     }

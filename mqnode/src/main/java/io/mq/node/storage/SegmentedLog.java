@@ -227,7 +227,7 @@ public final class SegmentedLog implements Closeable {
     List<Output.Write> part = new ArrayList<>();
     long partBytes = 0;
     for (Output.Write write : writes) {
-      long bytes = write.entries().stream().mapToLong(Entry::sizeBytes).sum();
+      long bytes = Entry.sizeBytes(write.entries());
       if (!part.isEmpty() && partBytes + bytes > settings.segmentBytes()) {
         writePart(part);
         force();
@@ -336,7 +336,10 @@ public final class SegmentedLog implements Closeable {
     if (unforced) {
       throw new IllegalStateException("the previous batch has not been forced");
     }
-    long body = frames.stream().mapToLong(ByteBuffer::remaining).sum();
+    long body = 0;
+    for (ByteBuffer frame : frames) {
+      body += frame.remaining();
+    }
     if (body > MAX_BATCH_BYTES) {
       throw new IllegalArgumentException(
           "batch of " + body + " bytes exceeds the limit of " + MAX_BATCH_BYTES);
