@@ -168,10 +168,8 @@ launch() {
     *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC*) collector= ;;
   esac
   # -AOTAdapterCaching: keeps machine code out of the cache, because an older CPU may not run it.
-  # -AOTReplayTraining: ignores the profiles in the cache. With them, short commands wait for the compiler, and
-  # nodes optimize much later whatever was not hot in the training run.
   # -Xlog:disable: hides the warning about an unusable cache, which only costs time.
-  cache_flags="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTReplayTraining -Xlog:disable"
+  cache_flags="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -Xlog:disable"
   # Otherwise picocli searches every jar for Groovy.
   set -- -Dpicocli.disable.closures=true "-Dmq.home=$root" -jar "$jar" "$@"
   if [ -n "${MQ_AOT_TRAIN-}" ]; then
