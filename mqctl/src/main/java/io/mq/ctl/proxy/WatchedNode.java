@@ -9,6 +9,7 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -17,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A node that runs another program. Polls its status and records changes as events. Thread-safe.
@@ -45,6 +47,9 @@ final class WatchedNode implements AutoCloseable {
    */
   record Status(String role, long term, Optional<Long> applied) {}
 
+  /** A status that a probe has found, and the node's process when that probe began. */
+  private record Polled(Status status, Optional<ProcessHandle> process) {}
+
   /** Asks a node for its status. */
   private interface Probe {
     Status ask() throws IOException;
@@ -59,7 +64,7 @@ final class WatchedNode implements AutoCloseable {
   /** Higher than the ids of an earlier process. */
   private long lastId = System.currentTimeMillis() * 1_000;
 
-  private volatile Optional<Status> polled = Optional.empty();
+  private volatile Optional<Polled> polled = Optional.empty();
   private volatile String problem = "not ready";
 
   private WatchedNode(ProxyConfig.Node node, Probe probe, Runnable onClose) {
@@ -130,16 +135,32 @@ final class WatchedNode implements AutoCloseable {
    * @throws IOException if the node does not answer
    */
   Status status() throws IOException {
-    // A command may take longer than mqctl waits for a status, so only the poller runs it.
-    return node.probes().filter(NodeProbes::hasCommand).isPresent()
-        ? polled.orElseThrow(() -> new IOException(problem))
-        : probe.ask();
+    if (node.probes().filter(NodeProbes::hasCommand).isEmpty()) {
+      return probe.ask();
+    }
+    // A command may take longer than mqctl waits for a status, so only the poller runs it. A node
+    // can restart between two polls, and its old process says nothing about the new one.
+    Polled last = polled.orElseThrow(() -> new IOException(problem));
+    if (!last.process().equals(process())) {
+      throw new IOException("not ready: it has stopped or restarted since the last probe");
+    }
+    return last.status();
+  }
+
+  /** Returns the process that was started for the node; empty if that has ended. */
+  private Optional<ProcessHandle> process() {
+    return Stream.ofNullable(node.folder())
+        .flatMap(folder -> Sockets.lines(Path.of(folder, "pid")).stream())
+        .filter(line -> line.matches("[0-9]{1,18}"))
+        .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
+        .findFirst();
   }
 
   private void poll() {
     Optional<Status> last = Optional.empty();
     try {
       while (true) {
+        Optional<ProcessHandle> process = process();
         Optional<Status> status = Optional.empty();
         try {
           // A new position is no event.
@@ -149,7 +170,7 @@ final class WatchedNode implements AutoCloseable {
         } catch (IOException e) {
           problem = e.getMessage(); // It is down, paused or starting.
         }
-        polled = status;
+        polled = status.map(found -> new Polled(found, process));
         if (status.isPresent() && !status.equals(last)) {
           String role = status.get().role().toLowerCase(Locale.ROOT);
           long term = status.get().term();

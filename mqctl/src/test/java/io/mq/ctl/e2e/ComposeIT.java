@@ -67,6 +67,7 @@ class ComposeIT {
           init: true
           restart: on-failure
           command: [sh, -c, 'echo start >> /data/starts; [ $$(grep -c . /data/starts) != 1 ] && sleep 999']
+          healthcheck: {test: '[ $$(grep -c . /data/starts) = 2 ]'}
           volumes: [./files:/data]
           depends_on: {fill: {condition: service_completed_successfully}}
       volumes: {kept: {name: mine}, exchange: {}}
@@ -150,7 +151,7 @@ class ComposeIT {
         cluster up --temporary -f %s
         exec client -- redis-cli -p 16379 get motto
         exec db -- cat /exchange/filled
-        exec web -- sh -c 'until [ $(grep -c . /data/starts) = 2 ]; do sleep 0.1; done; cat /origin /data/note; echo changed > /data/note'
+        exec web -- sh -c 'cat /origin /data/note; echo changed > /data/note'
         exec db -- sh -c 'echo its own file > /tmp/file'
         stop db
         start db
