@@ -71,6 +71,10 @@ public final class RaftCore {
     if (state.role instanceof Role.Leader leader) {
       membership.advance(leader);
     }
+    // The leader may have resigned.
+    if (state.role instanceof Role.Leader leader) {
+      replication.confirmReads(leader);
+    }
     return state.out.finish(state);
   }
 

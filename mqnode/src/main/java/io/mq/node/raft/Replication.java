@@ -147,7 +147,6 @@ final class Replication {
       transferIfCaughtUp(leader);
     }
     sendEntries(leader, from, progress);
-    confirmReads(leader);
   }
 
   /** Retries at the last index that may match. */
@@ -157,7 +156,6 @@ final class Replication {
     if (progress.rejected(reply.rejectedIndex(), retryIndex(reply))) {
       sendEntries(leader, from, progress);
     }
-    confirmReads(leader);
   }
 
   /**
@@ -318,8 +316,12 @@ final class Replication {
     }
   }
 
-  private void confirmReads(Role.Leader leader) {
-    if (leader.reads.isEmpty()) {
+  /**
+   * Answers the reads whose round a quorum has confirmed. Runs after every step, not only after a
+   * reply: a new configuration changes the quorum, and the only voter gets no replies.
+   */
+  void confirmReads(Role.Leader leader) {
+    if (!leader.reads.hasOpenRound()) {
       return;
     }
     long confirmed =

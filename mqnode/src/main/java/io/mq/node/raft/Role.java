@@ -112,8 +112,13 @@ sealed interface Role {
       return waiting.isEmpty() && asked.isEmpty();
     }
 
+    /** Returns true until the newest round is confirmed, even if no read is left in it. */
+    boolean hasOpenRound() {
+      return confirmedRound < round;
+    }
+
     boolean roundMayStart() {
-      return !waiting.isEmpty() && confirmedRound == round;
+      return !waiting.isEmpty() && !hasOpenRound();
     }
 
     void add(long readId) {

@@ -1,6 +1,7 @@
 package io.mq.node.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.shared.id.LogIndex;
@@ -90,13 +91,17 @@ final class RandomSchedule implements TestCluster.Listener {
     } else if (dice < 900) {
       cluster.step(node, new Input.Propose(List.of(ByteBuffer.allocate(random.nextInt(99)))));
     } else if (dice < 940) {
-      readFloors.put(++nextRead, cluster.highestCommit());
-      cluster.step(node, new Input.Read(nextRead));
+      read(node);
     } else if (dice < 980) {
       hint(node);
     } else if (random.nextInt(5) < chaos) {
       disturb(node);
     }
+  }
+
+  private void read(TestNode node) {
+    readFloors.put(++nextRead, cluster.highestCommit());
+    cluster.step(node, new Input.Read(nextRead));
   }
 
   /** As long as a majority of every membership there can be is undamaged. */
@@ -209,6 +214,9 @@ final class RandomSchedule implements TestCluster.Listener {
             .toList();
     assertEquals(1, leaders.size(), () -> "leaders after healing: " + statuses());
     LogIndex before = cluster.highestCommit();
+    read(leaders.getFirst());
+    cluster.settle();
+    assertFalse(readFloors.containsKey(nextRead), "a read waits although nothing is in its way");
     Input.Propose last = new Input.Propose(List.of(ByteBuffer.allocate(1)));
     cluster.step(leaders.getFirst(), last);
     cluster.settle();
