@@ -26,6 +26,7 @@ final class Invariants {
   private final SortedMap<LogIndex, Entry> committed = new TreeMap<>();
   private final SortedMap<String, NodeId> votes = new TreeMap<>();
   private final SortedMap<NodeId, Integer> checkedApplied = new TreeMap<>();
+  private LogIndex checkedDurable = LogIndex.ZERO;
 
   /** Returns the highest commit index of any node so far. */
   LogIndex highestCommit() {
@@ -72,7 +73,14 @@ final class Invariants {
         checkLeaderCompleteness(node);
       }
     }
-    checkApplied(node, before.configuration(), all);
+    // Entries are applied in pages, so the members may have changed by the time that one is.
+    for (Entry entry : node.core().entriesFrom(checkedDurable.next())) {
+      if (!entry.index().isAfter(now.commitIndex())) {
+        checkDurableOnQuorum(entry, before.configuration(), all);
+        checkedDurable = entry.index();
+      }
+    }
+    checkApplied(node);
   }
 
   /** A follower's clock only fills the gaps between messages of its leader (lesson 32). */
@@ -106,7 +114,7 @@ final class Invariants {
     }
   }
 
-  private void checkApplied(TestNode node, Configuration configuration, Collection<TestNode> all) {
+  private void checkApplied(TestNode node) {
     List<Entry> applied = node.applied();
     for (int i = checkedApplied.getOrDefault(node.id, 0); i < applied.size(); i++) {
       Entry entry = applied.get(i);
@@ -115,9 +123,7 @@ final class Invariants {
         assertTrue(applied.get(i - 1).timeMillis() <= entry.timeMillis(), "log time falls");
       }
       Entry known = committed.putIfAbsent(entry.index(), entry);
-      if (known == null) {
-        checkDurableOnQuorum(entry, configuration, all);
-      } else {
+      if (known != null) {
         assertEquals(known, entry, () -> node.id + " applied another entry");
       }
     }

@@ -99,6 +99,14 @@ final class TestNode implements OutputHandler.Effects {
 
   /** Loses everything that was not forced, and the messages that waited for that. */
   void crash() {
+    // As SnapshotStore.align does: a snapshot may be on disk before the write that cuts the log.
+    SnapshotPoint snapshot = disk.snapshot();
+    boolean contradicts =
+        disk.entries().stream()
+            .anyMatch(
+                at -> at.index().equals(snapshot.index()) && !at.term().equals(snapshot.term()));
+    List<Entry> kept = contradicts ? List.of() : entriesBehind(snapshot.index());
+    disk = new Restored(disk.hardState(), snapshot, kept);
     core = Optional.empty();
     unforced.clear();
     applied.clear();
@@ -178,7 +186,7 @@ final class TestNode implements OutputHandler.Effects {
     LogIndex appliedIndex = core().status().appliedIndex();
     SnapshotPoint snapshot = core().snapshotPoint(appliedIndex);
     LogIndex upTo = new LogIndex(Math.max(0, appliedIndex.value() - trailing));
-    disk = new Restored(disk.hardState(), snapshot, entriesBehind(snapshot.index()));
+    disk = new Restored(disk.hardState(), snapshot, disk.entries());
     step(new Input.Compact(upTo));
   }
 
@@ -219,9 +227,7 @@ final class TestNode implements OutputHandler.Effects {
     if (!write.entries().isEmpty()) {
       LogIndex from = write.entries().getFirst().index();
       entries.removeIf(entry -> !entry.index().isBefore(from));
-      write.entries().stream()
-          .filter(entry -> entry.index().isAfter(disk.snapshot().index()))
-          .forEach(entries::add);
+      entries.addAll(write.entries());
     }
     return new Restored(write.hardState().orElse(disk.hardState()), disk.snapshot(), entries);
   }
