@@ -94,6 +94,25 @@ final class SupervisorIT {
     return assertDoesNotThrow(() -> Files.readString(file));
   }
 
+  /** Its last thread waits for the others to be reaped, unless that happens to be its first. */
+  @Test
+  void a_power_loss_ends_the_first_process_of_a_container_with_many_threads() throws Exception {
+    start();
+    for (int round = 0; round < 5; round++) {
+      program.run(
+          // New user and pid namespaces. The child answers from then on.
+          "c('unshare', 0x10000000 | 0x20000000); fork() and wait()",
+          "[threading.Thread(target=time.sleep, args=[600]).start() for _ in range(20)]",
+          "put('a', 'lost')");
+
+      var _ = program.losePower();
+
+      assertEquals(List.of(), unmodelled());
+      assertEquals("a=", files());
+      program.start();
+    }
+  }
+
   @Test
   void a_power_loss_says_what_it_dropped() throws Exception {
     start("put('a', 'kept', True)", "put('b', 'x' * 41000)", "put('c', 'lost')");
