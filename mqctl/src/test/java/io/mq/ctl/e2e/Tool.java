@@ -240,15 +240,17 @@ final class Tool implements AutoCloseable {
             .filter(
                 process ->
                     process.info().commandLine().orElse("").contains(clusters)
-                        || workingDirectory(process).startsWith(clusters))
+                        || target(process, "cwd").startsWith(clusters)
+                        // A node with a data folder of its own still writes its log there.
+                        || target(process, "fd/1").startsWith(clusters))
             .toList();
     nodes.forEach(ProcessHandle::destroyForcibly);
     nodes.forEach(node -> node.onExit().join());
   }
 
-  private static String workingDirectory(ProcessHandle process) {
+  private static String target(ProcessHandle process, String link) {
     try {
-      return Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/cwd")).toString();
+      return Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/" + link)).toString();
     } catch (IOException e) {
       return ""; // It has exited, or belongs to another user.
     }
