@@ -220,9 +220,7 @@ final class Callers {
       folders.forEach(
           (node, folder) -> {
             // The process that mqctl starts leads its session.
-            Sockets.lines(folder.resolve("pid")).stream()
-                .findFirst()
-                .ifPresent(line -> sessions.put(line.strip().split(" ", 2)[0], node));
+            Sockets.startedPid(folder).ifPresent(pid -> sessions.put(pid, node));
             for (Path place : List.of(folder, folder.resolve("data"))) {
               try {
                 places.put(place.toRealPath(), node);

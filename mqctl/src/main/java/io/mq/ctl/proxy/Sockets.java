@@ -185,6 +185,13 @@ public final class Sockets {
     }
   }
 
+  /** Returns the pid of the process that was last started in a node's folder. */
+  static Optional<String> startedPid(Path folder) {
+    return lines(folder.resolve("pid")).stream()
+        .findFirst()
+        .map(line -> line.strip().split(" ", 2)[0]);
+  }
+
   /** Returns where a link of {@code /proc} points; empty if it cannot be read. */
   static String target(Path link) {
     try {

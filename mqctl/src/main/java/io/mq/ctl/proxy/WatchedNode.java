@@ -18,7 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * A node that runs another program. Polls its status and records changes as events. Thread-safe.
@@ -135,7 +134,7 @@ final class WatchedNode implements AutoCloseable {
    * @throws IOException if the node does not answer
    */
   Status status() throws IOException {
-    if (node.probes().filter(NodeProbes::hasCommand).isEmpty()) {
+    if (!probesByCommand()) {
       return probe.ask();
     }
     // A command may take longer than mqctl waits for a status, so only the poller runs it. A node
@@ -147,20 +146,23 @@ final class WatchedNode implements AutoCloseable {
     return last.status();
   }
 
+  private boolean probesByCommand() {
+    return node.probes().filter(NodeProbes::hasCommand).isPresent();
+  }
+
   /** Returns the process that was started for the node; empty if that has ended. */
   private Optional<ProcessHandle> process() {
-    return Stream.ofNullable(node.folder())
-        .flatMap(folder -> Sockets.lines(Path.of(folder, "pid")).stream())
-        .filter(line -> line.matches("[0-9]{1,18}"))
-        .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
-        .findFirst();
+    return Optional.ofNullable(node.folder())
+        .flatMap(folder -> Sockets.startedPid(Path.of(folder)))
+        .filter(pid -> pid.matches("[0-9]{1,18}"))
+        .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)));
   }
 
   private void poll() {
     Optional<Status> last = Optional.empty();
     try {
       while (true) {
-        Optional<ProcessHandle> process = process();
+        Optional<ProcessHandle> process = probesByCommand() ? process() : Optional.empty();
         Optional<Status> status = Optional.empty();
         try {
           // A new position is no event.
