@@ -165,6 +165,7 @@ class ChaosIT {
 
   @Test
   void faults_wait_for_the_states_of_the_cluster_that_they_are_meant_for() throws Exception {
+    // The delay outlasts the isolation, during which n3 may send nothing that it could hold back.
     Path schedule =
         schedule(
             """
@@ -173,7 +174,7 @@ class ChaosIT {
               - {when: leader and elections < 1, kind: transfer, nodes: leader}
               - {when: after elections(1), kind: isolate, nodes: n3, for: 4s}
               - {when: lag(n3) > 20 and not leader(n3), kind: delay, nodes: n3, delayMillis: 5,
-                 for: 500ms}
+                 for: 5s}
               - {when: term > 1000, kind: kill, nodes: all}
             """);
     try (Tool mqctl = new Tool()) {
