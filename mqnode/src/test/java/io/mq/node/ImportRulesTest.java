@@ -3,8 +3,10 @@ package io.mq.node;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -76,6 +78,18 @@ class ImportRulesTest {
   }
 
   @Test
+  void no_packages_form_a_cycle() {
+    slices().matching("io.mq.(**)").should().beFreeOfCycles().check(MAIN);
+  }
+
+  /** The recorder calls the narrator, and both read the recorded nodes. Nothing leads back. */
+  @Test
+  void the_journal_of_the_simulator_has_no_cycle() {
+    usesOfSimulatorOnly("RecordedNode");
+    usesOfSimulatorOnly("Narrator", "RecordedNode", "FaultKind", "Scheduler");
+  }
+
+  @Test
   void what_lies_below_the_ports_knows_no_http() {
     DescribedPredicate<JavaClass> ports =
         resideInAPackage("io.mq.node.[api|peer|admin|main]").or(HTTP_LIBRARIES);
@@ -105,6 +119,20 @@ class ImportRulesTest {
         .resideOutsideOfPackage("io.mq.node.monitor")
         .should()
         .dependOnClassesThat(resideInAPackage("io.prometheus.."))
+        .check(MAIN);
+  }
+
+  private static void usesOfSimulatorOnly(String user, String... used) {
+    String named = "io\\.mq\\.node\\.sim\\.(%s)(\\$.*)?";
+    noClasses()
+        .that()
+        .haveNameMatching(named.formatted(user))
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage("io.mq.node.sim")
+                .and(
+                    DescribedPredicate.not(
+                        nameMatching(named.formatted(user + "|" + String.join("|", used))))))
         .check(MAIN);
   }
 

@@ -7,8 +7,7 @@ import io.mq.node.raft.Message;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.Answer;
-import io.mq.node.sim.Recorder.Brief;
-import io.mq.node.sim.Recorder.Seen;
+import io.mq.node.sim.RecordedNode.Brief;
 import io.mq.node.snapshot.LogExcerpt;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
@@ -76,7 +75,7 @@ final class Narrator {
   }
 
   /** Explains a message between nodes. */
-  static Sentence message(Seen from, NodeId to, Message message, long nowNanos) {
+  static Sentence message(RecordedNode from, NodeId to, Message message, long nowNanos) {
     NodeId self = from.id;
     return switch (message) {
       case Message.PreVoteRequest _ ->
@@ -143,7 +142,7 @@ final class Narrator {
   }
 
   /** Returns why a node refuses its vote, by the same rules in the same order. */
-  private static String refusal(Seen voter, NodeId candidate, long nowNanos) {
+  private static String refusal(RecordedNode voter, NodeId candidate, long nowNanos) {
     Brief own = voter.brief.orElseThrow();
     Message request = voter.requests.get(candidate);
     boolean hearsLeader =
@@ -194,7 +193,7 @@ final class Narrator {
         : new Sentence(from + " asks for the next piece.", "");
   }
 
-  static Sentence started(Seen node) {
+  static Sentence started(RecordedNode node) {
     int entries = node.log.size();
     return new Sentence(
         node.id + " is back.",
@@ -203,7 +202,7 @@ final class Narrator {
             : "Its disk still has its log up to entry " + (node.start + entries) + ".");
   }
 
-  static Sentence stopped(Seen node, boolean powerLost, String why) {
+  static Sentence stopped(RecordedNode node, boolean powerLost, String why) {
     return switch (why) {
       case "killed" ->
           new Sentence(node.id + " is killed.", "Its disk keeps everything that was written.");
@@ -223,7 +222,7 @@ final class Narrator {
    * @param safe entries up to this index are already reported as committed
    */
   static Sentence changed(
-      Seen node, Brief now, RaftStatus status, long keeps, long safe, long silentMillis) {
+      RecordedNode node, Brief now, RaftStatus status, long keeps, long safe, long silentMillis) {
     if (node.brief.isEmpty()) {
       return Sentence.NONE;
     }
@@ -249,7 +248,7 @@ final class Narrator {
   }
 
   private static Sentence role(
-      Seen node, Brief before, Brief now, RaftStatus status, long silentMillis) {
+      RecordedNode node, Brief before, Brief now, RaftStatus status, long silentMillis) {
     int voters = status.configuration().voters().size();
     String majority =
         ": with its own, " + (node.supporters.size() + 1) + " of " + voters + " votes.";
@@ -306,7 +305,7 @@ final class Narrator {
     };
   }
 
-  private static Sentence committed(Seen node, long safe, Brief now, RaftStatus status) {
+  private static Sentence committed(RecordedNode node, long safe, Brief now, RaftStatus status) {
     List<Cell> puts =
         node.cells(safe + 1, now.commit().value()).stream()
             .filter(cell -> cell.kind().equals("put"))

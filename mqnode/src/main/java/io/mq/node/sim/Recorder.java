@@ -17,10 +17,8 @@ import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.Answer;
 import io.mq.node.sim.Narrator.Sentence;
-import io.mq.node.snapshot.LogExcerpt;
-import io.mq.shared.id.LogIndex;
+import io.mq.node.sim.RecordedNode.Brief;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.id.Term;
 import io.mq.shared.journal.JournalEvent;
 import io.mq.shared.journal.JournalEvent.Cell;
 import io.mq.shared.journal.JournalEvent.Detail;
@@ -31,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -45,74 +42,10 @@ final class Recorder {
   private static final Detail NOTHING = new Detail.Nothing();
   private static final int SHOWN_MESSAGES = 12;
 
-  /** The recorded part of a node's state. */
-  record Brief(
-      RoleName role,
-      Term term,
-      Optional<NodeId> vote,
-      Optional<NodeId> leader,
-      LogIndex start,
-      LogIndex last,
-      LogIndex durable,
-      LogIndex commit,
-      LogIndex applied,
-      String membership) {}
-
-  /** The last recorded state of a node, and what led to it. */
-  static final class Seen {
-    final NodeId id;
-
-    /** The log after {@link #start}. */
-    final List<Cell> log = new ArrayList<>();
-
-    /** Nodes that have voted for this one, or said that they would. */
-    final TreeSet<NodeId> supporters = new TreeSet<>();
-
-    /** The last vote or pre-vote request of each candidate. */
-    final Map<NodeId, Message> requests = new TreeMap<>();
-
-    Optional<Brief> brief = Optional.empty();
-    long start;
-    long leaderHeardNanos = -1;
-    private long leaderHeard;
-    private long fingerprint;
-    private long keeps = Long.MAX_VALUE;
-    private long waitsUntilNanos;
-    private long queueHash;
-    private List<String> queue = List.of();
-
-    Seen(NodeId id) {
-      this.id = id;
-    }
-
-    private boolean is(RoleName role) {
-      return brief.filter(last -> last.role == role).isPresent();
-    }
-
-    /** Returns the entries from {@code first} to {@code last} that are still in the log. */
-    List<Cell> cells(long first, long last) {
-      int from = (int) Math.max(0, first - start - 1);
-      int to = (int) Math.min(log.size(), last - start);
-      return from < to ? log.subList(from, to) : List.of();
-    }
-
-    private void append(Entry entry) {
-      long index = entry.index().value();
-      keeps = Math.min(keeps, index - 1);
-      log.subList(Math.clamp(index - start - 1, 0, log.size()), log.size()).clear();
-      log.add(LogExcerpt.cell(entry));
-    }
-
-    private void compact(long newStart) {
-      log.subList(0, Math.clamp(newStart - start, 0, log.size())).clear();
-      start = newStart;
-    }
-  }
-
   private final Scheduler scheduler;
   private final Optional<Consumer<JournalEvent>> reader;
   private final boolean hasLines;
-  private final Map<NodeId, Seen> nodes = new TreeMap<>();
+  private final Map<NodeId, RecordedNode> nodes = new TreeMap<>();
 
   /** The last entry that any node wrote at an index, to show the messages in it. */
   private final Map<Long, Entry> written = new TreeMap<>();
@@ -176,7 +109,7 @@ final class Recorder {
     if (isOff()) {
       return 0;
     }
-    Seen sender = seen(from);
+    RecordedNode sender = seen(from);
     try {
       if (SnapshotCodec.isSnapshotMessage(bytes)) {
         SnapshotMessage message = SnapshotCodec.decode(bytes);
@@ -218,7 +151,7 @@ final class Recorder {
         () -> "from " + from + ": " + Narrator.describe(bytes),
         Sentence.NONE,
         new Detail.Arrived());
-    Seen receiver = seen(at);
+    RecordedNode receiver = seen(at);
     if (SnapshotCodec.isSnapshotMessage(bytes)) {
       return;
     }
@@ -265,7 +198,7 @@ final class Recorder {
   /** Records that a node's log starts over after a snapshot. */
   void restarted(NodeId node, long start) {
     if (!isOff()) {
-      Seen seen = seen(node);
+      RecordedNode seen = seen(node);
       seen.log.clear();
       seen.start = start;
       seen.keeps = start;
@@ -277,7 +210,7 @@ final class Recorder {
     if (isOff()) {
       return;
     }
-    Seen seen = seen(node.id());
+    RecordedNode seen = seen(node.id());
     RaftCore core = node.replica().core();
     boolean isFirst = seen.brief.isEmpty();
     restarted(node.id(), core.logStart().value());
@@ -297,21 +230,21 @@ final class Recorder {
     if (isOff()) {
       return;
     }
-    Seen seen = seen(node.id());
+    RecordedNode seen = seen(node.id());
     Brief last = seen.brief.orElse(null);
     NodeState state =
         new NodeState(
             powerLost ? "off" : "down",
-            last == null ? 0 : last.term.value(),
+            last == null ? 0 : last.term().value(),
             "",
             "",
-            last == null ? "" : last.membership,
+            last == null ? "" : last.membership(),
             seen.start,
             seen.start + seen.log.size(),
             List.of(),
-            last == null ? 0 : last.durable.value(),
-            last == null ? 0 : last.commit.value(),
-            last == null ? 0 : last.applied.value(),
+            last == null ? 0 : last.durable().value(),
+            last == null ? 0 : last.commit().value(),
+            last == null ? 0 : last.applied().value(),
             seen.queue);
     happened(
         node.id().toString(),
@@ -325,7 +258,7 @@ final class Recorder {
     if (isOff()) {
       return;
     }
-    Seen seen = seen(node.id());
+    RecordedNode seen = seen(node.id());
     long fingerprint = fingerprint(node);
     if (fingerprint != seen.fingerprint) {
       seen.fingerprint = fingerprint;
@@ -336,7 +269,7 @@ final class Recorder {
     }
   }
 
-  private void compare(SimNode node, Seen seen) {
+  private void compare(SimNode node, RecordedNode seen) {
     RaftStatus status = node.replica().core().status();
     Brief now =
         new Brief(
@@ -351,7 +284,7 @@ final class Recorder {
             node.replica().appliedIndex(),
             status.membership());
     if (!seen.brief.equals(Optional.of(now))) {
-      seen.compact(now.start.value());
+      seen.compact(now.start().value());
       record(node, seen, now, status);
     }
   }
@@ -372,35 +305,35 @@ final class Recorder {
     return mixed * 1_000_003 + node.replica().appliedIndex().value();
   }
 
-  private void record(SimNode node, Seen seen, Brief now, RaftStatus status) {
-    boolean isNewRole = seen.brief.filter(before -> before.role == now.role).isEmpty();
+  private void record(SimNode node, RecordedNode seen, Brief now, RaftStatus status) {
+    boolean isNewRole = seen.brief.filter(before -> before.role() == now.role()).isEmpty();
     Sentence sentence =
         Narrator.changed(
-            seen, now, status, Math.min(seen.keeps, now.last.value()), safe, elapsed(seen));
-    safe = Math.max(safe, now.commit.value());
-    if (isNewRole && now.role == RoleName.PRE_CANDIDATE) {
+            seen, now, status, Math.min(seen.keeps, now.last().value()), safe, elapsed(seen));
+    safe = Math.max(safe, now.commit().value());
+    if (isNewRole && now.role() == RoleName.PRE_CANDIDATE) {
       scheduler.cause(seen.leaderHeard);
     }
-    if (isNewRole && now.role != RoleName.LEADER) {
+    if (isNewRole && now.role() != RoleName.LEADER) {
       seen.supporters.clear();
       if (seen.is(RoleName.LEADER)) {
         seen.leaderHeardNanos = scheduler.nowNanos();
       }
     }
-    long keeps = Math.clamp(seen.keeps, seen.start, now.last.value());
+    long keeps = Math.clamp(seen.keeps, seen.start, now.last().value());
     NodeState state =
         new NodeState(
             status.roleText(),
-            now.term.value(),
-            now.vote.map(NodeId::toString).orElse(""),
-            now.leader.map(NodeId::toString).orElse(""),
-            now.membership,
+            now.term().value(),
+            now.vote().map(NodeId::toString).orElse(""),
+            now.leader().map(NodeId::toString).orElse(""),
+            now.membership(),
             seen.start,
             keeps,
-            List.copyOf(seen.cells(keeps + 1, now.last.value())),
-            now.durable.value(),
-            now.commit.value(),
-            now.applied.value(),
+            List.copyOf(seen.cells(keeps + 1, now.last().value())),
+            now.durable().value(),
+            now.commit().value(),
+            now.applied().value(),
             queue(node.replica().queues(), seen));
     seen.keeps = Long.MAX_VALUE;
     seen.brief = Optional.of(now);
@@ -408,13 +341,13 @@ final class Recorder {
   }
 
   /** Returns the milliseconds since the last message from a leader, or -1. */
-  private long elapsed(Seen seen) {
+  private long elapsed(RecordedNode seen) {
     return seen.leaderHeardNanos < 0
         ? -1
         : (scheduler.nowNanos() - seen.leaderHeardNanos) / Scheduler.MILLIS;
   }
 
-  private List<String> queue(QueueState queues, Seen seen) {
+  private List<String> queue(QueueState queues, RecordedNode seen) {
     if (queues.stateHash() != seen.queueHash) {
       seen.queueHash = queues.stateHash();
       List<String> messages = new ArrayList<>();
@@ -438,7 +371,7 @@ final class Recorder {
         .text();
   }
 
-  private void restartTimer(SimNode node, Seen seen) {
+  private void restartTimer(SimNode node, RecordedNode seen) {
     long until =
         scheduler.nowNanos() + node.replica().core().ticksUntilElection() * node.tickNanos();
     if (Math.abs(until - seen.waitsUntilNanos) > 2 * node.tickNanos()) {
@@ -522,7 +455,7 @@ final class Recorder {
     }
   }
 
-  private Seen seen(NodeId node) {
-    return nodes.computeIfAbsent(node, Seen::new);
+  private RecordedNode seen(NodeId node) {
+    return nodes.computeIfAbsent(node, RecordedNode::new);
   }
 }
