@@ -43,7 +43,8 @@ class ImportRulesTest {
   }
 
   @Test
-  void no_arrow_leads_back_up_between_top_level_packages() {
+  void no_packages_use_each_other_in_a_circle() {
+    slices().matching("io.mq.ctl.(**)").should().beFreeOfCycles().check(MAIN);
     slices().matching("io.mq.ctl.(*)..").should().beFreeOfCycles().check(MAIN);
   }
 
@@ -65,18 +66,20 @@ class ImportRulesTest {
   @Test
   void services_know_nothing_of_the_command_line() {
     neverUses(
-        "io.mq.ctl.[cluster|fault|trigger|proxy|sandbox|power|clock|linux|doctor|chaos|compose|config|support|systems|launch|jepsen|report|ui]..",
+        "io.mq.ctl.[cluster|fault|trigger|sidecar|proxy|sandbox|disk|trace|clock|linux|doctor|chaos|compose|config|support|systems|launch|jepsen|report|ui]..",
         resideInAnyPackage("picocli..", "org.jline..", "io.mq.ctl.cli.."));
   }
 
   @Test
-  void the_proxies_and_the_supervisor_know_nothing_of_the_rest() {
+  void the_sidecar_and_the_supervisor_know_nothing_of_the_rest() {
     DescribedPredicate<JavaClass> others = not(resideInAPackage("io.mq.ctl.."));
     usesOnly("io.mq.ctl.linux", others);
     usesOnly("io.mq.ctl.clock", others.or(resideInAPackage("io.mq.ctl.linux")));
-    usesOnly("io.mq.ctl.power", others.or(resideInAPackage("io.mq.ctl.[clock|linux]")));
-    usesOnly("io.mq.ctl.sandbox..", others.or(resideInAPackage("io.mq.ctl.[linux|proxy]")));
-    usesOnly("io.mq.ctl.proxy", others.or(resideInAPackage("io.mq.ctl.[clock|power]")));
+    usesOnly("io.mq.ctl.trace", others.or(resideInAPackage("io.mq.ctl.[clock|linux]")));
+    usesOnly("io.mq.ctl.disk", others.or(resideInAPackage("io.mq.ctl.[clock|linux|trace]")));
+    usesOnly("io.mq.ctl.sandbox..", others.or(resideInAPackage("io.mq.ctl.[linux|sidecar]")));
+    usesOnly("io.mq.ctl.sidecar", others.or(resideInAPackage("io.mq.ctl.[clock|disk]")));
+    usesOnly("io.mq.ctl.proxy", others.or(resideInAPackage("io.mq.ctl.sidecar")));
   }
 
   @Test
@@ -98,7 +101,7 @@ class ImportRulesTest {
         resideInAnyPackage(
                 "java..",
                 "io.mq.shared..",
-                "io.mq.ctl.[chaos|clock|cluster|config|fault|power|support|trigger]..")
+                "io.mq.ctl.[chaos|clock|cluster|config|fault|disk|support|trigger]..")
             .and(not(belongToAnyOf(Cluster.class, AdminClient.class))));
   }
 

@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Setting;
+import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.fault.Shape;
 import io.mq.ctl.systems.maelstrom.MaelstromSystem;
 import io.mq.shared.fault.Effect;
@@ -37,7 +38,7 @@ class FaultTablesTest {
   @Test
   void the_table_of_chaos_lists_every_kind_of_fault_and_stars_those_for_other_programs()
       throws IOException {
-    List<String> ofOthers = MaelstromSystem.traits(3).faults();
+    List<String> ofOthers = new SupportedFaults(MaelstromSystem.traits(3)).names();
     assertTable(
         "| kind |",
         FaultCatalog.scheduled().stream()

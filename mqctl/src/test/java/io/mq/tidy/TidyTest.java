@@ -115,7 +115,7 @@ class TidyTest {
       if (source.isMain()
           && !source
               .packageName()
-              .matches("io\\.mq\\.ctl\\.(cluster\\.host|proxy|sandbox|power)")) {
+              .matches("io\\.mq\\.ctl\\.(cluster\\.host|sidecar|proxy|sandbox|trace|disk)")) {
         collect(source, asks, "ask the Host, or use a ChildProcess", wrong);
       }
     }

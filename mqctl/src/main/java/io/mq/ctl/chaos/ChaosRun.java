@@ -1,6 +1,5 @@
 package io.mq.ctl.chaos;
 
-import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.load.Connector;
@@ -12,6 +11,7 @@ import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
+import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.chaos.tests.TestRun;
 import io.mq.ctl.chaos.verdict.ClockFindings;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos;
 
-import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.verdict.InvariantChecker;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.cluster.admin.NodeStatus;

@@ -12,12 +12,12 @@
  *
  * <h2>Plugging in</h2>
  *
- * <p><b>A system.</b> Implement {@link io.mq.ctl.chaos.faults.SystemUnderTest}, and choose it in
+ * <p><b>A system.</b> Implement {@link io.mq.ctl.chaos.system.SystemUnderTest}, and choose it in
  * {@code ctl.systems.Systems}:
  *
  * <ol>
- *   <li>{@link io.mq.ctl.chaos.faults.SystemUnderTest#traits} says what it offers to faults.
- *   <li>{@link io.mq.ctl.chaos.faults.SystemUnderTest#status} tells which nodes are up and who
+ *   <li>{@link io.mq.ctl.chaos.system.SystemUnderTest#traits} says what it offers to faults.
+ *   <li>{@link io.mq.ctl.chaos.system.SystemUnderTest#status} tells which nodes are up and who
  *       leads.
  *   <li>{@link io.mq.ctl.chaos.load.Connector#connect} connects a client, which performs one
  *       operation at a time and answers {@code OK}, {@code FAIL} (it certainly had no effect) or

@@ -10,7 +10,7 @@ import io.mq.ctl.cli.chaos.ChaosCommand;
 import io.mq.ctl.cli.chaos.MaelstromCommand;
 import io.mq.ctl.cli.chaos.SessionCommand;
 import io.mq.ctl.cli.cluster.ClusterCommand;
-import io.mq.ctl.cli.cluster.ProxiesCommand;
+import io.mq.ctl.cli.cluster.SidecarCommand;
 import io.mq.ctl.cli.cluster.TlsCommand;
 import io.mq.ctl.cli.fault.FaultCommand;
 import io.mq.ctl.cli.fault.HealCommand;
@@ -86,7 +86,7 @@ public final class CommandTree implements Commands {
                + " logs exec events explain doctor kill pause resume power-loss crash-loop wipe"
                + " elect transfer-leader kill-leader pause-leader isolate-leader isolate partition"
                + " fault heal chaos maelstrom bench playground run repl wait when select help man"
-               + " completion complete values proxies session version")
+               + " completion complete values sidecar session version")
               .split(" "));
 
   private final Context context;
@@ -150,7 +150,7 @@ public final class CommandTree implements Commands {
       case "man" -> new ManCommand();
       case "complete" -> new CompleteCommand();
       case "values" -> new ValuesCommand();
-      case "proxies" -> new ProxiesCommand();
+      case "sidecar" -> new SidecarCommand();
       case "session" -> new SessionCommand();
       case "version" -> new VersionCommand();
       case "help" -> new HelpCommand();

@@ -12,7 +12,7 @@
  * translates it. What cannot be translated is recorded as a doubt, and a run with a doubt is
  * undecided.
  *
- * <p>The tracer of {@code power} stops the threads, and shows them to this package as {@link
+ * <p>The tracer of {@code disk} stops the threads, and shows them to this package as {@link
  * io.mq.ctl.clock.StoppedThread}s.
  *
  * <p>Import rule: the JDK, {@code shared} and {@code ctl.linux}.

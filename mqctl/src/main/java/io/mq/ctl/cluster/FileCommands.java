@@ -11,7 +11,7 @@ import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.config.OtherProgram;
-import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.ctl.sidecar.SidecarConfig;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
@@ -143,7 +143,7 @@ public final class FileCommands {
             .redirectInput(Path.of("/dev/null").toFile())
             .redirectErrorStream(true)
             .redirectOutput(Redirect.appendTo(log.toFile()));
-    builder.environment().put(ProxyConfig.CLIENT_VARIABLE, name);
+    builder.environment().put(SidecarConfig.CLIENT_VARIABLE, name);
     Process process;
     try {
       process = builder.start();

@@ -7,7 +7,7 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.Host.Signal;
-import io.mq.ctl.cluster.host.ProxyProcess;
+import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
@@ -49,7 +49,7 @@ public final class NodeProcesses {
 
   /** Starts nodes and waits until they answer and a leader has committed an entry of its term. */
   void startWithLeader(List<NodeRecord> nodes, long timeoutMillis) {
-    new ProxyProcess(cluster.folder(), cluster.state()).start(progress, timeoutMillis);
+    new SidecarProcess(cluster.folder(), cluster.state()).start(progress, timeoutMillis);
     List<NodeRecord> running = new ArrayList<>();
     ClusterState state = cluster.state();
     boolean hasContainers = !state.description().get(Fields.CONTAINERS).isEmpty();
@@ -77,7 +77,7 @@ public final class NodeProcesses {
 
   /** Starts nodes, waits until they answer, and returns those that run now. */
   public List<NodeRecord> start(List<NodeRecord> nodes, long timeoutMillis) {
-    new ProxyProcess(cluster.folder(), cluster.state()).start(progress, timeoutMillis);
+    new SidecarProcess(cluster.folder(), cluster.state()).start(progress, timeoutMillis);
     List<NodeRecord> running = launch(nodes);
     await(running, false, timeoutMillis);
     return running;

@@ -3,7 +3,7 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.NodeProgram;
-import io.mq.ctl.cluster.host.ProxyProcess;
+import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -28,13 +28,13 @@ import java.util.stream.Stream;
  * What {@code cluster up} would start, without secrets.
  *
  * @param isNew whether the cluster would be created
- * @param needsProxies whether the process with the proxies between the nodes would be started
+ * @param needsSidecar whether the sidecar would be started
  * @param trouble the expected error, if the start would fail
  */
 public record UpPlan(
     String name,
     boolean isNew,
-    boolean needsProxies,
+    boolean needsSidecar,
     List<Node> nodes,
     Optional<ClusterException> trouble) {
 
@@ -88,9 +88,9 @@ public record UpPlan(
               .filter(node -> node.condition().isToBeStarted())
               .flatMap(node -> portInUse(state.node(node.id())).stream())
               .findFirst();
-      boolean needsProxies =
-          state.program().filter(other -> !ProxyProcess.isRunning(other)).isPresent();
-      return new UpPlan(state.name(), settings.isPresent(), needsProxies, nodes, trouble);
+      boolean needsSidecar =
+          state.program().filter(other -> !SidecarProcess.isRunning(other)).isPresent();
+      return new UpPlan(state.name(), settings.isPresent(), needsSidecar, nodes, trouble);
     }
 
     private Node node(NodeRecord node, Optional<ClusterFile> settings, boolean fromBackup) {

@@ -4,7 +4,7 @@ import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.PortOwners.Owner;
-import io.mq.ctl.cluster.host.ProxyProcess;
+import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -97,7 +97,7 @@ final class ClusterChecks {
   /**
    * The port of a stopped process (lesson 38).
    *
-   * @param part n1, n2, ... or "the proxies"
+   * @param part n1, n2, ... or "the sidecar"
    */
   record Pinned(String cluster, String part, String ip, int port) {}
 
@@ -130,14 +130,14 @@ final class ClusterChecks {
     }
     cluster
         .program()
-        .filter(program -> !ProxyProcess.isRunning(program))
+        .filter(program -> !SidecarProcess.isRunning(program))
         .ifPresent(
             program -> {
               pinned.add(
-                  new Pinned(cluster.name(), "the proxies", LOOPBACK, program.controlPort()));
+                  new Pinned(cluster.name(), "the sidecar", LOOPBACK, program.controlPort()));
               for (ProgramState.Proxy proxy : program.proxies()) {
                 String ip = cluster.isSandboxed() ? LOOPBACK : cluster.node(proxy.to()).ip();
-                pinned.add(new Pinned(cluster.name(), "the proxies", ip, proxy.port()));
+                pinned.add(new Pinned(cluster.name(), "the sidecar", ip, proxy.port()));
               }
             });
     return pinned;
@@ -190,9 +190,9 @@ final class ClusterChecks {
     }
     state
         .program()
-        .filter(program -> !ProxyProcess.isRunning(program))
+        .filter(program -> !SidecarProcess.isRunning(program))
         .flatMap(ProgramState::process)
-        .ifPresent(gone -> failures.add(crashed(state.name(), "the proxies", gone.pid())));
+        .ifPresent(gone -> failures.add(crashed(state.name(), "the sidecar", gone.pid())));
   }
 
   static CheckResult crashed(String cluster, String part, long pid) {

@@ -1,8 +1,8 @@
 package io.mq.ctl.fault;
 
-import io.mq.ctl.power.DiskRecord;
-import io.mq.ctl.power.FileDamage;
-import io.mq.ctl.power.PowerLoss;
+import io.mq.ctl.disk.DiskRecord;
+import io.mq.ctl.disk.FileDamage;
+import io.mq.ctl.disk.PowerLoss;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;

@@ -3,12 +3,13 @@ package io.mq.ctl.launch;
 import io.mq.ctl.chaos.ChaosRun;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.chaos.faults.Need;
 import io.mq.ctl.chaos.faults.PlannedFault;
-import io.mq.ctl.chaos.faults.SystemUnderTest;
-import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.SystemUnderTest;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.chaos.verdict.TestVerdict;
 import io.mq.ctl.chaos.workload.Generator;
@@ -251,7 +252,7 @@ public final class ChaosLauncher {
 
   private Schedule plan(Planner planner, Traits system) throws ConfigException {
     Schedule schedule = planner.plan(system);
-    system.require(schedule.faults());
+    new SupportedFaults(system).require(schedule.faults());
     for (PlannedFault fault : schedule.faults()) {
       if (spec.tests().isPresent() && fault.kind().has(Impact.CLIENTS)) {
         throw ClusterException.usage(

@@ -7,7 +7,7 @@ import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.ctl.sidecar.SidecarConfig;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -32,7 +32,7 @@ record ClusterTests(Cluster cluster) implements TestHost {
     ClusterState state = cluster.state();
     List<NodeRecord> nodes = Containers.targets(state).stream().map(state::node).toList();
     Map<String, String> variables = new LinkedHashMap<>();
-    variables.put(ProxyConfig.CLIENT_VARIABLE, "tests");
+    variables.put(SidecarConfig.CLIENT_VARIABLE, "tests");
     variables.put("MQ_CLUSTER", cluster.folder().name());
     variables.put("MQ_NODES", list(nodes, node -> node.id().toString()));
     variables.put("MQ_ADDRESSES", list(nodes, node -> node.host() + ":" + node.port()));

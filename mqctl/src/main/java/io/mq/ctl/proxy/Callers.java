@@ -1,6 +1,8 @@
 package io.mq.ctl.proxy;
 
 import io.mq.ctl.proxy.Caller.Identity;
+import io.mq.ctl.sidecar.SidecarConfig;
+import io.mq.ctl.sidecar.Sockets;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,7 +62,7 @@ final class Callers {
   }
 
   private final Map<NodeId, Path> folders = new TreeMap<>();
-  private final List<ProxyConfig.Node> nodes;
+  private final List<SidecarConfig.Node> nodes;
 
   private record Lookup(int port, int to, CompletableFuture<Identity> result) {}
 
@@ -80,7 +82,7 @@ final class Callers {
           Thread.ofPlatform().daemon().name("callers").factory(),
           new ThreadPoolExecutor.DiscardPolicy());
 
-  Callers(List<ProxyConfig.Node> nodes) {
+  Callers(List<SidecarConfig.Node> nodes) {
     this.nodes = List.copyOf(nodes);
     nodes.stream()
         .filter(node -> node.folder() != null)
@@ -274,12 +276,13 @@ final class Callers {
 
     private Optional<Identity> byVariable(Path process) {
       List<String> variables = Sockets.variables(process);
-      if (variables.stream().anyMatch(each -> each.startsWith(ProxyConfig.CLIENT_VARIABLE + "="))) {
+      if (variables.stream()
+          .anyMatch(each -> each.startsWith(SidecarConfig.CLIENT_VARIABLE + "="))) {
         return Optional.of(new Identity.Client());
       }
       return nodes.stream()
           .filter(
-              node -> variables.contains(ProxyConfig.NODE_URL_VARIABLE + "=" + node.clientUrl()))
+              node -> variables.contains(SidecarConfig.NODE_URL_VARIABLE + "=" + node.clientUrl()))
           .findFirst()
           .map(node -> new Identity.Node(node.id()));
     }

@@ -1,6 +1,7 @@
 package io.mq.ctl.proxy;
 
 import io.mq.ctl.proxy.LinkFaults.Passage.Fate;
+import io.mq.ctl.sidecar.FaultTables;
 import io.mq.shared.fault.ActiveFault;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.Bandwidth;

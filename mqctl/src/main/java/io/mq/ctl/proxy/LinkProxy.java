@@ -1,5 +1,6 @@
 package io.mq.ctl.proxy;
 
+import io.mq.ctl.sidecar.SidecarConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -16,7 +17,7 @@ final class LinkProxy implements AutoCloseable {
   private static final int MAX_CONNECTIONS = 256;
   private static final int BACKLOG = 64;
 
-  private final ProxyConfig.Link link;
+  private final SidecarConfig.Link link;
   private final LinkFaults faults;
   private final Callers callers;
   private final ServerSocket server;
@@ -27,7 +28,7 @@ final class LinkProxy implements AutoCloseable {
    *
    * @throws IOException if the port is in use
    */
-  LinkProxy(ProxyConfig.Link link, LinkFaults faults, Callers callers) throws IOException {
+  LinkProxy(SidecarConfig.Link link, LinkFaults faults, Callers callers) throws IOException {
     this.link = link;
     this.faults = faults;
     this.callers = callers;

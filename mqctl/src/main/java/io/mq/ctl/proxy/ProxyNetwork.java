@@ -1,5 +1,9 @@
 package io.mq.ctl.proxy;
 
+import io.mq.ctl.sidecar.FaultTables;
+import io.mq.ctl.sidecar.Network;
+import io.mq.ctl.sidecar.Refusal;
+import io.mq.ctl.sidecar.SidecarConfig;
 import io.mq.shared.fault.FaultSpec;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,12 +26,12 @@ public final class ProxyNetwork implements Network {
    *
    * @throws IOException if a port is in use; no proxy keeps running then
    */
-  public ProxyNetwork(ProxyConfig config, FaultTables tables) throws IOException {
+  public ProxyNetwork(SidecarConfig config, FaultTables tables) throws IOException {
     noNetworkFaults = config.noNetworkFaults();
     faults = new LinkFaults(tables, false);
     callers = new Callers(config.nodes());
     try {
-      for (ProxyConfig.Link link : config.links()) {
+      for (SidecarConfig.Link link : config.links()) {
         links.add(new LinkProxy(link, faults, callers));
       }
     } catch (IOException e) {

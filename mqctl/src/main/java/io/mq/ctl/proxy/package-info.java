@@ -1,9 +1,7 @@
 /**
- * Job: the sidecar, a process beside nodes that run another program. {@code Sidecar} owns their
- * faults, their {@code Network} and the supervisors of their disks, and {@code ControlServer} takes
- * the requests of mqctl. {@code ProxyNetwork} is the network of TCP proxies.
+ * Job: the TCP proxies between nodes that have no sandbox. {@code ProxyNetwork} is the {@code
+ * Network} that they form, and {@code LinkFaults} applies the active faults to their streams.
  *
- * <p>Import rule: the JDK, {@code shared} and {@code power}; neither the cluster's files nor the
- * command line.
+ * <p>Import rule: the JDK, {@code shared} and {@code ctl.sidecar}.
  */
 package io.mq.ctl.proxy;

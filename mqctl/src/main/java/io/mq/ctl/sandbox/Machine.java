@@ -1,7 +1,7 @@
 package io.mq.ctl.sandbox;
 
 import io.mq.ctl.linux.Linux;
-import io.mq.ctl.proxy.Hosts.Starter;
+import io.mq.ctl.sidecar.Hosts.Starter;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.foreign.Arena;

@@ -1,6 +1,6 @@
 package io.mq.ctl.sandbox;
 
-import io.mq.ctl.proxy.Sockets;
+import io.mq.ctl.sidecar.Sockets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.mq.ctl.sandbox;
 
-import io.mq.ctl.proxy.Hosts;
+import io.mq.ctl.sidecar.Hosts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;

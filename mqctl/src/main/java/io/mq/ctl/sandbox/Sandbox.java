@@ -1,12 +1,12 @@
 package io.mq.ctl.sandbox;
 
-import io.mq.ctl.proxy.FaultTables;
-import io.mq.ctl.proxy.Hosts;
-import io.mq.ctl.proxy.Network;
-import io.mq.ctl.proxy.ProxyConfig;
 import io.mq.ctl.sandbox.SandboxConfig.Port;
 import io.mq.ctl.sandbox.net.Addresses;
 import io.mq.ctl.sandbox.net.PacketSwitch;
+import io.mq.ctl.sidecar.FaultTables;
+import io.mq.ctl.sidecar.Hosts;
+import io.mq.ctl.sidecar.Network;
+import io.mq.ctl.sidecar.SidecarConfig;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -36,7 +36,7 @@ public final class Sandbox implements Hosts {
   }
 
   /** Creates the network and its machines, boots that of the clients, and publishes the ports. */
-  public Network open(ProxyConfig config, FaultTables faults) throws IOException {
+  public Network open(SidecarConfig config, FaultTables faults) throws IOException {
     PacketSwitch network = new PacketSwitch(faults);
     List<NodeId> ids = new ArrayList<>(List.of(NodeId.CLIENT));
     config.nodes().forEach(node -> ids.add(node.id()));

@@ -4,8 +4,9 @@ import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Injected;
 import io.mq.ctl.chaos.faults.PlannedFault;
-import io.mq.ctl.chaos.faults.SystemUnderTest;
+import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.faults.Target;
+import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Link;
 import io.mq.ctl.support.ClusterException;
@@ -59,7 +60,7 @@ final class StepFaults {
 
   /** Injects a fault of schedules. */
   Map<String, Object> inject(String name, String selectors, Map<String, String> settings) {
-    FaultKind kind = system.traits().fault(name);
+    FaultKind kind = new SupportedFaults(system.traits()).named(name);
     if (kind.has(Impact.CLIENTS)) {
       throw ClusterException.usage(name + " acts on the clients of a workload; use it in a run.");
     }
@@ -78,7 +79,7 @@ final class StepFaults {
     } catch (IllegalArgumentException e) {
       throw ClusterException.usage(name + ": " + e.getMessage() + ".");
     }
-    system.traits().require(List.of(fault));
+    new SupportedFaults(system.traits()).require(List.of(fault));
     Injected injected = fault.inject(target);
     if (kind.has(Impact.RESTARTS)) {
       stopped.addAll(injected.victims());
@@ -101,7 +102,7 @@ final class StepFaults {
   /** Returns one end of some links, if the cluster has faults for them. */
   private List<NodeId> hosts(String selectors) {
     boolean isClient = selectors.equals(NodeId.CLIENT.toString());
-    var _ = system.traits().fault(isClient ? "client-cut" : "partition");
+    var _ = new SupportedFaults(system.traits()).named(isClient ? "client-cut" : "partition");
     return isClient ? List.of(NodeId.CLIENT) : nodes.select(selectors);
   }
 

@@ -2,8 +2,8 @@ package io.mq.ctl.session;
 
 import io.mq.ctl.chaos.ChaosRun;
 import io.mq.ctl.chaos.JunitTest;
-import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.load.Connector;
+import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.cluster.Cluster;

@@ -1,7 +1,7 @@
 package io.mq.ctl.systems;
 
-import io.mq.ctl.chaos.faults.SystemUnderTest;
-import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.system.SystemUnderTest;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.Workload;

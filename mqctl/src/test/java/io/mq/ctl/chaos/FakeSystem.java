@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos;
 
-import io.mq.ctl.chaos.faults.Need;
-import io.mq.ctl.chaos.faults.Offers;
-import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.Offers;
+import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;

@@ -76,7 +76,7 @@ class OutputFormatsIT {
           "pause-leader",
           "playground",
           "power-loss",
-          "proxies",
+          "sidecar",
           "repl",
           "restart",
           "resume",

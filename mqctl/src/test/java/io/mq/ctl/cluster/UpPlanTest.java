@@ -181,7 +181,7 @@ class UpPlanTest {
                 "  - {}",
                 "command: node {index} {port} {internal_port}"));
 
-    assertTrue(plan.needsProxies());
+    assertTrue(plan.needsSidecar());
     assertEquals(
         List.of("node", "0", "{port}", "5001"), plan.nodes().getFirst().fields().get("command"));
     assertEquals(Map.of(), plan.nodes().getFirst().fields().get("environment"));

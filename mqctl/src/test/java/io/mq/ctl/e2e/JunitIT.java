@@ -210,7 +210,7 @@ class JunitIT {
         List<String> printed =
             jvm.inputReader().lines().takeWhile(s -> !s.equals("paused")).toList();
         String name = otherCluster(mqctl).orElseThrow(() -> new AssertionError(printed));
-        List<Long> pids = List.of(mqctl.pids(name).getFirst(), mqctl.proxiesPid(name));
+        List<Long> pids = List.of(mqctl.pids(name).getFirst(), mqctl.sidecarPid(name));
 
         jvm.destroyForcibly();
 

@@ -122,7 +122,7 @@ class LeftoversIT {
     Path file = Tool.naiveProgram();
     mqctl.run("cluster up --name demo -f " + file).done();
     final List<Long> pids = new ArrayList<>(mqctl.pids("demo"));
-    pids.add(mqctl.proxiesPid("demo"));
+    pids.add(mqctl.sidecarPid("demo"));
     change("n1", LeftoversIT::withoutPid);
     Map<String, Object> state = new LinkedHashMap<>(mqctl.written("demo").fields());
     state.put("program", withoutPid(mqctl.written("demo").object("program").fields()));

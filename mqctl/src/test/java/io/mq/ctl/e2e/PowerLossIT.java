@@ -149,7 +149,7 @@ class PowerLossIT {
     assertSays(0, "torn-tail at fsync 2 on n3", mqctl.run("fault add torn-tail n3 --at-fsync 2"));
 
     ProcessHandle n3 = ProcessHandle.of(mqctl.pids("set").getLast()).orElseThrow();
-    ProcessHandle supervisor = ProcessHandle.of(mqctl.proxiesPid("set")).orElseThrow();
+    ProcessHandle supervisor = ProcessHandle.of(mqctl.sidecarPid("set")).orElseThrow();
     supervisor.destroyForcibly();
     waitFor("n3 ends with its supervisor").until(() -> n3.info().command().isEmpty());
     // The kernel ends n3 with the thread that traces it, which may be before the other threads.

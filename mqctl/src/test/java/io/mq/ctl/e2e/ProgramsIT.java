@@ -89,7 +89,7 @@ class ProgramsIT {
 
   @Test
   void a_naive_program_is_cut_in_two_healed_and_convicted() throws Exception {
-    final long proxies = mqctl.proxiesPid("naive");
+    final long proxies = mqctl.sidecarPid("naive");
     put("a");
     put("b");
 
@@ -109,7 +109,7 @@ class ProgramsIT {
     assertInstanceOf(Verdict.Violated.class, verdict);
     assertTrue(verdict.line().contains("DUPLICATE"), verdict.line());
 
-    assertEquals(proxies, mqctl.proxiesPid("naive"), "it outlives each call of the tool");
+    assertEquals(proxies, mqctl.sidecarPid("naive"), "it outlives each call of the tool");
     assertTrue(isAlive(proxies));
     mqctl.run("cluster down").done();
     // Whoever inherits the process may take a moment to bury it.

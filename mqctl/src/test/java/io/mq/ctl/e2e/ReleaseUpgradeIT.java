@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.ctl.cluster.host.Host;
-import io.mq.ctl.cluster.host.ProxyProcess;
+import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.ProgramState;
@@ -92,7 +92,7 @@ class ReleaseUpgradeIT {
       run(mqctl, old, "cluster up -f " + Tool.naiveProgram());
       ClusterFolder folder = new ClusterFolder(mqctl.folder("naive"));
       ProgramState program = Host.load(folder).flatMap(ClusterState::program).orElseThrow();
-      assertTrue(ProxyProcess.isRunning(program));
+      assertTrue(SidecarProcess.isRunning(program));
 
       mqctl.run("isolate n1").done();
       assertTrue(mqctl.run("fault list").done().contains("block"));
@@ -101,7 +101,7 @@ class ReleaseUpgradeIT {
       assertTrue(status.contains("leader") && !status.contains("-1"), status);
       mqctl.run("--yes cluster down --purge").done();
 
-      assertFalse(ProxyProcess.isRunning(program));
+      assertFalse(SidecarProcess.isRunning(program));
       assertFalse(Files.exists(folder.path()));
     }
   }

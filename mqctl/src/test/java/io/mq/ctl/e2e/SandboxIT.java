@@ -82,7 +82,7 @@ class SandboxIT {
   }
 
   private List<ProcessHandle> processes(String cluster) throws IOException {
-    return ProcessHandle.of(mqctl.proxiesPid(cluster)).orElseThrow().descendants().toList();
+    return ProcessHandle.of(mqctl.sidecarPid(cluster)).orElseThrow().descendants().toList();
   }
 
   private static boolean haveEnded(List<ProcessHandle> processes) {
@@ -177,7 +177,7 @@ class SandboxIT {
 
     mqctl.run("pause n1").done();
     List<ProcessHandle> inside = processes("a");
-    ProcessHandle sidecar = ProcessHandle.of(mqctl.proxiesPid("a")).orElseThrow();
+    ProcessHandle sidecar = ProcessHandle.of(mqctl.sidecarPid("a")).orElseThrow();
     sidecar.destroyForcibly();
     waitFor("all processes have ended").until(() -> haveEnded(inside) && !sidecar.isAlive());
     mqctl.run("start all").done();
@@ -233,7 +233,7 @@ class SandboxIT {
         mqctl.begin("chaos run --workload g-set -c 1 --faults none --duration 5s --runs " + folder);
     waitFor("the load has begun").until(() -> log.toFile().length() > 100);
 
-    ProcessHandle.of(mqctl.proxiesPid("default")).orElseThrow().destroyForcibly();
+    ProcessHandle.of(mqctl.sidecarPid("default")).orElseThrow().destroyForcibly();
 
     assertEquals(5, run.waitFor());
     String said = Files.readString(mqctl.state().resolve("begun-stdout"));

@@ -174,7 +174,7 @@ final class Tool implements AutoCloseable {
   }
 
   /** Returns the pid of the proxies between the nodes of another program. */
-  long proxiesPid(String cluster) throws IOException {
+  long sidecarPid(String cluster) throws IOException {
     return written(cluster).object("program").number("pid", -1);
   }
 

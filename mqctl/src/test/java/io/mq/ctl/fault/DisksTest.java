@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.power.DiskRecord;
-import io.mq.ctl.power.FileDamage;
-import io.mq.ctl.power.PowerLoss;
+import io.mq.ctl.disk.DiskRecord;
+import io.mq.ctl.disk.FileDamage;
+import io.mq.ctl.disk.PowerLoss;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.mq.ctl.proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.sidecar.SidecarConfig;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,8 +60,8 @@ class CallersTest {
     String python = RequiredProgram.find("python3").toString();
     ProcessBuilder builder =
         new ProcessBuilder(python, "-u", "-c", "import socket; " + code + "; input()");
-    builder.environment().put(ProxyConfig.NODE_VARIABLE, node.toString());
-    builder.environment().put(ProxyConfig.NODE_URL_VARIABLE, url("ours", node));
+    builder.environment().put(SidecarConfig.NODE_VARIABLE, node.toString());
+    builder.environment().put(SidecarConfig.NODE_URL_VARIABLE, url("ours", node));
     processes.add(builder.start());
     return processes.getLast();
   }
@@ -69,8 +70,8 @@ class CallersTest {
     return new Callers(List.of(node(cluster, N1), node(cluster, N2)));
   }
 
-  private ProxyConfig.Node node(String cluster, NodeId id) {
-    return new ProxyConfig.Node(id, url(cluster, id), folder.resolve(cluster + id).toString());
+  private SidecarConfig.Node node(String cluster, NodeId id) {
+    return new SidecarConfig.Node(id, url(cluster, id), folder.resolve(cluster + id).toString());
   }
 
   private static String url(String cluster, NodeId node) {

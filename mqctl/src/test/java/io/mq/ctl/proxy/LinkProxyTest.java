@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.ctl.cluster.host.FreePorts;
+import io.mq.ctl.sidecar.SidecarConfig;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.Bandwidth;
 import io.mq.shared.fault.Effect.Block;
@@ -61,7 +62,7 @@ class LinkProxyTest {
     }
     open.add(
         new LinkProxy(
-            new ProxyConfig.Link(N1, N2, port, "127.0.0.1", echo.getLocalPort()),
+            new SidecarConfig.Link(N1, N2, port, "127.0.0.1", echo.getLocalPort()),
             faults,
             new Callers(List.of())));
   }
@@ -149,7 +150,7 @@ class LinkProxyTest {
     try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2"));
         LinkProxy _ =
             new LinkProxy(
-                new ProxyConfig.Link(N1, N2, port, "127.0.0.2", node.getLocalPort()),
+                new SidecarConfig.Link(N1, N2, port, "127.0.0.2", node.getLocalPort()),
                 faults,
                 new Callers(List.of()));
         Socket dialler = new Socket("127.0.0.2", port);

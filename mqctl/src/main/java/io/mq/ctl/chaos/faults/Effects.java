@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.faults;
 import io.mq.ctl.chaos.faults.FaultKind.Evidence;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Setting.Unit;
+import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.shared.fault.Direction;

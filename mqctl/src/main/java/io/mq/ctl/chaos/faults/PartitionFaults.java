@@ -2,6 +2,8 @@ package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.faults.FaultKind.Evidence;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Partition;
 import io.mq.ctl.fault.Shape;

@@ -1,11 +1,10 @@
 /**
- * Job: the catalog of faults, and the {@code SystemUnderTest} that they act on. A fault is one
- * {@link io.mq.ctl.chaos.faults.FaultKind} and one line in {@link
- * io.mq.ctl.chaos.faults.FaultCatalog}. It names what it needs, and a system supports it if it
- * offers all of that.
+ * Job: the catalog of faults. A fault is one {@link io.mq.ctl.chaos.faults.FaultKind} and one line
+ * in {@link io.mq.ctl.chaos.faults.FaultCatalog}. It names what it needs, and a system supports it
+ * if it offers all of that.
  *
- * <p>Import rule: the JDK, {@code shared}, the load and workload of {@code chaos}, the status of
- * nodes, {@code ctl.fault}, {@code ctl.trigger}, {@code ctl.power}, {@code ctl.clock} and {@code
- * ctl.support}; no particular system.
+ * <p>Import rule: the JDK, {@code shared}, the system, load and workload of {@code chaos}, the
+ * status of nodes, {@code ctl.fault}, {@code ctl.trigger}, {@code ctl.disk}, {@code ctl.clock} and
+ * {@code ctl.support}; no particular system.
  */
 package io.mq.ctl.chaos.faults;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.nemesis;
 
-import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.load.RecordedClient;
+import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;

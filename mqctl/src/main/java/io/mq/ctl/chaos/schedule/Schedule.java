@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.schedule;
 
-import io.mq.ctl.chaos.faults.Need;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.system.Need;
 import java.util.List;
 import java.util.OptionalLong;
 

@@ -2,7 +2,8 @@ package io.mq.ctl.chaos.schedule;
 
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.RandomFault;
-import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.faults.SupportedFaults;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -56,7 +57,7 @@ public final class ScheduleGenerator {
       long intervalMillis,
       long longestMillis,
       long durationMillis) {
-    kinds.forEach(system::fault);
+    kinds.forEach(new SupportedFaults(system)::named);
     Random random = new Random(seed);
     List<PlannedFault> faults = new ArrayList<>();
     List<String> round = new ArrayList<>();
@@ -80,8 +81,8 @@ public final class ScheduleGenerator {
 
   private static PlannedFault plan(
       String kind, Random random, Traits system, long at, long longestMillis) {
-    return system
-        .fault(kind)
+    return new SupportedFaults(system)
+        .named(kind)
         .planner()
         .orElseThrow()
         .apply(new RandomFault(kind, random, system, at, longestMillis));

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.verdict;
 
-import io.mq.ctl.chaos.faults.SystemUnderTest;
 import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.clock.ClockRecord;
 import io.mq.ctl.clock.ClockRecord.Move;
 import io.mq.ctl.support.ClusterException;

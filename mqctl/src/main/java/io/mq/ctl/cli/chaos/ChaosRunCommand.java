@@ -5,11 +5,12 @@ import io.mq.ctl.chaos.JunitTest;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
-import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.chaos.schedule.ScheduleGenerator;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.workload.Availability;
@@ -405,7 +406,8 @@ final class ChaosRunCommand extends BaseCommand {
     }
     List<String> kinds = faults.equals(List.of("none")) ? List.of() : faults;
     if (!isGiven("--faults") && isAttached()) {
-      List<String> possible = system.faults().stream().filter(kinds::contains).toList();
+      List<String> possible =
+          new SupportedFaults(system).names().stream().filter(kinds::contains).toList();
       kinds =
           possible.isEmpty() ? List.of("partition") : possible; // Its error says what is missing.
     }

@@ -264,8 +264,8 @@ final class ClusterUpCommand extends BaseCommand {
       printer().rows(table);
     }
     out().flush();
-    if (plan.needsProxies()) {
-      note("A process with the proxies between the nodes would be started first.");
+    if (plan.needsSidecar()) {
+      note("The sidecar would be started first.");
     }
     List<NodeId> starts = plan.toBeStarted();
     note(

@@ -1,5 +1,5 @@
 /**
- * Job: the commands under {@code mqctl cluster}, and the hidden one that runs the proxies.
+ * Job: the commands under {@code mqctl cluster}, and the hidden one that runs the sidecar.
  *
  * <p>Import rule: picocli, {@code shared}, {@code cli.base}, {@code cli.output}, the table of
  * {@code cli.observe} and the services of {@code ctl}; no OkHttp.

@@ -9,7 +9,7 @@ import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.TlsWarnings;
 import io.mq.ctl.cluster.host.Inside;
-import io.mq.ctl.cluster.host.ProxyProcess;
+import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.state.ClusterAccess;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.ProcessIdentity;
@@ -41,7 +41,7 @@ public final class StatusCommand extends BaseCommand {
     ClusterHealth health = cluster.health();
     printer().rows(table(cluster, health));
     ClusterState saved = cluster.state();
-    saved.program().ifPresent(this::noteProxies);
+    saved.program().ifPresent(this::noteSidecar);
     health.pendingUpgrade().ifPresent(this::note);
     health.nodes().forEach(node -> node.diskFindings().forEach(this::note));
     if (saved.access().tls() != ClusterAccess.Tls.OFF) {
@@ -56,15 +56,13 @@ public final class StatusCommand extends BaseCommand {
     return ExitCode.OK;
   }
 
-  private void noteProxies(ProgramState program) {
-    boolean isSandbox = program.program().isSandboxed();
-    String subject = isSandbox ? "The sandbox is" : "The proxies between the nodes are";
+  private void noteSidecar(ProgramState program) {
     note(
         program
             .process()
-            .filter(_ -> ProxyProcess.isRunning(program))
-            .map(process -> subject + " running, pid " + process.pid())
-            .orElse(subject + " down; mqctl cluster up starts " + (isSandbox ? "it" : "them"))
+            .filter(_ -> SidecarProcess.isRunning(program))
+            .map(process -> "The sidecar is running, pid " + process.pid())
+            .orElse("The sidecar is down; mqctl cluster up starts it")
             .concat("."));
   }
 

@@ -121,6 +121,6 @@ sealed class LocalHost implements Host, NodeRunner permits SandboxHost {
         progress.node(node.id(), "had a server that had detached from its command; stopped it");
       }
     }
-    new ProxyProcess(folder, state).stop();
+    new SidecarProcess(folder, state).stop();
   }
 }

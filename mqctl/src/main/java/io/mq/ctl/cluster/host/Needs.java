@@ -4,8 +4,8 @@ import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherSystem;
-import io.mq.ctl.power.Requirements;
-import io.mq.ctl.power.Supervisor.Job;
+import io.mq.ctl.disk.Supervisor;
+import io.mq.ctl.disk.Supervisor.Job;
 import io.mq.ctl.sandbox.Obstacle;
 import io.mq.ctl.sandbox.UserNamespace;
 import io.mq.ctl.support.ClusterException;
@@ -130,7 +130,7 @@ public final class Needs {
    * @throws ClusterException naming what it lacks
    */
   public static void requireSupervisor(Set<Job> jobs) {
-    Optional<String> lack = jobs.isEmpty() ? Optional.empty() : Requirements.missing(jobs);
+    Optional<String> lack = jobs.isEmpty() ? Optional.empty() : Supervisor.missing(jobs);
     if (lack.isPresent()) {
       throw ClusterException.failed(
           lack.get()

@@ -11,8 +11,8 @@ import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherProgram.PeerPort;
-import io.mq.ctl.power.Supervisor.Job;
-import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.ctl.disk.Supervisor.Job;
+import io.mq.ctl.sidecar.SidecarConfig;
 import io.mq.ctl.support.ClusterException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -307,8 +307,8 @@ public interface NodeProgram {
                     List.of("USER", "LOGNAME").forEach(name -> variables.putIfAbsent(name, user)));
       }
       if (program.system().isPresent()) {
-        variables.put(ProxyConfig.NODE_VARIABLE, node.id().toString());
-        variables.put(ProxyConfig.NODE_URL_VARIABLE, node.clientUrl());
+        variables.put(SidecarConfig.NODE_VARIABLE, node.id().toString());
+        variables.put(SidecarConfig.NODE_URL_VARIABLE, node.clientUrl());
       }
       return variables;
     }

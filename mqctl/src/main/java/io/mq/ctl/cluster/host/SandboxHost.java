@@ -107,7 +107,7 @@ final class SandboxHost extends LocalHost {
   @Override
   public void shutDown(
       ClusterFolder folder, ClusterState state, long graceMillis, Progress progress) {
-    new ProxyProcess(folder, state).stop();
+    new SidecarProcess(folder, state).stop();
   }
 
   @Override

@@ -6,9 +6,9 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
-import io.mq.ctl.power.DiskRecord;
-import io.mq.ctl.power.PowerLoss;
-import io.mq.ctl.proxy.NodeStart;
+import io.mq.ctl.disk.DiskRecord;
+import io.mq.ctl.disk.PowerLoss;
+import io.mq.ctl.sidecar.NodeStart;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Requests to the supervisors of nodes, which run in the process of the proxies. */
+/** Requests to the supervisors of nodes, which run in the sidecar. */
 public final class SupervisorClient {
 
   private static final int CONNECT_TIMEOUT_MILLIS = 300;

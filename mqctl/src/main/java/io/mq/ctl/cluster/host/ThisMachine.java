@@ -38,7 +38,7 @@ public final class ThisMachine {
     for (NodeRecord node : saved.nodes()) {
       state = state.with(node.id(), find(folder, folder.nodeFolder(node.id()), node.process()));
     }
-    return state.withProxies(
+    return state.withSidecar(
         find(folder, folder.path(), saved.program().flatMap(ProgramState::process)));
   }
 
@@ -47,7 +47,7 @@ public final class ThisMachine {
    */
   private static Optional<ProcessIdentity> find(
       ClusterFolder folder, Path directory, Optional<ProcessIdentity> saved) {
-    Path log = directory.equals(folder.path()) ? folder.proxyLogFile() : directory.resolve("log");
+    Path log = directory.equals(folder.path()) ? folder.sidecarLogFile() : directory.resolve("log");
     return saved
         .flatMap(process -> new LocalProcess(process).recognize(log))
         .or(() -> pidFile(directory).flatMap(process -> new LocalProcess(process).recognize(log)))

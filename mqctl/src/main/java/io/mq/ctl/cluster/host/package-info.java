@@ -1,10 +1,11 @@
 /**
  * Job: where nodes run. A {@code Host} reports their states, and its {@code NodeRunner} starts and
  * signals them. The implementations are private to this package. {@code ThisMachine} has the ports
- * and processes that other hosts lack. Code outside this package, {@code ctl.proxy}, {@code
- * ctl.sandbox} and {@code ctl.power} does not ask the operating system about processes.
+ * and processes that other hosts lack. Code outside this package, {@code ctl.sidecar}, {@code
+ * ctl.proxy}, {@code ctl.trace}, {@code ctl.sandbox} and {@code ctl.disk} does not ask the
+ * operating system about processes.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code cluster.kube} and what it uses, {@code
- * ctl.proxy}, {@code ctl.sandbox} and {@code ctl.power}.
+ * ctl.sidecar}, {@code ctl.sandbox} and {@code ctl.disk}.
  */
 package io.mq.ctl.cluster.host;

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
  * users.yaml       the users, with secrets, if the cluster has some and names no other file
  * lock             held while the state changes
  * backup           restored by the nodes of a new cluster, then deleted
- * proxies.json     configuration of the proxies between nodes of another program
- * proxies.log      their output
+ * proxies.json     configuration of the sidecar of another program
+ * proxies.log      its output
  * pid              their pid
  * setup.log        output of the setup command; setup.done exists once that has succeeded
  * sandbox.json     the published ports of a sandbox; hosts is its /etc/hosts
@@ -117,12 +117,12 @@ public final class ClusterFolder {
     return folder.resolve("backup");
   }
 
-  public Path proxyConfigFile() {
+  public Path sidecarConfigFile() {
     return folder.resolve("proxies.json");
   }
 
-  /** Returns the file with the output of the proxies. */
-  public Path proxyLogFile() {
+  /** Returns the file with the output of the sidecar. */
+  public Path sidecarLogFile() {
     return folder.resolve("proxies.log");
   }
 

@@ -160,7 +160,7 @@ public record ClusterState(
     return with(node(id).with(process));
   }
 
-  public ClusterState withProxies(Optional<ProcessIdentity> process) {
+  public ClusterState withSidecar(Optional<ProcessIdentity> process) {
     return with(program.map(each -> each.with(process)), nodes);
   }
 
@@ -233,7 +233,7 @@ public record ClusterState(
         : saved.withToken(adminToken);
   }
 
-  /** Returns true if the process is a node, or runs the proxies between the nodes. */
+  /** Returns true if the process is a node, or the sidecar. */
   public boolean contains(ProcessIdentity process) {
     return Stream.concat(
             nodes.stream().map(NodeRecord::process), program.stream().map(ProgramState::process))

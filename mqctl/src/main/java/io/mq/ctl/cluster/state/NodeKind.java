@@ -10,7 +10,7 @@ public sealed interface NodeKind {
   /** mqnode, which serves the admin API and injects faults itself. */
   record Mqnode() implements NodeKind {}
 
-  /** Another program. Proxies inject its network faults, and serve the admin API for it. */
+  /** Another program. A sidecar injects its faults, and serves the admin API for it. */
   sealed interface Other extends NodeKind {
     /** Returns how its nodes are started. */
     OtherProgram program();

@@ -7,8 +7,8 @@ import java.util.Optional;
 /**
  * The saved state of a node.
  *
- * @param proxiedAdminUrl URL of the admin API of a node that runs another program; the proxies
- *     serve it
+ * @param proxiedAdminUrl URL of the admin API of a node that runs another program; the sidecar
+ *     serves it
  * @param overrides settings that differ from the rest of the cluster
  * @param joins whether the node was added to a running cluster
  * @param hasData whether the node has run before, so that it must not start without its data
@@ -99,7 +99,7 @@ public record NodeRecord(
         id, ip, port, internalPort, proxiedAdminUrl, overrides, joins, hasData, process, other);
   }
 
-  /** Returns true if the node serves the admin API itself, and not the proxies on its behalf. */
+  /** Returns true if the node serves the admin API itself, and not the sidecar on its behalf. */
   public boolean servesAdminApi() {
     return proxiedAdminUrl.isEmpty();
   }

@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param controlPort where that process serves the admin API on behalf of the nodes
  * @param proxies one or two for each ordered pair of nodes
- * @param process the proxies' process that was started last, unless it was stopped
+ * @param process the sidecar that was started last, unless it was stopped
  */
 public record ProgramState(
     OtherProgram program, int controlPort, List<Proxy> proxies, Optional<ProcessIdentity> process) {

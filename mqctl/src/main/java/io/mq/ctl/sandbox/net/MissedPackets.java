@@ -1,6 +1,6 @@
 package io.mq.ctl.sandbox.net;
 
-import io.mq.ctl.proxy.FaultTables;
+import io.mq.ctl.sidecar.FaultTables;
 import io.mq.shared.fault.ActiveFault;
 import io.mq.shared.fault.Effect.NetworkEffect;
 import io.mq.shared.fault.FaultEvidence;

@@ -2,8 +2,8 @@ package io.mq.ctl.sandbox.net;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
-import io.mq.ctl.proxy.FaultTables;
-import io.mq.ctl.proxy.Network;
+import io.mq.ctl.sidecar.FaultTables;
+import io.mq.ctl.sidecar.Network;
 import io.mq.shared.fault.Effect.NetworkEffect;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.id.NodeId;

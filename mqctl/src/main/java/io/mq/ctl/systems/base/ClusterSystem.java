@@ -1,9 +1,9 @@
 package io.mq.ctl.systems.base;
 
-import io.mq.ctl.chaos.faults.Need;
-import io.mq.ctl.chaos.faults.Offers;
-import io.mq.ctl.chaos.faults.SystemUnderTest;
-import io.mq.ctl.chaos.faults.SystemUnderTest.Injection;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.Offers;
+import io.mq.ctl.chaos.system.SystemUnderTest;
+import io.mq.ctl.chaos.system.SystemUnderTest.Injection;
 import io.mq.ctl.clock.ClockRecord;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.FileCommands;
@@ -15,7 +15,7 @@ import io.mq.ctl.cluster.host.DetachedServer;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.PauseGuard;
-import io.mq.ctl.cluster.host.ProxyProcess;
+import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.host.SupervisorClient;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
@@ -31,8 +31,8 @@ import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Faults;
 import io.mq.ctl.fault.Minority;
 import io.mq.ctl.fault.ProgramDisks;
-import io.mq.ctl.proxy.ClientProgram;
-import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.ctl.sidecar.ClientProgram;
+import io.mq.ctl.sidecar.SidecarConfig;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Checkpoint;
@@ -58,7 +58,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
   private final LeasedFaults leasedFaults;
   private final PauseGuard pauseGuard = new PauseGuard();
   private final ClientLogs clientLogs = new ClientLogs();
-  private final long proxyLogSize;
+  private final long sidecarLogSize;
   private final Optional<ProgramState> sidecar;
   private final Map<NodeId, Long> logSizes = new TreeMap<>();
 
@@ -68,8 +68,8 @@ public abstract class ClusterSystem implements SystemUnderTest {
     this.faults = new Faults(cluster::state);
     this.leasedFaults = new LeasedFaults(faults);
     nodes().forEach(node -> logSizes.put(node, cluster.log(node).size()));
-    proxyLogSize = new NodeLog(cluster.folder().proxyLogFile()).size();
-    sidecar = cluster.state().program().filter(ProxyProcess::isRunning);
+    sidecarLogSize = new NodeLog(cluster.folder().sidecarLogFile()).size();
+    sidecar = cluster.state().program().filter(SidecarProcess::isRunning);
   }
 
   /** Returns the traits of a cluster that runs another program. */
@@ -108,7 +108,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   /** Starts a client program whose standard error is kept with the logs of the nodes. */
   protected final ClientProgram startClient(
-      String name, List<String> command, List<ProxyConfig.Node> addresses) {
+      String name, List<String> command, List<SidecarConfig.Node> addresses) {
     ClientProgram program =
         ClientProgram.of(
             name,
@@ -191,9 +191,8 @@ public abstract class ClusterSystem implements SystemUnderTest {
   @Override
   public final Optional<String> ownFailure() {
     return sidecar
-        .filter(atStart -> !ProxyProcess.isRunning(atStart))
-        .map(gone -> gone.program().isSandboxed() ? "sandbox" : "proxies")
-        .map("mqctl's process for the %s ended during the run; see logs/proxies.log"::formatted);
+        .filter(atStart -> !SidecarProcess.isRunning(atStart))
+        .map(_ -> "mqctl's sidecar ended during the run; see logs/proxies.log");
   }
 
   @Override
@@ -259,9 +258,9 @@ public abstract class ClusterSystem implements SystemUnderTest {
       log.copy(logSizes.getOrDefault(node, 0L), folder.resolve(node + ".log"));
     }
     clientLogs.save(folder);
-    if (Files.exists(cluster.folder().proxyLogFile())) {
-      new NodeLog(cluster.folder().proxyLogFile())
-          .copy(proxyLogSize, folder.resolve("proxies.log"));
+    if (Files.exists(cluster.folder().sidecarLogFile())) {
+      new NodeLog(cluster.folder().sidecarLogFile())
+          .copy(sidecarLogSize, folder.resolve("proxies.log"));
     }
   }
 

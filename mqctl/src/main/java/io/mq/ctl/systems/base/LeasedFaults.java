@@ -1,7 +1,7 @@
 package io.mq.ctl.systems.base;
 
-import io.mq.ctl.chaos.faults.SystemUnderTest;
-import io.mq.ctl.chaos.faults.SystemUnderTest.Injection;
+import io.mq.ctl.chaos.system.SystemUnderTest;
+import io.mq.ctl.chaos.system.SystemUnderTest.Injection;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Faults;
 import io.mq.ctl.support.ClusterException;

@@ -3,7 +3,7 @@ package io.mq.ctl.systems.base;
 import io.mq.ctl.chaos.load.Connector.Client;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
-import io.mq.ctl.proxy.ClientProgram;
+import io.mq.ctl.sidecar.ClientProgram;
 import io.mq.shared.history.Operation;
 import java.io.IOException;
 

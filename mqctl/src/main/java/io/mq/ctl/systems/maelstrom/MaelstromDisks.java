@@ -1,14 +1,14 @@
 package io.mq.ctl.systems.maelstrom;
 
-import io.mq.ctl.chaos.faults.SystemUnderTest.Injection;
+import io.mq.ctl.chaos.system.SystemUnderTest.Injection;
 import io.mq.ctl.clock.ClockRecord;
+import io.mq.ctl.disk.DiskRecord;
+import io.mq.ctl.disk.FileDamage;
+import io.mq.ctl.disk.PowerLoss;
+import io.mq.ctl.disk.Supervisor;
+import io.mq.ctl.disk.Supervisor.Job;
 import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
-import io.mq.ctl.power.DiskRecord;
-import io.mq.ctl.power.FileDamage;
-import io.mq.ctl.power.PowerLoss;
-import io.mq.ctl.power.Supervisor;
-import io.mq.ctl.power.Supervisor.Job;
 import io.mq.shared.fault.Effect.SlowForce;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultTable;

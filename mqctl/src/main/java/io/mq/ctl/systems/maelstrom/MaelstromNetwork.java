@@ -1,6 +1,6 @@
 package io.mq.ctl.systems.maelstrom;
 
-import io.mq.ctl.chaos.faults.SystemUnderTest.Injection;
+import io.mq.ctl.chaos.system.SystemUnderTest.Injection;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.proxy.LinkFaults;
 import io.mq.ctl.proxy.LinkFaults.Passage;

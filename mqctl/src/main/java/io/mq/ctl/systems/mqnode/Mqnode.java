@@ -1,12 +1,12 @@
 package io.mq.ctl.systems.mqnode;
 
-import io.mq.ctl.chaos.faults.Members;
-import io.mq.ctl.chaos.faults.Need;
-import io.mq.ctl.chaos.faults.Offers;
-import io.mq.ctl.chaos.faults.SystemUnderTest.Admin;
-import io.mq.ctl.chaos.faults.SystemUnderTest.Selectable;
-import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.load.Connector.Client;
+import io.mq.ctl.chaos.system.Members;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.Offers;
+import io.mq.ctl.chaos.system.SystemUnderTest.Admin;
+import io.mq.ctl.chaos.system.SystemUnderTest.Selectable;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.Cluster;

@@ -1,6 +1,6 @@
 package io.mq.ctl.systems.mqnode;
 
-import io.mq.ctl.chaos.faults.Members;
+import io.mq.ctl.chaos.system.Members;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.Membership;
 import io.mq.ctl.cluster.state.NodeRecord;

@@ -1,14 +1,14 @@
 package io.mq.ctl.systems.mqnode;
 
-import io.mq.ctl.chaos.faults.Need;
-import io.mq.ctl.chaos.faults.Offers;
-import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.load.Connector.Client;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.Offers;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.proxy.ClientProgram;
-import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.ctl.sidecar.ClientProgram;
+import io.mq.ctl.sidecar.SidecarConfig;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.systems.base.ProgramClient;
 import io.mq.shared.client.Credentials;
@@ -81,15 +81,15 @@ public final class MqnodeSqs extends Mqnode {
     return OFFERS.without("SQS may deliver a message twice if a clock runs fast", Need.CLOCKS);
   }
 
-  private static List<ProxyConfig.Node> address(Cluster cluster) {
+  private static List<SidecarConfig.Node> address(Cluster cluster) {
     NodeRecord first = cluster.state().nodes().getFirst();
     return List.of(
-        new ProxyConfig.Node(first.id(), cluster.state().sharedUrl().orElse(first.clientUrl())));
+        new SidecarConfig.Node(first.id(), cluster.state().sharedUrl().orElse(first.clientUrl())));
   }
 
   @Override
   public Client connect(String name, int firstNode, boolean withSession) {
-    List<ProxyConfig.Node> address = address(cluster());
+    List<SidecarConfig.Node> address = address(cluster());
     ClientProgram program = startClient(name, command, address);
     return new ProgramClient(program, address.getFirst().id().toString(), null);
   }

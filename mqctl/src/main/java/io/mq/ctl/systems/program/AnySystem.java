@@ -1,14 +1,14 @@
 package io.mq.ctl.systems.program;
 
-import io.mq.ctl.chaos.faults.Members;
-import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.load.Connector.Client;
+import io.mq.ctl.chaos.system.Members;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.ProgramMembership;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.config.OtherSystem;
-import io.mq.ctl.proxy.ClientProgram;
-import io.mq.ctl.proxy.ProxyConfig;
+import io.mq.ctl.sidecar.ClientProgram;
+import io.mq.ctl.sidecar.SidecarConfig;
 import io.mq.ctl.systems.base.ClusterSystem;
 import io.mq.ctl.systems.base.ProgramClient;
 import io.mq.shared.id.NodeId;
@@ -48,10 +48,10 @@ public final class AnySystem extends ClusterSystem {
   @Override
   public Client connect(String name, int firstNode, boolean withSession) {
     String node = targets().get(firstNode % targets().size()).toString();
-    List<ProxyConfig.Node> addresses =
+    List<SidecarConfig.Node> addresses =
         targets().stream()
             .map(cluster().state()::node)
-            .map(each -> new ProxyConfig.Node(each.id(), each.clientUrl()))
+            .map(each -> new SidecarConfig.Node(each.id(), each.clientUrl()))
             .toList();
     ClientProgram program = startClient(name, system.client(), addresses);
     return system.leaderOnly()

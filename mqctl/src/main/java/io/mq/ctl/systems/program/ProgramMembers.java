@@ -1,7 +1,7 @@
 package io.mq.ctl.systems.program;
 
-import io.mq.ctl.chaos.faults.Members;
 import io.mq.ctl.chaos.load.Connector.Client;
+import io.mq.ctl.chaos.system.Members;
 import io.mq.ctl.chaos.workload.Reply;
 import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.Cluster;

@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.FakeSystem;
 import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
-import io.mq.ctl.chaos.faults.SystemUnderTest.Selectable;
-import io.mq.ctl.chaos.faults.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.chaos.schedule.ScheduleGenerator;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.Offers;
+import io.mq.ctl.chaos.system.SystemUnderTest.Selectable;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.support.ClusterException;
@@ -36,7 +38,7 @@ import org.junit.jupiter.api.Test;
 class ScheduleTest {
 
   private static final Traits FIVE = Systems.traits(5, Optional.empty(), QueueWorkload.QUEUE);
-  private static final List<String> KINDS = FIVE.faults();
+  private static final List<String> KINDS = new SupportedFaults(FIVE).names();
 
   @Test
   void same_seed_generates_the_same_schedule() {
@@ -152,17 +154,23 @@ class ScheduleTest {
       Schedule schedule = ScheduleGenerator.generate(1, List.of(kind), FIVE, 1_000, 9_000);
 
       ClusterException refused =
-          assertThrows(ClusterException.class, () -> program.require(schedule.faults()), kind);
+          assertThrows(
+              ClusterException.class,
+              () -> new SupportedFaults(program).require(schedule.faults()),
+              kind);
       assertTrue(refused.getMessage().contains("got \"" + kind + "\""), refused.getMessage());
     }
     Schedule restricted =
         ScheduleFile.parse(
             "duration: 9s\nfaults:\n  - kind: drop\n    rate: 0.5\n    messages: vote\n");
     ClusterException refused =
-        assertThrows(ClusterException.class, () -> program.require(restricted.faults()));
+        assertThrows(
+            ClusterException.class,
+            () -> new SupportedFaults(program).require(restricted.faults()));
     assertTrue(refused.getMessage().contains("the system does not support the setting messages"));
-    List<String> kinds = program.faults();
-    program.require(ScheduleGenerator.generate(1, kinds, program, 1_000, 60_000).faults());
+    List<String> kinds = new SupportedFaults(program).names();
+    new SupportedFaults(program)
+        .require(ScheduleGenerator.generate(1, kinds, program, 1_000, 60_000).faults());
   }
 
   @Test
@@ -195,7 +203,8 @@ class ScheduleTest {
             .toList());
     for (PlannedFault fault : schedule.faults()) {
       ClusterException refused =
-          assertThrows(ClusterException.class, () -> FIVE.require(List.of(fault)));
+          assertThrows(
+              ClusterException.class, () -> new SupportedFaults(FIVE).require(List.of(fault)));
       assertTrue(refused.getMessage().contains("needs sandbox: true"), refused.getMessage());
     }
   }
@@ -206,7 +215,8 @@ class ScheduleTest {
     Schedule schedule =
         ScheduleFile.parse(
             page.substring(page.lastIndexOf("```yaml") + 7, page.lastIndexOf("```")));
-    new Traits(3, FakeSystem.OFFERS, false, Selectable.ANY, 0).require(schedule.faults());
+    new SupportedFaults(new Traits(3, FakeSystem.OFFERS, false, Selectable.ANY, 0))
+        .require(schedule.faults());
     List<FaultPlan> active = new ArrayList<>();
     Target target =
         new Target(new FakeSystem(false), null, new Random(1), plans -> active.addAll(plans));
@@ -253,7 +263,7 @@ class ScheduleTest {
     Schedule old = ScheduleGenerator.generate(1, List.of("disk-slow"), disks, 1_000, 9_000);
     Schedule same = ScheduleGenerator.generate(1, List.of("slow-force"), disks, 1_000, 9_000);
 
-    disks.require(old.faults());
+    new SupportedFaults(disks).require(old.faults());
     assertEquals("disk-slow", old.faults().getFirst().name());
     assertEquals(
         ScheduleFile.write(same), ScheduleFile.write(old).replace("disk-slow", "slow-force"));
@@ -267,7 +277,7 @@ class ScheduleTest {
             FIVE.offers().without("no processes", Need.PROCESSES).without("no disks", Need.DISKS),
             true);
 
-    assertTrue(attached.faults().contains("partition"));
+    assertTrue(new SupportedFaults(attached).names().contains("partition"));
     assertTrue(refusal(attached, "kill").endsWith("got \"kill\" (no processes)."));
     assertTrue(refusal(attached, "disk-slow").endsWith("got \"disk-slow\" (no disks)."));
     assertTrue(refusal(attached, "power-loss").endsWith("(no processes; no disks)."));
@@ -275,7 +285,8 @@ class ScheduleTest {
   }
 
   private static String refusal(Traits system, String kind) {
-    return assertThrows(ClusterException.class, () -> system.fault(kind)).getMessage();
+    return assertThrows(ClusterException.class, () -> new SupportedFaults(system).named(kind))
+        .getMessage();
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.mq.ctl.sandbox.net;
 
 import io.mq.ctl.linux.Linux;
-import io.mq.ctl.proxy.FaultTables;
+import io.mq.ctl.sidecar.FaultTables;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultView;

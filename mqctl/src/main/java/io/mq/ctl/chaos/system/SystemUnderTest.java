@@ -1,0 +1,211 @@
+package io.mq.ctl.chaos.system;
+
+import io.mq.ctl.chaos.load.Connector;
+import io.mq.ctl.clock.ClockRecord;
+import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.fault.Disks;
+import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.fault.FaultEvidence;
+import io.mq.shared.fault.MessageType;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.Checkpoint;
+import io.mq.shared.wire.NodeEvent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A system under test: everything that the chaos engine knows about it. The nodes are running when
+ * a run begins. One thread changes the nodes; {@link #status} and {@link #connect} are thread-safe.
+ * Methods that change nodes throw a {@link ClusterException} if they fail.
+ */
+public interface SystemUnderTest extends Connector, AutoCloseable {
+
+  /** The lease of injected faults. Implementations renew it until the fault is cleared. */
+  long LEASE_MILLIS = 5_000;
+
+  /** Which messages network faults can select by type. */
+  enum Selectable {
+    /** None: faults affect all messages. */
+    NONE,
+    /** Those of {@link MessageType#OF_MQNODE}. */
+    OF_MQNODE,
+    /** Any type that the nodes have sent. */
+    ANY
+  }
+
+  /**
+   * What a schedule depends on. Known before the nodes are started.
+   *
+   * @param nodes the initial number of nodes
+   * @param offers decides which faults the system supports
+   * @param keepsData whether a killed node still has its data when it starts again. If not, never
+   *     more than a minority is down, and nodes get time to catch up
+   * @param messages which messages network faults can select by type
+   * @param firstNumber of the first node: 1 for n1
+   */
+  record Traits(int nodes, Offers offers, boolean keepsData, Selectable messages, int firstNumber) {
+
+    /** Creates the traits of a system whose network faults affect all messages. */
+    public Traits(int nodes, Offers offers, boolean keepsData) {
+      this(nodes, offers, keepsData, Selectable.NONE, 1);
+    }
+
+    /** Returns true for mqnode, which injects faults into itself. */
+    public boolean isMqnode() {
+      return messages == Selectable.OF_MQNODE;
+    }
+  }
+
+  /** What the nodes of mqnode do on request. */
+  interface Admin {
+
+    /** Transfers the leadership, and returns the new leader. */
+    NodeId transferLeader();
+
+    /** Makes nodes start an election at the same time, and returns those that did. */
+    List<NodeId> startElections(List<NodeId> nodes);
+
+    /** Makes nodes drop what they have not synced and exit, and returns those that ran. */
+    List<NodeId> losePower(List<NodeId> nodes);
+  }
+
+  /** Returns the traits. */
+  Traits traits();
+
+  /** Returns the current nodes. */
+  List<NodeId> nodes();
+
+  /**
+   * Returns the nodes on which faults act. They come first, and {@link Traits} counts only them.
+   */
+  default List<NodeId> targets() {
+    return nodes();
+  }
+
+  /** Returns the nodes that a name stands for, such as {@code n1,n2}, or else the name itself. */
+  default String nodesOf(String name) {
+    return name;
+  }
+
+  /** Asks all nodes for their condition, their role and their term. */
+  SystemStatus status();
+
+  /** Starts those nodes that are down, without waiting until they answer. */
+  void start(List<NodeId> nodes);
+
+  /**
+   * Stops nodes and waits for their end.
+   *
+   * @param gracefully with SIGTERM instead of SIGKILL
+   * @return the nodes that ran
+   */
+  List<NodeId> stop(List<NodeId> nodes, boolean gracefully);
+
+  /** Pauses nodes and returns those that ran. They resume by themselves if this program ends. */
+  List<NodeId> pause(List<NodeId> nodes);
+
+  /** Returns true if a node that is stopped or paused still serves: the signal has missed it. */
+  default boolean hasEscaped(NodeId node) {
+    return false;
+  }
+
+  /** Returns which part of mqctl itself has failed, so that the system cannot be judged. */
+  default Optional<String> ownFailure() {
+    return Optional.empty();
+  }
+
+  /** Resumes those nodes that are paused. */
+  void resume(List<NodeId> nodes);
+
+  /** Injects faults that end soon after this program is killed. */
+  Injection inject(FaultPlan plan);
+
+  /**
+   * Faults that were injected together.
+   *
+   * @param clear clears them; called again later if it fails
+   * @param evidence what they have affected, once they are cleared; empty if that is not counted
+   */
+  record Injection(Runnable clear, Supplier<Optional<FaultEvidence>> evidence) {}
+
+  /** Clears all faults that {@link #inject} has injected, even those of an earlier run. */
+  void heal();
+
+  /** Returns the disks, unless the nodes inject faults into them on their own. */
+  default Optional<Disks> disks() {
+    return Optional.empty();
+  }
+
+  /** Returns what has happened to the wall clock of a node, if a supervisor can move it. */
+  default Optional<ClockRecord> clock(NodeId node) {
+    return Optional.empty();
+  }
+
+  /** Returns the nodes that are known to have damaged data. */
+  default Set<NodeId> damaged() {
+    return disks().map(Disks::damaged).orElse(Set.of());
+  }
+
+  /** Returns the way to change the members, if the system has one. */
+  default Optional<Members> members() {
+    return Optional.empty();
+  }
+
+  /** Returns the nodes that are missing through no fault of the system; see {@link Members}. */
+  default Set<NodeId> absent() {
+    return members().map(Members::absent).orElse(Set.of());
+  }
+
+  /** Returns the admin API, if the system is mqnode. */
+  default Optional<Admin> admin() {
+    return Optional.empty();
+  }
+
+  /** Returns what a selector of a schedule means now: a node may have been replaced. */
+  default String current(String selector) {
+    return selector;
+  }
+
+  /**
+   * Continues what is left to do after all faults were cleared, such as replacing lost nodes.
+   *
+   * @return what is still missing; empty if nothing is
+   */
+  default Optional<String> settle() {
+    return Optional.empty();
+  }
+
+  /**
+   * Passes on the events of the nodes, and hashes of committed entries if the nodes publish them.
+   *
+   * @return stops it
+   */
+  Runnable follow(Consumer<NodeEvent> events, Consumer<Checkpoint> checkpoints);
+
+  /** Returns the version of the system, if there is a way to ask for it. */
+  default Optional<String> version() {
+    return Optional.empty();
+  }
+
+  /** Returns the last line that a node has printed, or an empty string. */
+  String lastOutput(NodeId node);
+
+  /** Copies what the nodes have printed since this object was created. */
+  void keepLogs(Path folder) throws IOException;
+
+  /**
+   * Deletes keys that a run has used.
+   *
+   * @return why that failed; empty if it succeeded
+   */
+  Optional<String> delete(List<String> keys);
+
+  @Override
+  void close();
+}

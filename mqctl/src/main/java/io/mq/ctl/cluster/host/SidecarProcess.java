@@ -1,0 +1,179 @@
+package io.mq.ctl.cluster.host;
+
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.host.Host.Signal;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.config.Container;
+import io.mq.ctl.config.Fields;
+import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.config.OtherProgram.PeerPort;
+import io.mq.ctl.config.OtherSystem;
+import io.mq.ctl.disk.Supervisor;
+import io.mq.ctl.sidecar.NodeProbes;
+import io.mq.ctl.sidecar.SidecarConfig;
+import io.mq.ctl.sidecar.Sockets;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
+import io.mq.ctl.support.Threads;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Starts and stops the sidecar of nodes that run another program: {@code mqctl sidecar FILE}.
+ * Callers hold the cluster's lock.
+ */
+public final class SidecarProcess {
+
+  private static final long POLL_MILLIS = 20;
+  private static final long STOP_TIMEOUT_MILLIS = 5_000;
+  private static final int LOG_LINES = 4;
+
+  /** Delays buffer up to 64 MiB, and each direction of a connection up to 256 KiB. */
+  private static final long HEAP_MIB = 192;
+
+  /** In a sandbox, the JVM would leave its statistics in the folder of another user. */
+  private static final String JVM_FLAGS =
+      "-XX:-UsePerfData -XX:+ExitOnOutOfMemoryError -Xms16m -Xmx";
+
+  private static final String NEEDS_LINUX =
+      "they need Linux, whose /proc tells which node has opened a connection";
+
+  private final ClusterFolder folder;
+  private final ClusterState state;
+
+  public SidecarProcess(ClusterFolder folder, ClusterState state) {
+    this.folder = folder;
+    this.state = state;
+  }
+
+  /** Returns true if the process runs or is paused. */
+  public static boolean isRunning(ProgramState program) {
+    return LocalHost.stateOf(program.process()) != RunState.DOWN;
+  }
+
+  /** Starts the process if the cluster needs it and it is down, and waits until it listens. */
+  public void start(Progress progress, long timeoutMillis) {
+    if (state.kind().isMqnode() || isRunning(state.program().get())) {
+      return;
+    }
+    ClusterFolder.writePrivately(folder.sidecarConfigFile(), config().write());
+    NodeLog log = new NodeLog(folder.sidecarLogFile());
+    long offset = log.size();
+    List<String> command =
+        List.of(
+            NodeProgram.installed("mqctl").toString(),
+            "sidecar",
+            folder.sidecarConfigFile().toString());
+    if (state.isSandboxed()) {
+      Needs.requireSandbox();
+      Needs.requireIds(state.program().get().program());
+      new SandboxFiles(folder, state).writeShared();
+      command = SandboxHost.userNamespace(state.program().get().program()).command(command);
+    }
+    LocalProcess process =
+        DetachedProcess.start(
+            "the sidecar",
+            command,
+            Map.of("MQ_JAVA_OPTS", JVM_FLAGS + heapMib() + "m"),
+            folder.path(),
+            folder.sidecarLogFile());
+    folder.save(state.withSidecar(Optional.of(process.identity())));
+    progress.note("Starting the sidecar, pid " + process.pid() + ".");
+    int port = state.program().get().controlPort();
+    var _ =
+        Threads.await(
+            POLL_MILLIS,
+            timeoutMillis,
+            () -> !process.isAlive() || FreePorts.isListening(ProgramState.CONTROL_IP, port));
+    if (!process.isAlive() || !FreePorts.isListening(ProgramState.CONTROL_IP, port)) {
+      throw ClusterException.failed(
+          "the sidecar %s. Its output:\n  %s"
+              .formatted(
+                  process.isAlive() ? "did not start in time" : "exited during startup",
+                  String.join("\n  ", log.tail(offset, LOG_LINES))));
+    }
+  }
+
+  private long heapMib() {
+    int supervisors = state.disks().isSupervised() ? state.nodes().size() : 0;
+    return HEAP_MIB + supervisors * 2L * (Supervisor.MAX_MEMORY_BYTES >> 20);
+  }
+
+  private SidecarConfig config() {
+    ProgramState program = state.program().orElseThrow();
+    Optional<OtherSystem> system = program.program().system();
+    Optional<String> noNetworkFaults = system.flatMap(OtherSystem::noNetworkFaults);
+    return new SidecarConfig(
+        state.adminToken(),
+        program.controlPort(),
+        state.nodes().stream()
+            .map(
+                node ->
+                    new SidecarConfig.Node(
+                        node.id(),
+                        node.clientUrl(),
+                        folder.nodeFolder(node.id()).toString(),
+                        probes(node)))
+            .toList(),
+        noNetworkFaults.isPresent() || state.isSandboxed()
+            ? List.of()
+            : program.proxies().stream().map(this::link).toList(),
+        Inside.onClients(folder, state, system.map(OtherSystem::client).orElse(List.of())),
+        noNetworkFaults
+            .or(() -> system.filter(_ -> !Sockets.areVisible()).map(_ -> NEEDS_LINUX))
+            .orElse(null));
+  }
+
+  private Optional<NodeProbes> probes(NodeRecord node) {
+    Optional<Container> container = Containers.of(state, node.id());
+    if (container.isPresent() && !container.get().usesReady()) {
+      List<String> leader =
+          container.get().isSpared()
+              ? List.of("false")
+              : probe(state.description().get(Fields.LEADER), node);
+      return Optional.of(
+          new NodeProbes(
+              node.host(), new Containers(folder, state).readyProbe(node.id()), leader, 0));
+    }
+    return state
+        .description()
+        .find(Fields.READY)
+        .map(
+            ready ->
+                new NodeProbes(
+                    node.host(),
+                    probe(ready, node),
+                    probe(state.description().get(Fields.LEADER), node),
+                    Inside.onClients(folder, state, ready).size() - ready.size()));
+  }
+
+  private List<String> probe(List<String> words, NodeRecord node) {
+    Map<String, String> values =
+        new NodeProgram.Other(state.program().orElseThrow().program()).values(folder, state, node);
+    List<String> probe = words.stream().map(word -> OtherProgram.fill(word, values)).toList();
+    return NodeProbes.isCommand(probe) ? Inside.onClients(folder, state, probe) : probe;
+  }
+
+  private SidecarConfig.Link link(ProgramState.Proxy proxy) {
+    NodeRecord to = state.node(proxy.to());
+    int target = proxy.reaches() == PeerPort.PORT ? to.port() : to.internalPort();
+    return new SidecarConfig.Link(proxy.from(), proxy.to(), proxy.port(), to.ip(), target);
+  }
+
+  void stop() {
+    Optional<LocalProcess> process =
+        state.program().flatMap(ProgramState::process).map(LocalProcess::new);
+    if (process.isEmpty()) {
+      return;
+    }
+    if (process.get().signal(Signal.TERM) && !process.get().awaitEnd(STOP_TIMEOUT_MILLIS)) {
+      process.get().signal(Signal.KILL);
+    }
+    folder.save(state.withSidecar(Optional.empty()));
+  }
+}

@@ -1,0 +1,38 @@
+package io.mq.ctl.disk;
+
+import io.mq.shared.fault.Effect;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What a supervisor has seen and done, oldest first.
+ *
+ * @param hits how many calls each kind of fault has affected, at any time
+ * @param unmodelled why a power loss could not drop all that a real one might
+ */
+public record DiskRecord(
+    List<Syncs> syncs, List<PowerLoss> losses, List<Hits> hits, List<String> unmodelled) {
+
+  /** The length of the periods in which syncs are counted. */
+  public static final long PERIOD_MILLIS = 100;
+
+  /** The number of syncs in the period that begins at a time since the epoch. */
+  public record Syncs(long atMillis, int count) {}
+
+  /** The number of calls that an effect, such as {@code slow-force}, has affected. */
+  public record Hits(String effect, long calls) {}
+
+  /** Returns a copy with one more reason in {@link #unmodelled}. */
+  public DiskRecord withUnmodelled(String reason) {
+    return new DiskRecord(
+        syncs, losses, hits, Stream.concat(unmodelled.stream(), Stream.of(reason)).toList());
+  }
+
+  /** Returns the number of calls that an effect has affected. */
+  public long hits(Effect.Type effect) {
+    return hits.stream()
+        .filter(each -> each.effect().equals(effect.toString()))
+        .mapToLong(Hits::calls)
+        .sum();
+  }
+}

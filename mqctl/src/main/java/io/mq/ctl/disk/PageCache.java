@@ -1,0 +1,559 @@
+package io.mq.ctl.disk;
+
+import io.mq.ctl.disk.FileCall.MapShared;
+import io.mq.ctl.disk.RunningCalls.Completion;
+import io.mq.ctl.linux.Linux;
+import io.mq.ctl.trace.Caller;
+import io.mq.ctl.trace.Caller.Mapping;
+import io.mq.ctl.trace.Caller.Target;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The files that have unsynced changes. It follows all files on the device of the data folder,
+ * because they can be moved into it, but changes only those that are in the folder at the time of a
+ * fault. What it cannot follow counts as synced, and is reported if a fault comes before the file's
+ * next sync. Not thread-safe.
+ */
+final class PageCache {
+
+  static final long MAX_MEMORY_BYTES = 64 << 20;
+  static final int MAX_FILES = 2048;
+
+  private static final int MAX_SYNC_TIMES = 16_384;
+  private static final int MAX_EVICTED = 65_536;
+  private static final String LIMIT = (UnsyncedFile.MAX_CHANGE_BYTES >> 20) + " MiB";
+  private static final String TOO_MUCH =
+      "it has more than %d unsynced files or %d MiB of overwritten data"
+          .formatted(MAX_FILES, MAX_MEMORY_BYTES >> 20);
+
+  /** Makes a file lose something, and returns the number of bytes. */
+  interface Loss {
+    long apply(UnsyncedFile file) throws IOException;
+  }
+
+  private static final class Entry {
+    final PinnedFile pin;
+    final UnsyncedFile model;
+    final long device;
+    final long inode;
+
+    /** Whether it has been seen in the data folder. */
+    boolean isInside;
+
+    /** Counts the changes, and is 0 if there was none since the last sync of the whole file. */
+    long changes;
+
+    /** Why unsynced changes cannot be dropped, with {@code %s} for the name; otherwise null. */
+    String doubt;
+
+    /** Whether it has a mapping that is writable or can be made so. */
+    boolean isMapped;
+
+    boolean isMappedReadOnly;
+
+    /** The part of the file that is mapped for writing; none if {@code mappedTo} is 0. */
+    long mappedFrom = Long.MAX_VALUE;
+
+    long mappedTo;
+
+    /** Where the last write began, and whether an earlier one began after its successor. */
+    long lastFrom;
+
+    boolean hasGoneBack;
+
+    /** When the file had last been changed at the end of the program, in case that is known. */
+    Object changeTime;
+
+    Entry(PinnedFile pin) throws IOException {
+      this.pin = pin;
+      model = new UnsyncedFile(pin);
+      Map<String, Object> identity = Files.readAttributes(pin.path(), "unix:dev,ino");
+      device = (Long) identity.get("dev");
+      inode = (Long) identity.get("ino");
+    }
+
+    void changed() {
+      changes++;
+      changeTime = null;
+    }
+
+    boolean isClean() {
+      return changes == 0 && mappedTo == 0;
+    }
+
+    boolean isIdle() {
+      return changes == 0 && !isMapped;
+    }
+  }
+
+  private final DataFolder folder;
+  private final Consumer<String> unmodelled;
+  private final SequencedMap<Object, Entry> entries = new LinkedHashMap<>();
+  private final SequencedMap<Object, Long> syncTimes = new LinkedHashMap<>();
+
+  /** The files that had unsynced changes when their entries were given up. */
+  private final Set<Object> evicted = new HashSet<>();
+
+  private Long allSyncedNanos;
+  private long memory;
+
+  /**
+   * Creates an empty cache.
+   *
+   * @param unmodelled receives the changes that a power loss should drop but cannot
+   */
+  PageCache(DataFolder folder, Consumer<String> unmodelled) {
+    this.folder = folder;
+    this.unmodelled = unmodelled;
+  }
+
+  /** Returns true if the file is in the data folder. */
+  boolean contains(Caller caller, Target file) throws IOException {
+    Entry entry = entries.get(file.key());
+    if (entry == null) {
+      return folder.contains(caller, file);
+    }
+    entry.isInside = entry.isInside || folder.contains(caller, file);
+    return entry.isInside;
+  }
+
+  /** Saves what a write may overwrite, and returns true if the file is followed. */
+  boolean beforeWrite(Caller caller, Target file, long from, long to) throws IOException {
+    return beforeChange(caller, file, model -> model.beforeWrite(from, to));
+  }
+
+  /** Saves what a new size may cut off, and returns true if the file is followed. */
+  boolean beforeResize(Caller caller, Target file, long size) throws IOException {
+    return beforeChange(caller, file, model -> model.beforeResize(size));
+  }
+
+  private boolean beforeChange(Caller caller, Target file, Update save) throws IOException {
+    Entry entry = follow(caller, file);
+    if (entry != null) {
+      entry.changed();
+      update(entry, save);
+    }
+    return entry != null;
+  }
+
+  void afterWrite(Object key, long from, long to) throws IOException {
+    Entry entry = entries.get(key);
+    if (entry != null) {
+      entry.changed();
+      entry.hasGoneBack |= from < entry.lastFrom;
+      entry.lastFrom = from;
+      if (!entry.model.afterWrite(from, to)) {
+        giveUp(entry, "it overwrites more than " + LIMIT + " of `%s` in one call");
+      }
+      makeRoom();
+    }
+  }
+
+  void afterResize(Object key) throws IOException {
+    Entry entry = entries.get(key);
+    if (entry != null) {
+      entry.changed();
+      if (!entry.model.afterResize()) {
+        giveUp(entry, "it cuts more than " + LIMIT + " off `%s`, or truncates it during a sync");
+      }
+      makeRoom();
+    }
+  }
+
+  void afterShift(Object key) throws IOException {
+    if (entries.containsKey(key)) {
+      giveUp(entries.get(key), "it inserts or removes a range of `%s` with fallocate");
+    }
+  }
+
+  private void giveUp(Entry entry, String doubt) throws IOException {
+    entry.doubt = doubt;
+    update(entry, UnsyncedFile::synced);
+  }
+
+  void mapped(Caller caller, MapShared map) throws IOException {
+    Entry entry = follow(caller, map.file());
+    if (entry != null) {
+      entry.isMapped = true;
+      entry.isMappedReadOnly |= !map.isWritable();
+      if (map.isWritable()) {
+        mappedWritable(entry, map.from(), map.to());
+      }
+    }
+  }
+
+  boolean hasMappings() {
+    return entries.values().stream().anyMatch(entry -> entry.isMapped);
+  }
+
+  /** Only then does {@code mprotect} matter, which allocators and compilers call all the time. */
+  boolean hasReadOnlyMappings() {
+    return entries.values().stream().anyMatch(entry -> entry.isMappedReadOnly);
+  }
+
+  /** Notes a mapping as it is now. */
+  void remapped(Mapping mapping) throws IOException {
+    Optional<Entry> entry = mapping.isWritable() ? entryOf(mapping) : Optional.empty();
+    if (entry.isPresent()) {
+      long length = mapping.end() - mapping.start();
+      mappedWritable(entry.get(), mapping.offset(), mapping.offset() + length);
+    }
+  }
+
+  /** Returns the file of a mapping, if it is followed. */
+  Optional<Target> fileOf(Mapping mapping) throws IOException {
+    Optional<Entry> entry = entryOf(mapping);
+    return entry.isEmpty() ? Optional.empty() : Caller.target(entry.get().pin.path());
+  }
+
+  /** On Btrfs and overlayfs, a mapping shows another device than its file does. */
+  private Optional<Entry> entryOf(Mapping mapping) {
+    return entries.values().stream()
+        .filter(entry -> entry.inode == mapping.inode())
+        .filter(entry -> entry.device == mapping.device() || entry.isMapped)
+        .findFirst();
+  }
+
+  /**
+   * Stores to memory cannot be seen, so a mapped part counts as about to be written at all times.
+   */
+  private void mappedWritable(Entry entry, long from, long to) throws IOException {
+    if (from < entry.mappedFrom || to > entry.mappedTo) {
+      entry.isMapped = true;
+      entry.mappedFrom = Math.min(entry.mappedFrom, from);
+      entry.mappedTo = Math.max(entry.mappedTo, to);
+      saveMapped(entry);
+      makeRoom();
+    }
+  }
+
+  private void saveMapped(Entry entry) throws IOException {
+    if (entry.mappedTo > 0) {
+      entry.changed();
+      if (entry.model.afterWrite(entry.mappedFrom, entry.mappedTo)) {
+        update(entry, model -> model.beforeWrite(entry.mappedFrom, entry.mappedTo));
+      } else {
+        giveUp(entry, "it maps more than " + LIMIT + " of `%s` for writing");
+      }
+    }
+  }
+
+  private interface Update {
+    void apply(UnsyncedFile model) throws IOException;
+  }
+
+  private void update(Entry entry, Update update) throws IOException {
+    memory -= entry.model.memory();
+    try {
+      update.apply(entry.model);
+    } catch (FileSystemException e) {
+      entry.doubt = "`%s` cannot be read";
+      entry.model.synced();
+    } finally {
+      memory += entry.model.memory();
+    }
+  }
+
+  /** Returns the entry of a file; null if the file can never be in the data folder. */
+  private Entry follow(Caller caller, Target file) throws IOException {
+    Entry entry = entries.get(file.key());
+    if (entry != null) {
+      if (entry.isClean()) {
+        update(entry, UnsyncedFile::synced); // A process outside the node may have changed it.
+      }
+      return entry;
+    }
+    boolean isInside = folder.contains(caller, file);
+    if (!Files.isRegularFile(file.path()) || !(isInside || folder.sharesDevice(file.path()))) {
+      return null;
+    }
+    PinnedFile pin = new PinnedFile(file.path());
+    if (!pin.key().equals(file.key())) {
+      pin.close(); // Another thread has just replaced it.
+      return null;
+    }
+    if (entries.size() == MAX_FILES) {
+      evictOne(_ -> true);
+    }
+    if (file.size() == 0) {
+      evicted.remove(file.key()); // A new file has taken over the inode.
+    }
+    entry = new Entry(pin);
+    entry.isInside = isInside;
+    entries.put(file.key(), entry);
+    return entry;
+  }
+
+  private void makeRoom() {
+    while (memory > MAX_MEMORY_BYTES) {
+      evictOne(entry -> entry.model.memory() > 0);
+    }
+  }
+
+  /** Gives up an entry: one that holds nothing, else one outside the folder, else the oldest. */
+  private void evictOne(Predicate<Entry> helps) {
+    Map.Entry<Object, Entry> chosen =
+        entries.entrySet().stream()
+            .filter(each -> helps.test(each.getValue()))
+            .min(Comparator.comparingInt(each -> worth(each.getValue())))
+            .orElseThrow();
+    if (chosen.getValue().isMapped && chosen.getValue().isInside) {
+      unmodelled.accept(TOO_MUCH); // Stores continue after any later sync.
+    }
+    evict(chosen.getKey());
+  }
+
+  private static int worth(Entry entry) {
+    return entry.isIdle() ? 0 : !entry.isInside ? 1 : !entry.isMapped ? 2 : 3;
+  }
+
+  private void evict(Object key) {
+    if (!entries.get(key).isIdle()) {
+      if (evicted.size() < MAX_EVICTED) {
+        evicted.add(key);
+      } else {
+        unmodelled.accept(TOO_MUCH);
+      }
+    }
+    forget(key);
+  }
+
+  /** Notes that the program has synced all files. */
+  void noteSyncOfAll() {
+    syncTimes.clear();
+    allSyncedNanos = System.nanoTime();
+  }
+
+  /** Begins the program's sync of {@code [from, to)} of a file, which a failure takes back. */
+  Completion beginSync(Object key, long from, long to) throws IOException {
+    Completion completion = startSync(key, from, to);
+    return result -> {
+      completion.complete(result);
+      if (!hasFailed(result)) {
+        syncTimes.putLast(key, System.nanoTime());
+        if (syncTimes.size() > MAX_SYNC_TIMES) {
+          syncTimes.pollFirstEntry();
+        }
+      }
+    };
+  }
+
+  /** {@code msync} syncs what is mapped before it reports a gap with {@code ENOMEM}. */
+  private static boolean hasFailed(OptionalLong result) {
+    return RunningCalls.hasFailed(result) && result.getAsLong() != -Linux.ENOMEM;
+  }
+
+  private Completion startSync(Object key, long from, long to) throws IOException {
+    Entry entry = entries.get(key);
+    boolean isWhole = to == Long.MAX_VALUE;
+    if (entry == null) {
+      return result -> {
+        if (isWhole && !hasFailed(result)) {
+          evicted.remove(key);
+        }
+      };
+    }
+    memory -= entry.model.memory();
+    Runnable undo = entry.model.beginSync(from, to);
+    memory += entry.model.memory();
+    String doubt = entry.doubt;
+    entry.doubt = isWhole ? null : doubt;
+    saveMapped(entry);
+    long changes = entry.changes;
+    return result -> {
+      if (!entry.equals(entries.get(key))) {
+        return;
+      }
+      if (hasFailed(result)) {
+        update(entry, _ -> undo.run());
+        entry.doubt = doubt == null ? entry.doubt : doubt;
+      } else if (isWhole) {
+        evicted.remove(key);
+        entry.changes = entry.changes == changes && entry.mappedTo == 0 ? 0 : entry.changes;
+      }
+    };
+  }
+
+  /** Counts {@code [from, to)} of a file as synced by a synchronous change. */
+  void synced(Object key, long from, long to) throws IOException {
+    beginSync(key, from, to).complete(OptionalLong.empty());
+  }
+
+  void syncedAll() throws IOException {
+    evicted.clear();
+    for (Object key : List.copyOf(entries.keySet())) {
+      startSync(key, 0, Long.MAX_VALUE).complete(OptionalLong.empty());
+    }
+  }
+
+  /** Makes one file lose something while the program runs. */
+  List<PowerLoss.File> lose(Object key, Loss loss) throws IOException {
+    List<PowerLoss.File> lost = lose(Set.of(key), loss);
+    startSync(key, 0, Long.MAX_VALUE).complete(OptionalLong.empty());
+    return lost;
+  }
+
+  /** Makes every file lose something, after the end of the program. */
+  List<PowerLoss.File> loseAll(Loss loss) throws IOException {
+    Set<Object> keys = new HashSet<>(evicted);
+    keys.addAll(entries.keySet());
+    return lose(keys, loss);
+  }
+
+  private List<PowerLoss.File> lose(Set<Object> keys, Loss loss) throws IOException {
+    Map<Object, SortedSet<Path>> names = folder.names();
+    List<Object> inOrder = new ArrayList<>(keys);
+    inOrder.removeIf(key -> !names.containsKey(key));
+    inOrder.sort(Comparator.comparing(key -> names.get(key).first()));
+    List<PowerLoss.File> lost = new ArrayList<>();
+    for (Object key : inOrder) {
+      Path name = names.get(key).first();
+      if (evicted.contains(key) && Files.isRegularFile(folder.path().resolve(name))) {
+        unmodelled.accept(TOO_MUCH + ", or has left a file unnamed for long");
+      }
+      Entry entry = entries.get(key);
+      if (entry == null || entry.isClean()) {
+        continue;
+      }
+      if (entry.doubt != null) {
+        unmodelled.accept(entry.doubt.formatted(name));
+      }
+      if (names.get(key).size() != entry.pin.links()) {
+        unmodelled.accept("`" + name + "` has a hard link outside the data folder");
+        continue;
+      }
+      boolean wasTruncated = entry.model.isTruncated();
+      memory -= entry.model.memory();
+      long bytes = loss.apply(entry.model);
+      memory += entry.model.memory();
+      if (bytes > 0) {
+        lost.add(
+            describe(key, name, bytes, !entry.hasGoneBack && entry.mappedTo == 0, wasTruncated));
+      }
+    }
+    return lost;
+  }
+
+  /** Returns the contents of a file, if it is followed. */
+  Optional<Contents> contents(Object key) {
+    return Optional.ofNullable(entries.get(key)).map(entry -> entry.pin);
+  }
+
+  /** Returns true if a file is followed, and has a name in the data folder and none outside. */
+  boolean mayChange(Object key) throws IOException {
+    Set<Path> names = folder.names().get(key);
+    return names != null
+        && entries.containsKey(key)
+        && names.size() == entries.get(key).pin.links();
+  }
+
+  /** Keeps only the start of a write, and all that the file got before. */
+  List<PowerLoss.File> tear(Object key, TornWrite write, long kept, long written)
+      throws IOException {
+    if (!mayChange(key)) {
+      return List.of();
+    }
+    boolean wasTruncated = entries.get(key).model.isTruncated();
+    write.keep(kept, entries.get(key).pin);
+    forget(key);
+    return List.of(
+        describe(key, folder.names().get(key).first(), written - kept, true, wasTruncated));
+  }
+
+  private PowerLoss.File describe(
+      Object key, Path name, long bytes, boolean isSequential, boolean wasTruncated) {
+    Long synced = syncTimes.getOrDefault(key, allSyncedNanos);
+    return new PowerLoss.File(
+        name.toString(),
+        bytes,
+        synced == null ? -1 : (System.nanoTime() - synced) / 1_000_000,
+        isSequential,
+        wasTruncated);
+  }
+
+  /**
+   * Lets go of synced files, and of deleted ones, whose space is not freed while they are pinned.
+   */
+  void forgetUnused() throws IOException {
+    for (Object key : List.copyOf(entries.keySet())) {
+      Entry entry = entries.get(key);
+      if (entry.isIdle()) {
+        forget(key);
+      } else if (entry.pin.links() == 0) {
+        // A file that was opened with O_TMPFILE can still get a name.
+        if (entry.pin.name().endsWith("#" + entry.inode + " (deleted)")) {
+          evict(key);
+        } else {
+          forget(key);
+        }
+      }
+    }
+  }
+
+  /**
+   * Notes the state of the files at the end of the program. Processes that outlive it may change
+   * some again, and a further call notes only these.
+   *
+   * @param isUnmapped whether all of its processes have ended
+   */
+  void programEnded(boolean isUnmapped) throws IOException {
+    for (Entry entry : entries.values()) {
+      if (isUnmapped) {
+        entry.changeTime = entry.mappedTo > 0 ? null : entry.changeTime;
+        entry.isMapped = false;
+        entry.isMappedReadOnly = false;
+        entry.mappedFrom = Long.MAX_VALUE;
+        entry.mappedTo = 0;
+      }
+      if (entry.changeTime == null) {
+        entry.changeTime = changeTime(entry);
+      }
+    }
+  }
+
+  /** Counts as synced what others have changed since the end of the program, such as its user. */
+  void forgetChangedByOthers() throws IOException {
+    for (Object key : List.copyOf(entries.keySet())) {
+      Entry entry = entries.get(key);
+      if (!entry.isMapped && !changeTime(entry).equals(entry.changeTime)) {
+        forget(key);
+      }
+      entry.changeTime = null;
+    }
+  }
+
+  private static Object changeTime(Entry entry) throws IOException {
+    return Files.readAttributes(entry.pin.path(), "unix:ctime,size");
+  }
+
+  /** Counts everything as synced. */
+  void clear() {
+    List.copyOf(entries.keySet()).forEach(this::forget);
+    evicted.clear();
+    memory = 0;
+  }
+
+  private void forget(Object key) {
+    Entry entry = entries.remove(key);
+    if (entry != null) {
+      memory -= entry.model.memory();
+      entry.pin.close();
+    }
+  }
+}

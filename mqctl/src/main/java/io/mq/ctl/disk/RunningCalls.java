@@ -1,0 +1,236 @@
+package io.mq.ctl.disk;
+
+import io.mq.ctl.disk.FileCall.AsynchronousIo;
+import io.mq.ctl.disk.FileCall.ChangeMappings;
+import io.mq.ctl.disk.FileCall.ChangeNames;
+import io.mq.ctl.disk.FileCall.Extent;
+import io.mq.ctl.disk.FileCall.MapShared;
+import io.mq.ctl.disk.FileCall.OnFile;
+import io.mq.ctl.disk.FileCall.RemoveDirectory;
+import io.mq.ctl.disk.FileCall.Resize;
+import io.mq.ctl.disk.FileCall.Shift;
+import io.mq.ctl.disk.FileCall.Sync;
+import io.mq.ctl.disk.FileCall.SyncAll;
+import io.mq.ctl.disk.FileCall.Trace;
+import io.mq.ctl.disk.FileCall.Write;
+import io.mq.ctl.trace.Caller;
+import io.mq.ctl.trace.Caller.Mapping;
+import io.mq.ctl.trace.Caller.Target;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Applies system calls to the model in two steps. Before a call runs, what it may destroy is saved,
+ * which changes no outcome of a later fault. When it returns, the model learns what it did. A
+ * thread has at most one call. Not thread-safe.
+ */
+final class RunningCalls {
+
+  /** The second step. It may run twice: first without a result, and then with it. */
+  interface Completion {
+
+    /** Takes the call's result, which is empty if the call may or may not have run. */
+    void complete(OptionalLong result) throws IOException;
+  }
+
+  /** A system call between its entry and its exit. */
+  static final class Running {
+    private final List<Completion> completions = new ArrayList<>();
+    private final List<FileCall> calls;
+    private boolean isAlone = true;
+
+    private Running(List<FileCall> calls) {
+      this.calls = calls;
+    }
+
+    /** Adds a step for when the call returns. */
+    void then(Completion completion) {
+      completions.add(completion);
+    }
+
+    /** Returns true if no other call on the same file has run at the same time. */
+    boolean isAlone() {
+      return isAlone;
+    }
+
+    boolean isFollowed() {
+      return !completions.isEmpty();
+    }
+
+    private boolean concerns(Object key) {
+      return calls.stream()
+          .anyMatch(
+              call ->
+                  call instanceof SyncAll
+                      || (call instanceof OnFile on && on.file().key().equals(key)));
+    }
+
+    private boolean meets(Running other) {
+      return calls.stream()
+          .anyMatch(call -> call instanceof OnFile on && other.concerns(on.file().key()));
+    }
+
+    private void complete(OptionalLong result) throws IOException {
+      for (Completion completion : completions) {
+        completion.complete(result);
+      }
+    }
+  }
+
+  private final PageCache cache;
+  private final Optional<UnsyncedNames> names;
+  private final Map<Integer, Running> running = new HashMap<>();
+
+  /** Follows names only if it gets a model for them. */
+  RunningCalls(PageCache cache, Optional<UnsyncedNames> names) {
+    this.cache = cache;
+    this.names = names;
+  }
+
+  static boolean hasFailed(OptionalLong result) {
+    return result.isPresent() && result.getAsLong() < 0;
+  }
+
+  /** Takes the first step for the call of a thread. */
+  Running begin(int thread, List<FileCall> calls) throws IOException {
+    Running call = new Running(calls);
+    for (Running other : running.values()) {
+      if (call.meets(other) || other.meets(call)) {
+        call.isAlone = false;
+        other.isAlone = false;
+      }
+    }
+    running.put(thread, call);
+    for (FileCall each : calls) {
+      begin(new Caller(thread), call, each);
+    }
+    return call;
+  }
+
+  /** Returns the call of a thread, or a new one that does nothing. */
+  Running of(int thread) {
+    return running.computeIfAbsent(thread, _ -> new Running(List.of()));
+  }
+
+  private void begin(Caller caller, Running running, FileCall call) throws IOException {
+    switch (call) {
+      case Write write -> {
+        if (cache.beforeWrite(caller, write.file(), write.from(), write.to())) {
+          running.then(result -> written(write, running, result));
+        }
+      }
+      case Resize(Target file, long size, boolean isSynchronous) -> {
+        if (cache.beforeResize(caller, file, size)) {
+          running.then(_ -> cache.afterResize(file.key()));
+          if (isSynchronous) {
+            unlessFailed(running, _ -> cache.synced(file.key(), 0, Long.MAX_VALUE));
+          }
+        }
+      }
+      case Shift(Target file) -> {
+        if (cache.beforeResize(caller, file, file.size())) {
+          unlessFailed(running, _ -> cache.afterShift(file.key()));
+        }
+      }
+      case MapShared map ->
+          running.then(
+              result -> {
+                if (result.orElse(-1) >= 0) {
+                  cache.mapped(caller, map);
+                }
+              });
+      case ChangeMappings(boolean makesWritable) -> {
+        // Even a call that fails can have changed some mappings, so /proc is asked.
+        if (makesWritable ? cache.hasReadOnlyMappings() : cache.hasMappings()) {
+          running.then(result -> remapped(caller, result));
+        }
+      }
+      case Sync(Target file, long from, long to) -> {
+        running.then(cache.beginSync(file.key(), from, to));
+        unlessFailed(running, _ -> names.ifPresent(each -> each.synced(file.key())));
+      }
+      case SyncAll() ->
+          unlessFailed(
+              running,
+              _ -> {
+                cache.noteSyncOfAll();
+                syncAll();
+              });
+      case ChangeNames(List<Path> paths) when names.isPresent() -> {
+        Optional<Runnable> commit = names.get().beforeChange(paths);
+        commit.ifPresent(step -> unlessFailed(running, _ -> step.run()));
+      }
+      case RemoveDirectory(Path path) when names.isPresent() && names.get().follows(path) ->
+          unlessFailed(running, _ -> names.get().clear());
+      case ChangeNames _, RemoveDirectory _, AsynchronousIo _, Trace _ -> {}
+    }
+  }
+
+  private static void unlessFailed(Running running, Completion completion) {
+    running.then(
+        result -> {
+          if (!hasFailed(result)) {
+            completion.complete(result);
+          }
+        });
+  }
+
+  private void written(Write write, Running running, OptionalLong result) throws IOException {
+    boolean isWhole = result.isEmpty() || write.extent() == Extent.WHOLE_RANGE;
+    long to = isWhole ? write.to() : write.from() + result.getAsLong();
+    if (hasFailed(result) || to == write.from()) {
+      return;
+    }
+    Object key = write.file().key();
+    cache.afterWrite(key, write.from(), to);
+    if (write.isSynchronous()) {
+      boolean isExact = write.extent() != Extent.AT_POSITION || running.isAlone();
+      cache.synced(key, isExact ? write.from() : 0, isExact ? to : Long.MAX_VALUE);
+    }
+  }
+
+  private void remapped(Caller caller, OptionalLong result) throws IOException {
+    if (result.isPresent()) {
+      for (Mapping mapping : caller.sharedMappings()) {
+        cache.remapped(mapping);
+      }
+    }
+  }
+
+  /** Counts all files and names as synced. */
+  void syncAll() throws IOException {
+    names.ifPresent(UnsyncedNames::clear);
+    cache.syncedAll();
+  }
+
+  /** Takes the second step for the call of a thread, if it has one. */
+  void end(int thread, OptionalLong result) throws IOException {
+    Running call = running.remove(thread);
+    if (call != null) {
+      call.complete(result);
+    }
+  }
+
+  /** Counts the running calls on a file as done, so that a fault spares what they may sync. */
+  void settle(Object key) throws IOException {
+    for (Running call : running.values()) {
+      if (call.concerns(key)) {
+        call.isAlone = false;
+        call.complete(OptionalLong.empty());
+      }
+    }
+  }
+
+  /** Ends all calls, after their threads have been killed. */
+  void endAll() throws IOException {
+    for (int thread : List.copyOf(running.keySet())) {
+      end(thread, OptionalLong.empty());
+    }
+  }
+}

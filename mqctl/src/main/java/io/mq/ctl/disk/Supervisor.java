@@ -1,0 +1,525 @@
+package io.mq.ctl.disk;
+
+import io.mq.ctl.clock.ClockRecord;
+import io.mq.ctl.clock.ClockTracing;
+import io.mq.ctl.disk.DiskRecord.Syncs;
+import io.mq.ctl.disk.FileCall.AsynchronousIo;
+import io.mq.ctl.disk.FileCall.Resize;
+import io.mq.ctl.disk.FileCall.Sync;
+import io.mq.ctl.disk.FileCall.SyncAll;
+import io.mq.ctl.disk.FileCall.Trace;
+import io.mq.ctl.disk.FileCall.Write;
+import io.mq.ctl.disk.RunningCalls.Running;
+import io.mq.ctl.linux.Bpf;
+import io.mq.ctl.linux.Linux;
+import io.mq.ctl.trace.Architecture;
+import io.mq.ctl.trace.Caller;
+import io.mq.ctl.trace.Caller.Target;
+import io.mq.ctl.trace.Requirements;
+import io.mq.ctl.trace.Syscall;
+import io.mq.ctl.trace.Tracer;
+import io.mq.ctl.trace.Tracer.Answer;
+import io.mq.ctl.trace.Tracer.Held;
+import io.mq.shared.fault.Effect;
+import io.mq.shared.fault.Effect.BitFlip;
+import io.mq.shared.fault.Effect.ClockEffect;
+import io.mq.shared.fault.Effect.DiskEffect;
+import io.mq.shared.fault.FaultTable;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * The disk of one node: starts the node's program, follows what it writes to its data folder, and
+ * injects faults. It outlives the program, as a page cache does. It can also give the program a
+ * wall clock of its own; see {@link ClockTracing}. Thread-safe.
+ */
+public final class Supervisor implements AutoCloseable {
+
+  /** The most memory that a supervisor takes for the old contents of files. */
+  public static final long MAX_MEMORY_BYTES = PageCache.MAX_MEMORY_BYTES;
+
+  private static final int MAX_SYNC_PERIODS = 36_000;
+  private static final int MAX_LOSSES = 1_000;
+  private static final int MAX_NOTES = 16;
+  private static final Answer RUN = new Answer.Run(false);
+
+  /** What a supervisor can do for a node. Each job makes some system calls slower. */
+  public enum Job {
+    /** Faults of the disk. */
+    DISK,
+    /** With {@link #DISK}: names are lost too if their directory was not synced. */
+    NAMES,
+    /** Faults of the wall clock. */
+    CLOCK
+  }
+
+  /** A descriptor that has yet to learn that an fsync of its file failed. */
+  private record Unreported(long process, Path descriptor, Object file) {}
+
+  private final DataFolder folder;
+  private final Set<Job> jobs;
+  private final Optional<ClockTracing> clock;
+  private final DiskFaults faults;
+  private final Consumer<String> log;
+  private final Architecture architecture;
+  private final PageCache cache;
+  private final UnsyncedNames names;
+  private final RunningCalls running;
+
+  /** Read without the lock when the clock moves. */
+  private final List<Tracer> launches = new CopyOnWriteArrayList<>();
+
+  private final Set<Unreported> unreported = new HashSet<>();
+  private final Deque<Syncs> syncs = new ArrayDeque<>();
+  private final Deque<PowerLoss> losses = new ArrayDeque<>();
+  private final Set<String> unmodelled = new LinkedHashSet<>();
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
+
+  private final Tracer.Handler handler =
+      new Tracer.Handler() {
+        @Override
+        public Answer entered(Tracer tracer, Held call) {
+          return enter(tracer, call, true);
+        }
+
+        @Override
+        public void returned(int thread, OptionalLong result) {
+          leave(thread, result);
+        }
+
+        @Override
+        public void ended(Tracer tracer) {
+          noteEnd(tracer);
+        }
+      };
+
+  /** The last launch, until the end of all its processes has been noted. */
+  private Tracer newest;
+
+  /** Set when a call could not be understood: it may have been a sync. */
+  private boolean isBlind;
+
+  /**
+   * Creates the disk of a node.
+   *
+   * @param folder the data folder; nothing outside is ever changed
+   * @param table the node's faults, of which those of its jobs are applied
+   * @param log receives a line for each loss and each doubt
+   * @throws IOException if this system lacks the means
+   */
+  public Supervisor(Path folder, Set<Job> jobs, FaultTable table, Consumer<String> log)
+      throws IOException {
+    Optional<String> lack = missing(jobs);
+    if (lack.isPresent()) {
+      throw new IOException(lack.get());
+    }
+    architecture = Architecture.named(System.getProperty("os.arch")).orElseThrow();
+    this.folder = new DataFolder(folder, this::note);
+    this.jobs = Set.copyOf(jobs);
+    clock = has(Job.CLOCK) ? Optional.of(new ClockTracing(table, log)) : Optional.empty();
+    this.log = log;
+    faults = new DiskFaults(table);
+    cache = new PageCache(this.folder, this::note);
+    names = new UnsyncedNames(this.folder, this::note);
+    running = new RunningCalls(cache, has(Job.NAMES) ? Optional.of(names) : Optional.empty());
+    var _ = timer.scheduleWithFixedDelay(() -> tidy(cache::forgetUnused), 1, 1, TimeUnit.SECONDS);
+    clock.ifPresent(each -> table.onChange(() -> moveClock(each)));
+  }
+
+  /** Returns true if it has that job. */
+  public boolean has(Job job) {
+    return jobs.contains(job);
+  }
+
+  /** Returns the job that injects an effect, if a supervisor can do that. */
+  public static Optional<Job> jobFor(Effect effect) {
+    return switch (effect) {
+      case BitFlip _ -> Optional.empty();
+      case DiskEffect _ -> Optional.of(Job.DISK);
+      case ClockEffect _ -> Optional.of(Job.CLOCK);
+      default -> Optional.empty();
+    };
+  }
+
+  private void moveClock(ClockTracing moved) {
+    if (moved.applyFaults(this::processes)) {
+      launches.forEach(Tracer::clockMoved);
+    }
+  }
+
+  private Set<Long> processes() {
+    return launches.stream().flatMap(each -> each.processes().stream()).collect(Collectors.toSet());
+  }
+
+  /** Returns what has happened to the clock. The supervisor must have that job. */
+  public ClockRecord clockRecord() {
+    return clock.orElseThrow().record();
+  }
+
+  /** Returns a sentence that names what this system lacks for some jobs, if anything. */
+  public static Optional<String> missing(Set<Job> jobs) {
+    Optional<String> ofClock = jobs.contains(Job.CLOCK) ? ClockTracing.missing() : Optional.empty();
+    return ofClock.or(Requirements::missing);
+  }
+
+  /**
+   * Returns true if a process that a supervisor has started, in any JVM, is stopped by a signal.
+   */
+  public static boolean isPaused(long pid) {
+    return Tracer.isPaused(pid);
+  }
+
+  /** Starts the program as {@link ProcessBuilder#start} would, in a session of its own. */
+  public Process start(ProcessBuilder builder) throws IOException {
+    Tracer launch = new Tracer(builder, architecture, handler, clock);
+    synchronized (this) {
+      noteEnd(newest);
+      newest = launch;
+      launches.removeIf(Tracer::isOver);
+      if (isBlind) {
+        cache.clear();
+      }
+      isBlind = isBlind && !launches.isEmpty();
+      cache.forgetChangedByOthers();
+      names.clear();
+      unreported.clear();
+      launches.add(launch);
+    }
+    return launch.start(filter());
+  }
+
+  private long[] filter() {
+    return LongStream.concat(
+            clock.stream().flatMap(_ -> ClockTracing.filter().stream()).mapToLong(Long::longValue),
+            has(Job.DISK)
+                ? LongStream.of(Syscall.filter(architecture, has(Job.NAMES)))
+                : LongStream.of(Bpf.ALLOW))
+        .toArray();
+  }
+
+  private synchronized void noteEnd(Tracer launch) {
+    if (newest != null && newest.equals(launch)) {
+      newest = launch.isOver() ? null : launch;
+      tidy(() -> cache.programEnded(launches.stream().allMatch(Tracer::isOver)));
+    }
+  }
+
+  private interface Chore {
+    void run() throws IOException;
+  }
+
+  private synchronized void tidy(Chore chore) {
+    try {
+      chore.run();
+    } catch (IOException e) {
+      goBlind(e);
+    }
+  }
+
+  /**
+   * Cuts the power: kills the program, and drops what it has not synced.
+   *
+   * @param seed chooses a part to drop; without one, all is dropped
+   * @return empty if the program does not run
+   */
+  public synchronized Optional<PowerLoss> losePower(OptionalLong seed) {
+    if (launches.stream().noneMatch(Tracer::isRunning)) {
+      return Optional.empty();
+    }
+    Optional<RandomGenerator> part =
+        seed.isPresent() ? Optional.of(new SplittableRandom(seed.getAsLong())) : Optional.empty();
+    return Optional.of(cut("power loss", part, List::of));
+  }
+
+  /** Counts all that has been written so far as synced, like the command {@code sync}. */
+  public synchronized void sync() {
+    tidy(running::syncAll);
+  }
+
+  /** Returns what has happened since a time, in milliseconds since the epoch. */
+  public synchronized DiskRecord record(long sinceMillis) {
+    return new DiskRecord(
+        syncs.stream().filter(each -> each.atMillis() >= sinceMillis).toList(),
+        losses.stream().filter(each -> each.atMillis() >= sinceMillis).toList(),
+        faults.hits(),
+        List.copyOf(unmodelled));
+  }
+
+  private synchronized Answer enter(Tracer launch, Held held, boolean mayDelay) {
+    if (launch.isKilled()) {
+      return RUN; // It has got SIGKILL, so the call does not run.
+    }
+    try {
+      List<FileCall> calls = CallDecoder.decode(held, folder, cache);
+      for (FileCall call : calls) {
+        Optional<Answer> fault = fault(launch, held, call, mayDelay);
+        if (fault.isPresent()) {
+          return fault.get();
+        }
+      }
+      return calls.isEmpty() ? RUN : follow(held.thread(), calls);
+    } catch (IOException | RuntimeException e) {
+      // A call with a bad pointer or path cannot be understood, but then it fails too.
+      running
+          .of(held.thread())
+          .then(
+              result -> {
+                if (result.orElse(-1) >= 0) {
+                  goBlind(e);
+                }
+              });
+      return new Answer.Run(true);
+    }
+  }
+
+  private Answer follow(int thread, List<FileCall> calls) throws IOException {
+    Running call = running.begin(thread, calls);
+    Caller caller = new Caller(thread);
+    if (calls.getFirst() instanceof Write write) {
+      prepareTear(caller, call, write);
+    }
+    if (syncsFolder(caller, calls.getFirst())) {
+      call.then(
+          result -> {
+            if (result.orElse(-1) >= 0) {
+              countSync();
+            }
+          });
+    }
+    if (!call.isFollowed()) {
+      running.end(thread, OptionalLong.empty());
+    }
+    return new Answer.Run(call.isFollowed());
+  }
+
+  private synchronized void leave(int thread, OptionalLong result) {
+    try {
+      running.end(thread, result);
+    } catch (IOException | RuntimeException e) {
+      // /proc shows nothing of a caller that was killed, but it cannot use a new mapping either.
+      if (result.isEmpty() || !new Caller(thread).isEnding()) {
+        goBlind(e);
+      }
+    }
+  }
+
+  /** Returns the answer of a fault that keeps the call from running now. */
+  private Optional<Answer> fault(Tracer launch, Held held, FileCall call, boolean mayDelay)
+      throws IOException {
+    Caller caller = new Caller(held.thread());
+    if (call instanceof AsynchronousIo(String name)) {
+      log.accept(name + " would bypass the supervisor, so the program is told that Linux lacks it");
+      return Optional.of(new Answer.Fail(Linux.ENOSYS));
+    }
+    if (call instanceof Trace) {
+      note("it calls ptrace, which cannot work under the supervisor");
+    }
+    if (faults.isFull() && grows(caller, call)) {
+      faults.count(Effect.Type.FULL_DISK);
+      return Optional.of(new Answer.Fail(Linux.ENOSPC));
+    }
+    if (!syncsFolder(caller, call)) {
+      return Optional.empty();
+    }
+    long delayMillis = mayDelay ? faults.syncDelayMillis() : 0;
+    if (delayMillis > 0) {
+      faults.count(Effect.Type.SLOW_FORCE);
+      return Optional.of(
+          delay(launch, held, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis)));
+    }
+    Optional<RandomGenerator> part = faults.cutsPowerAtSync();
+    if (part.isPresent()) {
+      faults.count(Effect.Type.TORN_TAIL);
+      cut("power loss at an fsync", part, List::of);
+      return Optional.of(RUN);
+    }
+    Optional<Target> synced = syncedFile(call);
+    if (synced.isPresent() && fails(caller, synced.get())) {
+      faults.count(Effect.Type.FAIL_FORCE);
+      return Optional.of(new Answer.Fail(Linux.EIO));
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the file that a call syncs, alone or along with a change. */
+  private static Optional<Target> syncedFile(FileCall call) {
+    return switch (call) {
+      case Sync sync -> Optional.of(sync.file());
+      case Write write when write.isSynchronous() -> Optional.of(write.file());
+      default -> Optional.empty();
+    };
+  }
+
+  private boolean syncsFolder(Caller caller, FileCall call) throws IOException {
+    Optional<Target> file = syncedFile(call);
+    return call instanceof SyncAll || (file.isPresent() && cache.contains(caller, file.get()));
+  }
+
+  private boolean grows(Caller caller, FileCall call) throws IOException {
+    return switch (call) {
+      case Write(Target file, _, long to, _, _) -> to > file.size() && cache.contains(caller, file);
+      case Resize(Target file, long size, _) -> size > file.size() && cache.contains(caller, file);
+      default -> false;
+    };
+  }
+
+  /** Holds a call until a time, or until the disk is no longer slow. */
+  private Answer delay(Tracer launch, Held held, long endNanos) {
+    return endNanos - System.nanoTime() > 0 && faults.isSlow()
+        ? new Answer.Hold(() -> delay(launch, held, endNanos))
+        : enter(launch, held, false);
+  }
+
+  /**
+   * Decides whether a sync fails. Linux then marks the pages as clean, so that no later fsync
+   * writes them, and they are gone when they leave the cache: here, at once. It reports the error
+   * once to each descriptor that had the file open.
+   */
+  private boolean fails(Caller caller, Target target) throws IOException {
+    boolean fails = faults.failsSync();
+    if (!fails && unreported.isEmpty()) {
+      return false;
+    }
+    Object file = target.key();
+    long own = caller.process();
+    if (fails) {
+      for (long process : launches.getLast().processes()) {
+        for (Path descriptor : new Caller(process).descriptors(file)) {
+          unreported.add(new Unreported(process, descriptor.getFileName(), file));
+        }
+      }
+      running.settle(file);
+      // Once a page may be gone, nothing must keep the call from failing.
+      tidy(
+          () -> {
+            List<PowerLoss.File> lost =
+                isBlind ? List.of() : cache.lose(file, UnsyncedFile::dropPages);
+            add(PowerLoss.of("failed fsync", lost, List.of()));
+          });
+    }
+    return unreported.remove(new Unreported(own, target.path().getFileName(), file)) || fails;
+  }
+
+  /** Cuts the power in the middle of a write, if a fault asks for it and the write can be torn. */
+  private void prepareTear(Caller caller, Running call, Write write) throws IOException {
+    Object key = write.file().key();
+    Optional<RandomGenerator> random = faults.tearsWrite();
+    Optional<Contents> file = cache.contents(key);
+    if (random.isEmpty()
+        || file.isEmpty()
+        || !TornWrite.fits(write)
+        || !cache.contains(caller, write.file())) {
+      return;
+    }
+    TornWrite torn = new TornWrite(write, file.get());
+    call.then(
+        result -> {
+          long written = result.orElse(0);
+          // Another call on the file may have synced or acknowledged the bytes of this one.
+          if (written > 0 && call.isAlone() && !isBlind && faults.tearsWrite().isPresent()) {
+            long kept =
+                UnsyncedFile.tornLength(write.from(), written, write.file().size(), random.get());
+            if (kept > 0 && cache.mayChange(key)) {
+              faults.count(Effect.Type.TORN_TAIL);
+              cut("torn write", Optional.empty(), () -> cache.tear(key, torn, kept, written));
+            }
+          }
+        });
+  }
+
+  private interface LastWrite {
+    List<PowerLoss.File> apply() throws IOException;
+  }
+
+  private PowerLoss cut(String cause, Optional<RandomGenerator> part, LastWrite lastWrite) {
+    List<PowerLoss.File> files = new ArrayList<>();
+    List<String> undone = List.of();
+    try {
+      for (Tracer launch : launches) {
+        launch.kill();
+      }
+      running.endAll();
+      if (!isBlind) {
+        files.addAll(lastWrite.apply());
+        files.addAll(
+            cache.loseAll(file -> part.isEmpty() ? file.dropAll() : file.dropSome(part.get())));
+        undone = names.lose(() -> part.map(RandomGenerator::nextBoolean).orElse(true));
+      }
+    } catch (IOException e) {
+      note("its files could not be restored: " + e.getMessage());
+    }
+    cache.clear();
+    names.clear();
+    isBlind = false;
+    faults.powerLost();
+    return add(PowerLoss.of(cause, files, undone));
+  }
+
+  private void goBlind(Exception cause) {
+    if (!isBlind) {
+      isBlind = true;
+      note(
+          "its system calls cannot be followed: "
+              + (cause instanceof AccessDeniedException
+                  ? "access to /proc is denied, as for a process that changes its user or is not"
+                      + " dumpable"
+                  : cause.getMessage()));
+    }
+  }
+
+  private void note(String reason) {
+    if (unmodelled.size() < MAX_NOTES && unmodelled.add(reason)) {
+      log.accept("some unsynced data will survive a power loss: " + reason);
+    }
+  }
+
+  private PowerLoss add(PowerLoss loss) {
+    if (losses.size() == MAX_LOSSES) {
+      losses.removeFirst();
+    }
+    losses.addLast(loss);
+    log.accept("had a " + loss.cause() + ", which dropped " + PowerLoss.total(List.of(loss)));
+    return loss;
+  }
+
+  private void countSync() {
+    long period = System.currentTimeMillis() / DiskRecord.PERIOD_MILLIS * DiskRecord.PERIOD_MILLIS;
+    boolean isSame = !syncs.isEmpty() && syncs.getLast().atMillis() == period;
+    syncs.addLast(new Syncs(period, isSame ? syncs.removeLast().count() + 1 : 1));
+    if (syncs.size() > MAX_SYNC_PERIODS) {
+      syncs.removeFirst();
+    }
+  }
+
+  /** Kills the program, and leaves its files as they are. */
+  @Override
+  public synchronized void close() throws IOException {
+    timer.shutdownNow();
+    cache.clear();
+    names.clear();
+    for (Tracer launch : launches) {
+      launch.kill();
+    }
+    clock.ifPresent(ClockTracing::close);
+  }
+}

@@ -1,0 +1,33 @@
+package io.mq.ctl.sidecar;
+
+import io.mq.shared.fault.FaultSpec;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Carries the traffic between nodes that run another program. It applies the network faults that
+ * are active in the {@link FaultTables}, and records on each fault what it has affected. Leases and
+ * the requests of mqctl are not its concern. Implementations are thread-safe.
+ */
+public interface Network extends Closeable {
+
+  /** Creates the network of a {@link Sidecar}, which closes it. */
+  interface Factory {
+
+    /**
+     * Starts to carry traffic.
+     *
+     * @throws IOException if that is impossible; nothing keeps running then
+     */
+    Network open(SidecarConfig config, FaultTables faults) throws IOException;
+  }
+
+  /**
+   * Checks faults before they are injected, so that none is accepted that would have no effect.
+   *
+   * @throws IllegalArgumentException if this kind of network does not support one of them
+   * @throws Refusal if it does, but cannot inject them into this cluster
+   */
+  void requireSupported(List<FaultSpec> faults) throws Refusal;
+}
