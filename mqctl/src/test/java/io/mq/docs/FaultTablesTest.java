@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
-import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Setting;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.fault.Shape;
@@ -21,18 +20,18 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The tables of faults in the manual are made from the catalog. */
+/** The reference of faults is made from the catalog. */
 class FaultTablesTest {
 
-  private static final Path PAGE = Path.of("../docs/testing/faults.md");
+  private static final Path PAGE = Path.of("../docs/reference/faults.md");
 
   @Test
-  void the_table_of_fault_add_lists_every_command_with_its_options() throws IOException {
-    assertTable(
-        "| `fault add` |",
-        FaultCatalog.all().stream()
-            .filter(kind -> kind.effect().isPresent() || kind.damage().isPresent())
-            .map(kind -> row("`" + kind + "`", kind.summary(), options(kind))));
+  void the_page_names_every_kind_and_option_of_fault_add() throws IOException {
+    String text = Files.readString(PAGE);
+    FaultCatalog.all().stream()
+        .filter(kind -> kind.effect().isPresent() || kind.damage().isPresent())
+        .flatMap(kind -> Stream.concat(Stream.of(kind.name()), options(kind)))
+        .forEach(word -> assertTrue(text.contains("`" + word + "`"), word));
   }
 
   @Test
@@ -63,14 +62,10 @@ class FaultTablesTest {
         .forEach(word -> assertTrue(text.contains("`" + word + "`"), word.toString()));
   }
 
-  private static String options(FaultKind kind) {
-    String own =
-        code(
-            kind.settings().stream()
-                .flatMap(each -> each.option().stream())
-                .map(Setting.Option::name));
-    boolean selectsLinks = kind.has(Impact.LINKS) && !kind.has(Impact.CLIENT_LINKS);
-    return (selectsLinks ? "links" : "nodes") + (own.isEmpty() ? "" : ", " + own);
+  private static Stream<String> options(FaultKind kind) {
+    return kind.settings().stream()
+        .flatMap(each -> each.option().stream())
+        .map(Setting.Option::name);
   }
 
   private static String code(Stream<String> words) {

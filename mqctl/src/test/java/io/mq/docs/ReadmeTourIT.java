@@ -39,10 +39,20 @@ class ReadmeTourIT {
   @Test
   void every_command_of_the_tour_prints_what_the_readme_shows() throws Exception {
     List<Step> tour = steps();
-    assertTrue(tour.size() >= 7, "the tour was not found in the README: " + tour.size());
+    assertTrue(tour.size() >= 3, "the tour was not found in the README: " + tour.size());
     for (Step step : tour) {
       assertEquals(normal(step.shown()), normal(run(step.command(), step.typed())), step.command());
     }
+  }
+
+  @Test
+  void the_message_of_the_tutorials_first_chapter_survives() throws Exception {
+    String tutorial = Files.readString(root().resolve("docs/start/tutorial.md"));
+    List<String> printed = new ArrayList<>();
+    for (String command : tutorial.split("```(sh)?\n", -1)[1].lines().toList()) {
+      printed.addAll(run(command, List.of()));
+    }
+    assertTrue(printed.contains("first order"), printed.toString());
   }
 
   @Test

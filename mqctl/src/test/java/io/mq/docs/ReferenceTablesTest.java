@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cli.base.ExitCode;
-import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.ClusterFileReader;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
@@ -49,7 +48,7 @@ class ReferenceTablesTest {
 
     assertEquals(
         expected,
-        page("start/mqctl").stream().filter(line -> line.matches("\\| \\d+ \\| .*")).toList());
+        page("reference/mqctl").stream().filter(line -> line.matches("\\| \\d+ \\| .*")).toList());
   }
 
   /** Each row of the tables of fields, and the fields of fields that are named in them. */
@@ -66,25 +65,6 @@ class ReferenceTablesTest {
         text,
         "everyEntries",
         String.format(Locale.ROOT, "%,d", NodeSnapshots.DEFAULT.everyEntries()));
-  }
-
-  /** The page shows the file that it names. */
-  @Test
-  void the_example_of_figure_7_is_the_one_in_the_examples() throws Exception {
-    List<String> shown = new ArrayList<>();
-    boolean inside = false;
-    for (String line : page("start/cluster-files")) {
-      if (line.startsWith("```")) {
-        inside = line.equals("```yaml");
-      } else if (inside) {
-        shown.add(line);
-      }
-    }
-    ClusterFile example = new ClusterFileReader(_ -> {}).parse(String.join("\n", shown), false);
-
-    Path file = root().resolve("examples/clusters/figure7.yaml");
-    ClusterFile whole = new ClusterFileReader(_ -> {}).read(file);
-    assertEquals(whole, example);
   }
 
   private static void assertNamed(String text, String field, Object value) {

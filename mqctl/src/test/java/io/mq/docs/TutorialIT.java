@@ -82,10 +82,26 @@ class TutorialIT {
   }
 
   @Test
+  void the_last_chapter_convicts_the_registers_with_their_cache_and_acquits_them_without()
+      throws Exception {
+    Path registers = ROOT.resolve("examples/registers");
+    for (String name : List.of("server.py", "client.py")) {
+      Files.copy(registers.resolve(name), folder.resolve(name));
+    }
+    String cluster = find(TUTORIAL, "(?s)```yaml\n(.*?)```").getLast();
+    assertEquals(Files.readString(registers.resolve("cluster.yaml")), cluster);
+    Files.writeString(folder.resolve("cluster.yaml"), cluster);
+    List<String> commands = find(TUTORIAL, COMMAND);
+
+    run(4, commands.get(3));
+    run(0, commands.get(4));
+  }
+
+  @Test
   @Tag("soak")
   void the_tutorial_convicts_the_shop_shrinks_the_run_and_acquits_the_fix() throws Exception {
     List<String> commands = find(TUTORIAL, COMMAND);
-    assertEquals(3, commands.size());
+    assertEquals(5, commands.size(), "the last two belong to the chapter on databases");
 
     run(4, commands.get(0));
     String log = Files.readString(folder.resolve("runs/latest/logs/n1.log"));

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Ansi.Text;
 import picocli.CommandLine.Model.ArgSpec;
@@ -26,6 +27,20 @@ final class HelpPage extends Help {
           "run", "Write scripts",
           "help", "Learn more");
 
+  /** The commands that most people need. The help of {@code mqctl} itself begins with them. */
+  private static final List<String> COMMON =
+      List.of(
+          "cluster up",
+          "status",
+          "kill-leader",
+          "partition",
+          "heal",
+          "put",
+          "get",
+          "run",
+          "chaos run",
+          "cluster down");
+
   HelpPage(CommandSpec command, ColorScheme colors) {
     super(command, colors);
   }
@@ -42,6 +57,28 @@ final class HelpPage extends Help {
     String others = required.size() < ownOptions().size() ? " [OPTIONS]" : "";
     return ansi().new Text(others, colorScheme())
         .concat(super.createDetailedSynopsisOptionsText(done, required, order, clusterFlags));
+  }
+
+  @Override
+  public String description(Object... params) {
+    String description = super.description(params);
+    return commandSpec().parent() == null ? description + commonCommands() : description;
+  }
+
+  private String commonCommands() {
+    StringBuilder list = new StringBuilder("%nCommon commands:%n".formatted());
+    for (String name : COMMON) {
+      CommandLine command = commandSpec().commandLine();
+      for (String word : name.split(" ", -1)) {
+        command = command == null ? null : command.getSubcommands().get(word);
+      }
+      // A tree that was built for one command line has only that branch.
+      if (command != null) {
+        String summary = command.getCommandSpec().usageMessage().description()[0];
+        list.append("  %-17s%s%n".formatted(name, summary));
+      }
+    }
+    return list.toString();
   }
 
   @Override

@@ -79,6 +79,20 @@ class CommandLineTest {
   }
 
   @Test
+  void help_introduces_mq_in_the_words_of_the_readme_and_leads_with_ten_commands()
+      throws Exception {
+    mqctl("--help");
+
+    String[] help = out.toString().split("\n\n", -1);
+    String readme = Files.readString(Path.of("../README.md")).split("\n\n", -1)[1];
+    assertEquals(
+        readme.replace("`", "").replace('\n', ' '),
+        help[0].substring(help[0].indexOf('\n') + 1).replace('\n', ' '));
+    assertTrue(help[2].startsWith("Common commands:\n  cluster up "), help[2]);
+    assertEquals(10, help[2].lines().skip(1).count(), help[2]);
+  }
+
+  @Test
   void exit_codes_are_stable() {
     assertEquals(
         List.of(0, 1, 2, 3, 4, 5, 130),

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,12 +18,24 @@ class YourTestsIT {
 
   @TempDir Path folder;
 
-  /** Returns the first block of docs/testing/your-tests.md that begins with a text. */
-  private static String block(String beginning) throws IOException {
-    String page = Files.readString(Tool.root().resolve("docs/testing/your-tests.md"));
-    int start = page.indexOf('\n', page.indexOf("```" + beginning)) + 1;
-    return page.substring(start, page.indexOf("```", start));
-  }
+  /** Redis with its default settings, which keep no log of writes. */
+  private static final String REDIS =
+      """
+      nodes: 1
+      command: redis-server --bind {ip} --port {port}
+      keeps_data: true
+      ready: "{port}"
+      """;
+
+  /** Writes a key and expects to read it a moment later. */
+  private static final String WRITE_AND_READ =
+      """
+      redis() { redis-cli -e -h "$MQ_N1_HOST" -p "$MQ_N1_PORT" "$@"; }
+      redis set "key-$$" saved || exit 75
+      sleep 1
+      until value=$(redis get "key-$$" 2>/dev/null); do sleep 0.1; done
+      [ "$value" = saved ] || { echo "key-$$ is gone"; exit 1; }
+      """;
 
   private static void assertSays(int status, String text, Ended run) {
     assertEquals(status, run.status(), run.toString());
@@ -32,20 +43,16 @@ class YourTestsIT {
   }
 
   @Test
-  void the_documented_test_convicts_redis_and_its_files_can_be_checked_and_shrunk()
-      throws Exception {
+  void a_shell_script_convicts_redis_and_its_files_can_be_checked_and_shrunk() throws Exception {
     RequiredProgram.find("redis-server");
-    Path cluster = Files.writeString(folder.resolve("cluster.yaml"), block("yaml"));
-    Path test = Files.writeString(folder.resolve("test.sh"), block("sh"));
+    Path cluster = Files.writeString(folder.resolve("cluster.yaml"), REDIS);
+    Path test = Files.writeString(folder.resolve("test.sh"), WRITE_AND_READ);
     Path latest = folder.resolve("latest");
     try (Tool mqctl = new Tool()) {
       Ended run =
           mqctl.run(
-              block("\nmqctl chaos run")
-                  .strip()
-                  .replace("mqctl ", "")
-                  .replace("cluster.yaml", cluster + " --runs " + folder)
-                  .replace("test.sh", test.toString()));
+              "chaos run -f %s --runs %s --faults kill --interval 1500ms --duration 6s -- sh %s"
+                  .formatted(cluster, folder, test));
 
       assertSays(4, "VIOLATION During kill of n1", run);
       assertSays(4, "(exit code 1). A run without faults passed.", run);

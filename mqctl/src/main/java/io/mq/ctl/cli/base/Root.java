@@ -10,7 +10,10 @@ import picocli.CommandLine.ScopeType;
 @Command(
     name = "mqctl",
     description = {
-      "Start a cluster of mqnode on this machine, use it, and break it on purpose.",
+      "mqctl starts a cluster, breaks it on purpose and proves what happened. It works",
+      "with your own system and its tests, and with mqnode, a durable message queue on",
+      "Raft with an HTTP and an Amazon SQS API.",
+      "",
       "Without a command, opens a shell on a terminal and prints this help elsewhere."
     },
     synopsisSubcommandLabel = "COMMAND",

@@ -38,7 +38,7 @@ final class ManPage {
   static String of(CommandSpec root, String version) {
     ManPage man = new ManPage();
     man.page.append(".TH MQCTL 1 \"\" \"").append(escape(version)).append("\" \"\"\n.SH NAME\n");
-    man.page.append("mqctl \\- start, use and break a replicated message queue\n");
+    man.page.append("mqctl \\- start a cluster, break it on purpose and prove what happened\n");
     man.help("SH DESCRIPTION", root);
     man.page.append(".SH COMMANDS\n");
     man.commands(root);

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The table of docs/testing/your-tests.md. */
+/** The table of docs/reference/tests.md. */
 class TestCheckerTest {
 
   /** Writes the history of a run of tests. */
