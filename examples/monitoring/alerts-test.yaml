@@ -216,6 +216,17 @@ tests:
         eval_time: 70m
         exp_samples: []
 
+  - name: the queues of one node differ
+    interval: 1m
+    input_series:
+      - {series: 'mq_diverged{job="mq", instance="a"}', values: 0x5}
+      - {series: 'mq_diverged{job="mq", instance="b"}', values: 0 0 1x3}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="MqReplicaDiverged", instance="b"}', value: 1}
+
   - name: scrubbing stops
     interval: 1m
     input_series:

@@ -115,6 +115,12 @@ groups:
         annotations:
           summary: "The damage on the disk of {{ $labels.instance }} is still not repaired."
 
+      - alert: MqReplicaDiverged
+        expr: mq_diverged > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The queues of {{ $labels.instance }} differ from those of other nodes, so it does not serve. Run mqctl explain."
+
       - alert: MqScrubbingStalled
         expr: increase(mq_scrubbed_bytes_total[15m]) == 0
         for: 15m

@@ -56,6 +56,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     private final List<String> reasons = new ArrayList<>();
     private final TreeSet<NodeId> voters = new TreeSet<>();
     private final TreeSet<NodeId> repairing = new TreeSet<>();
+    private final TreeSet<NodeId> diverged = new TreeSet<>();
     private final TreeSet<NodeId> slow = new TreeSet<>();
     private final int majority;
 
@@ -98,7 +99,8 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       addConnections(groups);
       health.nodes().forEach(node -> node.state().ifPresent(this::addOldAddresses));
       Optional<NodeHealth> leader = health.leader();
-      boolean serves = leader.isPresent() && supporters(leader.get()) >= majority;
+      boolean serves =
+          leader.isPresent() && !leader.get().hasDiverged() && supporters(leader.get()) >= majority;
       addOtherLeaders(leader.filter(_ -> serves));
       addLongestLog();
       if (serves) {
@@ -123,6 +125,11 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
         return "No leader is possible: %s voters must reach each other, and no group of them does."
             .formatted(majority);
       }
+      if (!diverged.isEmpty()
+          && largest.stream().filter(node -> !diverged.contains(node)).count() < majority) {
+        return "No node serves: %s voters must have the same queues, and those of %s differ."
+            .formatted(majority, names(diverged));
+      }
       if (largest.stream().filter(node -> !repairing.contains(node)).count() < majority) {
         return ("No leader is possible: %s undamaged voters must reach each other, and %s lost"
                 + " data. If too few undamaged nodes are left to start, start a new cluster from a"
@@ -143,6 +150,9 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       NodeId id = node.id();
       if (node.isRepairing()) {
         repairing.add(id);
+      }
+      if (node.hasDiverged()) {
+        diverged.add(id);
       }
       reasons.addAll(node.diskFindings());
       long millis = node.state().map(AdminState::slowForceMillis).orElse(0L);
@@ -226,14 +236,14 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     /** Counts the voters that are connected to a leader, including itself. */
     private long supporters(NodeHealth leader) {
       return voters.stream()
-          .filter(voter -> !repairing.contains(voter))
+          .filter(voter -> !repairing.contains(voter) && !diverged.contains(voter))
           .filter(voter -> voter.equals(leader.id()) || connections.connected(voter, leader.id()))
           .count();
     }
 
     private void addOtherLeaders(Optional<NodeHealth> leader) {
       for (NodeHealth node : health.nodes()) {
-        if (node.claimsToLead() && leader.filter(node::equals).isEmpty()) {
+        if (node.claimsToLead() && !node.hasDiverged() && leader.filter(node::equals).isEmpty()) {
           reasons.add(
               ("%s claims to lead term %s, but is connected to %s of %s voters (including itself):"
                       + " it cannot commit, and puts to it wait.")

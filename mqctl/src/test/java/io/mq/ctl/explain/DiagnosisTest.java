@@ -96,6 +96,7 @@ class DiagnosisTest {
             damage,
             damagedFiles,
             repairedDamage,
+            null,
             Optional.empty(),
             Optional.empty(),
             false);

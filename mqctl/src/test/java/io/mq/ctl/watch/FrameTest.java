@@ -69,6 +69,7 @@ class FrameTest {
         null,
         List.of(),
         null,
+        null,
         Optional.empty(),
         Optional.empty(),
         false);

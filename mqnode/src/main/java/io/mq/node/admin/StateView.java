@@ -88,6 +88,7 @@ final class StateView {
             .lastRepaired()
             .or(() -> info.lost().filter(_ -> !raft.repairing()))
             .orElse(null),
+        status.divergence().orElse(null),
         links.tls(),
         info.users().map(StateView::users),
         info.isOpenToAll());

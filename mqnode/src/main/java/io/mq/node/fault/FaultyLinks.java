@@ -61,6 +61,11 @@ public final class FaultyLinks implements Links {
       }
 
       @Override
+      public void wantsDigests(NodeId peer) {
+        events.wantsDigests(peer);
+      }
+
+      @Override
       public void linkUp(NodeId peer) {
         events.linkUp(peer);
       }

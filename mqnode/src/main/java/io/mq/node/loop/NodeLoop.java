@@ -33,6 +33,7 @@ import io.mq.node.snapshot.Backup;
 import io.mq.node.snapshot.LogExcerpt;
 import io.mq.node.snapshot.SnapshotPort;
 import io.mq.node.snapshot.SnapshotWorker;
+import io.mq.node.storage.Divergence;
 import io.mq.node.storage.snapshot.KeptEntries;
 import io.mq.node.storage.snapshot.SnapshotStore;
 import io.mq.shared.id.LogIndex;
@@ -117,7 +118,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
       Rules rules) {
     this.tickNanos = TimeUnit.MILLISECONDS.toNanos(settings.raft().tickMillis());
     this.writer = new LogWriter(self.toString(), log, this::onPersisted, onDiskFailure);
-    this.environment = new Environment(writer, snapshots.kept(), observer);
+    this.environment = new Environment(writer, snapshots, observer, onDiskFailure);
     this.replica = new Replica(self, settings, restored, queues, random, environment, rules);
     SnapshotLinks currentLinks =
         new SnapshotLinks(
@@ -284,7 +285,9 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   @Override
   public void received(NodeId from, ByteBuffer message) {
     if (SnapshotCodec.isSnapshotMessage(message)) {
-      snapshots.received(from, message); // Too large for the event loop.
+      if (status.divergence().isEmpty()) {
+        snapshots.received(from, message); // Too large for the event loop.
+      }
       return;
     }
     post(() -> replica.received(from, message));
@@ -298,6 +301,11 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   @Override
   public void supports(NodeId peer, int newestFormat) {
     post(() -> replica.supports(peer, newestFormat));
+  }
+
+  @Override
+  public void wantsDigests(NodeId peer) {
+    post(() -> replica.wantsDigests(peer));
   }
 
   @Override
@@ -439,15 +447,21 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   private final class Environment implements ReplicaEnvironment {
 
     private final LogWriter writer;
-    private final KeptEntries kept;
+    private final SnapshotStore store;
+    private final Consumer<IOException> onDiskFailure;
     private final Consumer<ReplicaEvent> observer;
     private volatile Links links = (to, message) -> {};
     private volatile SnapshotLinks snapshotLinks = SnapshotLinks.over(links);
     private SnapshotPort snapshots = SnapshotPort.NONE;
 
-    Environment(LogWriter writer, KeptEntries kept, Consumer<ReplicaEvent> observer) {
+    Environment(
+        LogWriter writer,
+        SnapshotStore store,
+        Consumer<ReplicaEvent> observer,
+        Consumer<IOException> onDiskFailure) {
       this.writer = writer;
-      this.kept = kept;
+      this.store = store;
+      this.onDiskFailure = onDiskFailure;
       this.observer = observer;
     }
 
@@ -482,6 +496,20 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     }
 
     @Override
+    public Optional<Divergence> divergence() {
+      return store.divergence();
+    }
+
+    @Override
+    public void record(Optional<Divergence> divergence) {
+      try {
+        store.record(divergence);
+      } catch (IOException e) {
+        onDiskFailure.accept(e);
+      }
+    }
+
+    @Override
     public SnapshotPort snapshots() {
       return snapshots;
     }
@@ -493,7 +521,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
 
     @Override
     public KeptEntries.View keptEntries() {
-      return kept.view();
+      return store.kept().view();
     }
 
     @Override

@@ -102,6 +102,7 @@ public final class Probes {
   static List<String> whyNotReady(ReplicaStatus status) {
     RaftStatus raft = status.raft();
     List<String> objections = new ArrayList<>();
+    status.divergence().ifPresent(finding -> objections.add("DIVERGED: " + finding));
     if (!raft.configuration().isVoter(raft.self())) {
       objections.add("NOT_VOTER: the membership of this node is " + raft.membership());
     }

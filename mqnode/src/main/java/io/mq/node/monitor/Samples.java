@@ -69,6 +69,10 @@ final class Samples {
     flag("mq_repairing", "1 while this node lacks lost data and cannot vote.", raft.repairing());
     flag(
         "mq_damaged", "1 while a file is known to be damaged.", !status.disk().damaged().isEmpty());
+    flag(
+        "mq_diverged",
+        "1 while this node does not serve because its queues differ from those of others.",
+        status.divergence().isPresent());
     gauge("mq_messages", "Messages in all topics.", status.messages());
     memory("log", new Resources.Memory(status.logBytes(), status.maxLogBytes()));
     if (leads) {

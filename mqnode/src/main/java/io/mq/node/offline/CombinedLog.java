@@ -69,6 +69,11 @@ public final class CombinedLog {
     }
     Identity first = nodes.getFirst().remains().identity().orElseThrow();
     for (StoppedNode node : nodes) {
+      if (node.hasDiverged() && nodes.size() > 1) {
+        throw new IOException(
+            "the queues in %s differ from those of other nodes and cannot be combined with them; back up that directory alone, with mqnode backup FILE DIR"
+                .formatted(node.path()));
+      }
       Identity other = node.remains().identity().orElseThrow();
       if (!other.clusterId().equals(first.clusterId())) {
         throw new IOException(

@@ -4,6 +4,7 @@ import io.mq.node.raft.Configuration;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.raft.Storage;
 import io.mq.node.storage.Damage;
+import io.mq.node.storage.Divergence;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.LogRefusedException;
@@ -29,6 +30,7 @@ import java.util.Optional;
  * @param logStart the index of the snapshot that its log continues from
  * @param storage its identity; empty if that is lost
  * @param peers what it knows of the other directories
+ * @param hasDiverged whether its queues were found to differ from those of other nodes
  */
 public record StoppedNode(
     Path path,
@@ -38,7 +40,8 @@ public record StoppedNode(
     boolean hasWholeLog,
     LogIndex logStart,
     Optional<Storage> storage,
-    KnownPeers peers) {
+    KnownPeers peers,
+    boolean hasDiverged) {
 
   /**
    * Inspects a directory.
@@ -58,13 +61,15 @@ public record StoppedNode(
     Optional<Configuration> initial = origin.map(Origin::initial);
     KnownPeers peers = KnownPeers.open(disk);
     Optional<Storage> storage = origin.map(peers::storage);
+    boolean hasDiverged = Divergence.read(disk).isPresent();
     LogInspector.Report report;
     try {
       report = LogInspector.report(disk);
     } catch (LogRefusedException e) {
       // The rest of its message is advice for a node that wants to start.
       List<String> damages = List.of(e.getMessage().split(";", 2)[0]);
-      return new StoppedNode(path, remains, initial, damages, false, LogIndex.ZERO, storage, peers);
+      return new StoppedNode(
+          path, remains, initial, damages, false, LogIndex.ZERO, storage, peers, hasDiverged);
     }
     List<String> damages = new ArrayList<>();
     report.damages().forEach(damage -> damages.add(damage.describe()));
@@ -80,7 +85,8 @@ public record StoppedNode(
             && remains.identity().isPresent()
             && report.damages().stream().allMatch(StoppedNode::isOutsideOfLog);
     LogIndex start = report.mark().map(SnapshotPoint::index).orElse(LogIndex.ZERO);
-    return new StoppedNode(path, remains, initial, damages, hasWholeLog, start, storage, peers);
+    return new StoppedNode(
+        path, remains, initial, damages, hasWholeLog, start, storage, peers, hasDiverged);
   }
 
   /** What is lost with these files shows when it is needed. */

@@ -58,6 +58,7 @@ final class Handshake {
   static final String CHALLENGE = "Mq-Challenge";
   static final String MOVED = "Mq-Moved";
   static final String STORAGE = "Mq-Storage";
+  static final String DIGESTS = "Mq-Digests";
 
   private static final int NONCE_BYTES = 16;
   private static final String NO_SECRET = "none";

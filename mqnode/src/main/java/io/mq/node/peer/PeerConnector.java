@@ -118,6 +118,7 @@ final class PeerConnector {
             .header(Handshake.CLUSTER, hello.cluster())
             .header(Handshake.VERSION, hello.version())
             .header(Handshake.CHANNEL, hello.channel())
+            .header(Handshake.DIGESTS, "1")
             .header(Handshake.NONCE, hello.nonce())
             .header(Handshake.PROOF, hello.proof());
     if (hello.otherProofs() != null) {

@@ -262,6 +262,7 @@ public final class PeerEndpoint {
     request.setAttribute(PEER_URL, hello.url());
     moved.ifPresent(address -> request.setAttribute(MOVED_TO, address));
     request.setAttribute(PEER_FORMAT, Formats.parse(hello.version()).orElseThrow().newest());
+    request.setAttribute(Handshake.DIGESTS, request.header(Handshake.DIGESTS) != null);
     request.setAttribute(CHANNEL, Channel.of(hello.channel()).orElseThrow());
     String challenge = Handshake.nonce();
     request.setAttribute(CONFIRMATION, handshake.confirmation(hello, challenge));
@@ -333,6 +334,9 @@ public final class PeerEndpoint {
       reportMoves();
       peers.peerConnected(peer, link.attribute(PEER_URL));
       events.supports(peer, link.<Integer>attribute(PEER_FORMAT));
+      if (link.<Boolean>attribute(Handshake.DIGESTS)) {
+        events.wantsDigests(peer);
+      }
       events.linkUp(peer);
     }
   }

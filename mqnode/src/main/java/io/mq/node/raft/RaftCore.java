@@ -298,6 +298,11 @@ public final class RaftCore {
     return state.standing.refusal();
   }
 
+  /** Returns true if a message from {@code peer} may have any effect. */
+  public boolean hears(NodeId peer) {
+    return state.standing.hears(peer);
+  }
+
   /** Returns the vote of this node in the current term. */
   public Optional<NodeId> vote() {
     return state.vote();

@@ -1,5 +1,6 @@
 package io.mq.node.replica;
 
+import io.mq.node.codec.DigestReport;
 import io.mq.node.codec.MessageCodec;
 import io.mq.node.codec.MessageEncoder;
 import io.mq.node.codec.SnapshotCodec;
@@ -26,6 +27,8 @@ import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.snapshot.Backup;
 import io.mq.node.snapshot.LogExcerpt;
 import io.mq.node.snapshot.SnapshotEvent;
+import io.mq.node.storage.Divergence;
+import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
@@ -68,6 +71,7 @@ public final class Replica {
   private final Snapshots snapshots;
   private final CatchUp catchUp;
   private final StopChecks stopChecks;
+  private final StateComparison comparison;
   private final List<Request> batch = new ArrayList<>();
   private final Checkpoints checkpoints = new Checkpoints();
   private LogIndex appliedIndex = LogIndex.ZERO;
@@ -77,6 +81,7 @@ public final class Replica {
   private boolean delaysAcks;
   private boolean isDamaged;
   private boolean hasJoined;
+  private boolean isWithdrawn;
 
   private record Request(ByteBuffer payload, Consumer<Answer> client) {}
 
@@ -108,8 +113,12 @@ public final class Replica {
     this.deliveries = new Deliveries(core, environment);
     this.waiting = new WaitingRequests(settings.maxWaitingRequests(), this::execute, this::propose);
     int electionTicks = settings.raft().electionTicksMax();
+    this.comparison =
+        new StateComparison(
+            self, core, environment, settings.raft().tickMillis(), appliedTimeMillis);
     this.routing =
-        new RequestRouting(core, settings.maxHeldRequests(), waiting, electionTicks, this::isBusy);
+        new RequestRouting(
+            core, settings.maxHeldRequests(), waiting, electionTicks, this::isBusy, comparison);
     this.admission = new AdmissionControl(environment, settings, core, this::appliedIndex);
     this.roles = new RoleChanges(core, environment, proposals, compaction, electionTicks);
     this.disk = new DiskHealth(core, environment, compaction);
@@ -117,6 +126,7 @@ public final class Replica {
         new Snapshots(core, environment, compaction, disk, this::step, this::isLogFull);
     this.members = new MemberChanges(core, environment::observe);
     this.upgrade = new FormatUpgrade(self, settings.build(), core);
+    this.isWithdrawn = comparison.isOutvoted();
     this.catchUp = new CatchUp(core, electionTicks);
     this.stopChecks = new StopChecks(environment, this::status);
   }
@@ -151,6 +161,11 @@ public final class Replica {
   private void tidyUp() {
     admission.tick(queues);
     catchUp.tick(tick);
+    comparison.tick(tick, appliedIndex, queues);
+    if (hasDiverged()) {
+      withdrawIfOutvoted();
+      return;
+    }
     snapshots.compactLog();
     disk.tick(tick).ifPresent(successor -> transfer(Optional.of(successor), _ -> {}));
     if (routing.serves()) {
@@ -161,17 +176,52 @@ public final class Replica {
     }
   }
 
+  /**
+   * Returns true while the queues differ from those of other nodes. They may be the only copy of
+   * some messages, so no snapshot is taken or accepted, which would replace files, and none is
+   * sent.
+   */
+  private boolean hasDiverged() {
+    return comparison.divergence().isPresent();
+  }
+
+  /**
+   * Cuts an outvoted replica off from Raft. A leader first tries to hand over, and otherwise steps
+   * down as in a partition. A disputed replica stays, so that the members can be changed.
+   */
+  private void withdrawIfOutvoted() {
+    if (comparison.isOutvoted() && !isWithdrawn) {
+      if (core.role() == RoleName.LEADER) {
+        transfer(Optional.empty(), _ -> {});
+      }
+      isWithdrawn = true;
+    }
+  }
+
   private void addToBatch(Command command, Consumer<Answer> client) {
     batch.add(new Request(CommandCodec.encode(command), client));
   }
 
   /** Handles a message from a peer whose identity the link has verified. */
   public void received(NodeId from, ByteBuffer bytes) {
+    if (isWithdrawn) {
+      MessageCodec.typeOf(bytes)
+          .filter(type -> type.equals(MessageType.APPEND) && core.hears(from))
+          .ifPresent(_ -> routing.overheard(from));
+      return;
+    }
     if (SnapshotCodec.isSnapshotMessage(bytes)) {
-      environment.snapshots().received(from, bytes);
+      if (!hasDiverged()) {
+        environment.snapshots().received(from, bytes);
+      }
       return;
     }
     try {
+      if (DigestReport.isReport(bytes)) {
+        comparison.received(from, DigestReport.decode(bytes), tick);
+        withdrawIfOutvoted();
+        return;
+      }
       if (StopMessage.isStopMessage(bytes)) {
         stopChecks.received(from, bytes);
         return;
@@ -198,6 +248,12 @@ public final class Replica {
     upgrade.supports(peer, newestFormat);
     disk.supports(peer, newestFormat);
     stopChecks.supports(peer, newestFormat);
+    comparison.connected(peer);
+  }
+
+  /** See {@link LinkEvents#wantsDigests}. */
+  public void wantsDigests(NodeId peer) {
+    comparison.wantsDigests(peer);
   }
 
   /** Reports an established connection to {@code peer}. */
@@ -285,7 +341,11 @@ public final class Replica {
 
   /** Runs a query on this replica's state, which may be stale. */
   public void queryLocally(Query query, AnswerMemory memory, Consumer<Answer> client) {
-    deliveries.answer(queues.query(query, core.logTimeMillis()), memory, client);
+    routing
+        .refusal()
+        .ifPresentOrElse(
+            client,
+            () -> deliveries.answer(queues.query(query, core.logTimeMillis()), memory, client));
   }
 
   /** See {@link ReplicaPort#backUp}. */
@@ -309,7 +369,16 @@ public final class Replica {
 
   /** See {@link ReplicaPort#startElection}. */
   public void startElection(Consumer<AdminOutcome<NodeId>> operator) {
-    carryOut(roles.startElection(operator));
+    if (isWithdrawn) {
+      refuse(operator);
+    } else {
+      carryOut(roles.startElection(operator));
+    }
+  }
+
+  private <T> void refuse(Consumer<AdminOutcome<T>> operator) {
+    String reason = comparison.divergence().orElseThrow().text();
+    operator.accept(AdminOutcome.failed(ErrorCode.CHANGE_REFUSED, reason));
   }
 
   /** See {@link ReplicaPort#log}. */
@@ -319,7 +388,11 @@ public final class Replica {
 
   /** Finds out whether this node may stop. Never calls {@code operator} if a message is lost. */
   public void checkStop(Consumer<StopVerdict> operator) {
-    stopChecks.check(operator);
+    if (isWithdrawn) {
+      operator.accept(new StopVerdict.Safe());
+    } else {
+      stopChecks.check(operator);
+    }
   }
 
   /** Returns up to {@code max} of the wanted topics: those with the most messages. */
@@ -343,12 +416,18 @@ public final class Replica {
     if (core.role() != RoleName.LEADER || batch.size() >= proposals.size()) {
       proposeAll();
     }
-    snapshots.takeIfDue(queues, appliedIndex, tick);
+    if (!hasDiverged()) {
+      snapshots.takeIfDue(queues, appliedIndex, tick);
+    }
   }
 
   /** Takes a snapshot, or waits for the one being taken. */
   public void takeSnapshot(Consumer<AdminOutcome<LogIndex>> operator) {
-    compaction.want(appliedIndex, operator);
+    if (hasDiverged()) {
+      refuse(operator);
+    } else {
+      compaction.want(appliedIndex, operator);
+    }
   }
 
   /** Handles a result from {@link ReplicaEnvironment#snapshots}. */
@@ -432,7 +511,8 @@ public final class Replica {
         new Formats(queues.format(), settings.build().newestFormat()),
         admission.refusal(queues.memoryBytes(), isLogFull()),
         disk.status(),
-        catchUp.status());
+        catchUp.status(),
+        comparison.divergence().map(Divergence::text));
   }
 
   /** Returns the index of the last applied entry. */
@@ -496,6 +576,7 @@ public final class Replica {
       appliedIndex = point.index();
       appliedTimeMillis = point.timeMillis();
       checkpoints.restored();
+      comparison.restored(appliedTimeMillis);
       snapshots.installed(point);
     }
 
@@ -519,7 +600,9 @@ public final class Replica {
 
     @Override
     public void send(Envelope envelope) {
-      environment.send(envelope.to(), encoder.encode(envelope.message()));
+      if (!isWithdrawn) {
+        environment.send(envelope.to(), encoder.encode(envelope.message()));
+      }
     }
 
     @Override
@@ -543,6 +626,7 @@ public final class Replica {
         waiting.applied(command, queues.filledTopics());
       }
       checkpoints.applied(entry, queues).ifPresent(environment::observe);
+      comparison.applied(appliedIndex, appliedTimeMillis, queues);
     }
 
     @Override

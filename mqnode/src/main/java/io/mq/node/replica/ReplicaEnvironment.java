@@ -6,10 +6,12 @@ import io.mq.node.raft.Entry;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.snapshot.SnapshotPort;
+import io.mq.node.storage.Divergence;
 import io.mq.node.storage.snapshot.KeptEntries;
 import io.mq.shared.id.NodeId;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -45,6 +47,14 @@ public interface ReplicaEnvironment {
 
   /** Records that the disk is repaired, after all earlier writes. */
   default void repaired() {}
+
+  /** Returns what {@link #record} had stored when the node started. */
+  default Optional<Divergence> divergence() {
+    return Optional.empty();
+  }
+
+  /** Durably stores that the queues differ from those of other nodes, or no longer do. */
+  default void record(Optional<Divergence> divergence) {}
 
   /** Returns the service that takes, sends and receives snapshots. */
   default SnapshotPort snapshots() {

@@ -4,6 +4,7 @@ import io.mq.node.raft.Configuration;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.Damage;
+import io.mq.node.storage.Divergence;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
@@ -66,6 +67,22 @@ public sealed interface ReplicaEvent {
     @Override
     public String describe() {
       return reason;
+    }
+  }
+
+  /** This node's queues differ from those of other nodes, and it does not serve. */
+  record Diverged(Divergence divergence) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "DIVERGED: " + divergence.text();
+    }
+  }
+
+  /** A quorum has confirmed this node's queues, which were in dispute. */
+  record Confirmed() implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return "a majority has the same queues as this node; serving again";
     }
   }
 

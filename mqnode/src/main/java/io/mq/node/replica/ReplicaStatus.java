@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param refuses why this node, as leader, would reject new messages; empty if it accepts them
  * @param disk the damage found in its files
  * @param catchUp how far the cluster has come
+ * @param divergence why it does not serve, if its queues differ from those of other nodes
  */
 public record ReplicaStatus(
     RaftStatus raft,
@@ -38,4 +39,5 @@ public record ReplicaStatus(
     Formats formats,
     Optional<ErrorCode> refuses,
     DiskStatus disk,
-    CatchUpStatus catchUp) {}
+    CatchUpStatus catchUp,
+    Optional<String> divergence) {}

@@ -19,6 +19,9 @@ final class RequestRouting {
   private final WaitingRequests waiting;
   private final int electionTicks;
   private final BooleanSupplier isBusy;
+  private final StateComparison comparison;
+  private Optional<NodeId> overheardLeader = Optional.empty();
+  private long overheardAtTick;
   private long tick;
   private long servedAtTick;
 
@@ -33,7 +36,9 @@ final class RequestRouting {
       int maxHeld,
       WaitingRequests waiting,
       int electionTicks,
-      BooleanSupplier isBusy) {
+      BooleanSupplier isBusy,
+      StateComparison comparison) {
+    this.comparison = comparison;
     this.core = core;
     this.held = new HeldRequests(maxHeld);
     this.waiting = waiting;
@@ -46,10 +51,32 @@ final class RequestRouting {
   }
 
   boolean serves() {
-    return core.role() == RoleName.LEADER && core.handingOver().isEmpty();
+    return core.role() == RoleName.LEADER
+        && core.handingOver().isEmpty()
+        && comparison.divergence().isEmpty();
+  }
+
+  /** Notes the sender of entries that an outvoted replica ignores, to redirect clients there. */
+  void overheard(NodeId leader) {
+    overheardLeader = Optional.of(leader);
+    overheardAtTick = tick;
+  }
+
+  /** Returns the answer to all requests while the queues differ from those of other nodes. */
+  Optional<Answer> refusal() {
+    return comparison
+        .divergence()
+        .map(
+            divergence ->
+                leaderElsewhere().isPresent()
+                    ? Answer.notLeader(leaderElsewhere())
+                    : new Answer.Failed(ErrorCode.NO_LEADER, Optional.empty(), divergence.text()));
   }
 
   private Optional<NodeId> leaderElsewhere() {
+    if (comparison.isOutvoted()) {
+      return overheardLeader.filter(_ -> tick - overheardAtTick <= electionTicks);
+    }
     return core.role() == RoleName.LEADER ? Optional.empty() : core.reachableLeader();
   }
 
@@ -65,6 +92,8 @@ final class RequestRouting {
     Optional<NodeId> leader = leaderElsewhere();
     if (leader.isPresent()) {
       client.accept(Answer.notLeader(leader));
+    } else if (comparison.divergence().isPresent()) {
+      client.accept(refusal().orElseThrow());
     } else {
       held.add(tick + electionTicks, retry, client);
     }

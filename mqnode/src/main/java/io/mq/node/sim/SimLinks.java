@@ -21,6 +21,8 @@ final class SimLinks {
   interface Receiver {
     void received(NodeId from, ByteBuffer message);
 
+    void receivedDigests(NodeId from, ByteBuffer report);
+
     void linkUp(NodeId peer);
 
     void linkDown(NodeId peer);
@@ -48,11 +50,13 @@ final class SimLinks {
   private static final class Pair {
     private final Stream link;
     private final Stream snapshots;
+    private final Stream digests;
     private int cuts;
     private boolean isCutByHand;
     private long delayByHand;
 
-    Pair(Stream link, Stream snapshots) {
+    Pair(Stream link, Stream snapshots, Stream digests) {
+      this.digests = digests;
       this.link = link;
       this.snapshots = snapshots;
     }
@@ -84,9 +88,14 @@ final class SimLinks {
     RandomGenerator losses = seeds.of("link losses");
     RandomGenerator snapshotDelays = seeds.of("snapshot delays");
     RandomGenerator snapshotLosses = seeds.of("snapshot losses");
+    RandomGenerator digests = seeds.of("digests");
     for (Pair[] row : pairs) {
       for (int i = 0; i < row.length; i++) {
-        row[i] = new Pair(new Stream(delays, losses), new Stream(snapshotDelays, snapshotLosses));
+        row[i] =
+            new Pair(
+                new Stream(delays, losses),
+                new Stream(snapshotDelays, snapshotLosses),
+                new Stream(digests, digests));
       }
     }
   }
@@ -172,6 +181,22 @@ final class SimLinks {
 
   void sendSnapshot(NodeId from, NodeId to, ByteBuffer message) {
     send(pair(from, to).snapshots, from, to, message);
+  }
+
+  /** Sends a report of digests, which the journal leaves out. */
+  void sendDigests(NodeId from, NodeId to, ByteBuffer report) {
+    Pair pair = pair(from, to);
+    long connection = pair.link.connection;
+    long delay = pair.digests.delays.nextLong(REORDERED_NANOS);
+    if (!pair.isCut() && !chance(pair.digests, FaultKind.LOSS, options.network().loss())) {
+      scheduler.after(
+          options.network().delayNanos() + delay,
+          () -> {
+            if (pair.link.connection == connection && !pair.isCut()) {
+              receivers.get(to.number() - 1).receivedDigests(from, report);
+            }
+          });
+    }
   }
 
   boolean isCut(NodeId from, NodeId to) {

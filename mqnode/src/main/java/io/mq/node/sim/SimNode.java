@@ -369,6 +369,13 @@ final class SimNode implements SimLinks.Receiver {
   }
 
   @Override
+  public void receivedDigests(NodeId from, ByteBuffer report) {
+    if (isUp() && isConnected(from)) {
+      process().event(() -> replica().received(from, report));
+    }
+  }
+
+  @Override
   public void linkUp(NodeId peer) {
     if (isUp() && (sim.links.isCut(id, peer) || isConnected(peer))) {
       int newestFormat = sim.node(peer).build().newestFormat();
@@ -376,6 +383,7 @@ final class SimNode implements SimLinks.Receiver {
           .event(
               () -> {
                 replica().supports(peer, newestFormat);
+                replica().wantsDigests(peer);
                 replica().linkUp(peer);
               });
     }

@@ -1,5 +1,6 @@
 package io.mq.node.sim;
 
+import io.mq.node.codec.DigestReport;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Command;
@@ -388,6 +389,10 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
     if (!up) {
       return; // The process has ended within this step.
     }
+    if (DigestReport.isReport(message)) {
+      sim.links.sendDigests(id, to, message);
+      return;
+    }
     sim.recorder.stepped(node);
     sim.invariants.sending(node, to, message);
     sim.links.send(id, to, message);
@@ -400,6 +405,11 @@ final class SimProcess implements SimWriter.Owner, SimSnapshots.Owner, ReplicaEn
   @Override
   public void observe(ReplicaEvent event) {
     sim.trace(id, event::describe);
+    // A true difference is caught at the step that makes it, so this alarm would be false.
+    Invariants.check(
+        !(event instanceof ReplicaEvent.Diverged),
+        "no node finds that its state differs",
+        event::describe);
     try {
       node.admission().record(event).ifPresent(node::refused);
     } catch (IOException e) {

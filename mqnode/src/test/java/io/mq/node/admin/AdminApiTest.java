@@ -121,7 +121,7 @@ final class AdminApiTest {
             + "\"links\":[{\"peer\":\"n2\",\"outgoing\":true,\"incoming\":false},"
             + "{\"peer\":\"n3\",\"outgoing\":false,\"incoming\":true}],"
             + "\"faults\":0,\"dataDirectory\":\"/data\",\"damage\":null,"
-            + "\"damagedFiles\":[],\"repairedDamage\":null,\"tls\":null,"
+            + "\"damagedFiles\":[],\"repairedDamage\":null,\"divergence\":null,\"tls\":null,"
             + "\"users\":null,\"openToAll\":false}",
         http.answer("GET", "/admin/state", null, TOKEN));
   }

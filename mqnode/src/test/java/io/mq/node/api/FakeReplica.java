@@ -232,7 +232,8 @@ public final class FakeReplica implements ReplicaPort {
         new Formats(Formats.FIRST, 9),
         Optional.empty(),
         DiskStatus.INTACT,
-        new CatchUpStatus(true, new LogIndex(8), Optional.empty()));
+        new CatchUpStatus(true, new LogIndex(8), Optional.empty()),
+        Optional.empty());
   }
 
   private Result apply(Command command) {

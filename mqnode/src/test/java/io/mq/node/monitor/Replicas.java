@@ -1,5 +1,6 @@
 package io.mq.node.monitor;
 
+import io.mq.node.codec.DigestReport;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Command;
 import io.mq.node.raft.Configuration;
@@ -34,6 +35,9 @@ final class Replicas {
   /** Nodes whose writes do not complete. */
   final Set<Integer> hungDisks = new HashSet<>();
 
+  /** Pairs of sender and receiver between which a digest was sent. */
+  final Set<List<Integer>> digests = new HashSet<>();
+
   private final List<Replica> replicas = new ArrayList<>();
   private final ArrayDeque<Runnable> network = new ArrayDeque<>();
   private final long[] written;
@@ -55,7 +59,11 @@ final class Replicas {
               Rules.SOUND);
       ids.stream()
           .filter(peer -> !peer.equals(id))
-          .forEach(peer -> replica.supports(peer, Formats.NEWEST));
+          .forEach(
+              peer -> {
+                replica.supports(peer, Formats.NEWEST);
+                replica.wantsDigests(peer);
+              });
       replicas.add(replica);
     }
     node(1).startElection(_ -> {});
@@ -111,6 +119,9 @@ final class Replicas {
 
     @Override
     public void send(NodeId to, ByteBuffer message) {
+      if (DigestReport.isReport(message)) {
+        digests.add(List.of(self.number(), to.number()));
+      }
       if (to.number() <= replicas.size() && !paused.contains(to.number())) {
         network.add(() -> node(to.number()).received(self, message));
       }

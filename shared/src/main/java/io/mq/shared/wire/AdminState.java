@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param damagedFiles damage that the running node is repairing, while it still votes; at most ten
  *     files
  * @param repairedDamage the last damage that the node has repaired since its start
+ * @param divergence why the node does not serve, if its queues differ from those of other nodes
  * @param tls empty if the node runs in plain text
  * @param users empty if the node has no file of users
  * @param openToAll true if the node has no users, and other machines can reach it
@@ -66,6 +67,7 @@ public record AdminState(
     String damage,
     List<String> damagedFiles,
     String repairedDamage,
+    String divergence,
     Optional<Tls> tls,
     Optional<Users> users,
     boolean openToAll) {

@@ -52,6 +52,7 @@ final class AdminStateJson {
         json.text("damage", null),
         json.texts("damagedFiles"),
         json.text("repairedDamage", null),
+        json.text("divergence", null),
         json.optional("tls", AdminState.Tls.class),
         json.optional("users", AdminState.Users.class),
         json.truth("openToAll", false));

@@ -98,9 +98,17 @@ public record NodeHealth(
     return state.filter(known -> known.damage() != null).isPresent();
   }
 
+  /** Returns true if the node does not serve because its queues differ from those of others. */
+  public boolean hasDiverged() {
+    return state.map(AdminState::divergence).isPresent();
+  }
+
   /** Returns a sentence for each damage that the node has found on its disk. */
   public List<String> diskFindings() {
     List<String> findings = new ArrayList<>();
+    state
+        .map(AdminState::divergence)
+        .ifPresent(finding -> findings.add("%s has diverged: %s.".formatted(id(), finding)));
     state
         .map(AdminState::damage)
         .ifPresent(
@@ -123,8 +131,14 @@ public record NodeHealth(
     return findings;
   }
 
-  /** Returns the role in lower case, {@code repairing}, or a dash if it is unknown. */
+  /**
+   * Returns the role in lower case, {@code repairing}, {@code diverged}, or a dash if it is
+   * unknown.
+   */
   public String role() {
+    if (hasDiverged()) {
+      return "diverged";
+    }
     if (isRepairing()) {
       return "repairing";
     }

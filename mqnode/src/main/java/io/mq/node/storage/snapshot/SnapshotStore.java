@@ -3,6 +3,7 @@ package io.mq.node.storage.snapshot;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.Damage;
+import io.mq.node.storage.Divergence;
 import io.mq.node.storage.FileNames;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogRefusedException;
@@ -64,6 +65,7 @@ public final class SnapshotStore {
   private Optional<Damage> damage = Optional.empty();
 
   private final Scrubber scrubber;
+  private final Optional<Divergence> divergence;
 
   private SnapshotStore(
       Disk disk, Identity identity, LogSettings settings, Optional<SnapshotFile> newest)
@@ -74,6 +76,17 @@ public final class SnapshotStore {
     this.newest = newest;
     this.kept = KeptEntries.open(disk, newest.map(SnapshotFile::kept).orElse(List.of()));
     this.scrubber = new Scrubber(disk, this);
+    this.divergence = Divergence.read(disk);
+  }
+
+  /** Returns the finding against this state that was on disk when the store was opened. */
+  public Optional<Divergence> divergence() {
+    return divergence;
+  }
+
+  /** Durably records a finding against this state, or that there is none any more. */
+  public void record(Optional<Divergence> finding) throws IOException {
+    Divergence.write(disk, finding);
   }
 
   /**
