@@ -176,7 +176,7 @@ final class Monitor implements AutoCloseable {
   private void write(Map<String, Object> event) {
     synchronized (out) {
       if (closed) {
-        return; // The events do not wait for its threads.
+        return; // A thread that follows a node may deliver one more event after it was stopped.
       }
       try {
         out.write(Json.write(event));
@@ -191,6 +191,12 @@ final class Monitor implements AutoCloseable {
     synchronized (invariants) {
       return invariants.breaches();
     }
+  }
+
+  /** Returns true if a node has ended by itself, or broken the protocol. */
+  boolean hasProgramFailed() {
+    return breaches().stream()
+        .anyMatch(breach -> breach.kind() == InvariantChecker.Kind.PROGRAM_FAILED);
   }
 
   /** Returns how often the committed entries of two nodes were compared. */

@@ -1,9 +1,10 @@
 package io.mq.ctl.chaos;
 
 import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.load.Connector;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.tests.TestPlan;
+import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -18,13 +19,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The arguments that are needed to repeat a run.
+ * The arguments that repeat a run, as {@code verdict.json} has them.
  *
  * @param nodes size of the cluster to start for the run, if any
  * @param file cluster file of the cluster to start for the run, if any
  * @param maelstrom command that starts a node written for Maelstrom, if the run tests such nodes
  * @param tests the user's own tests, if they are the workload
- * @param junit the test that has asked for the run, if any
+ * @param isOfJunit whether a JUnit test has asked for the run
  * @param environment the variables that the nodes and clients use
  */
 public record RunSpec(
@@ -33,7 +34,7 @@ public record RunSpec(
     Optional<String> maelstrom,
     WorkloadPlan workload,
     Optional<TestPlan> tests,
-    Optional<JunitTest> junit,
+    boolean isOfJunit,
     List<Variable> environment) {
 
   /**
@@ -49,48 +50,28 @@ public record RunSpec(
     }
   }
 
-  /** Creates arguments without environment variables. */
-  public RunSpec(
-      Optional<Integer> nodes,
-      Optional<Path> file,
-      Optional<String> maelstrom,
-      WorkloadPlan workload) {
-    this(nodes, file, maelstrom, workload, Optional.empty(), Optional.empty(), List.of());
-  }
-
-  /** Creates the arguments of a run that tests a cluster. */
-  public RunSpec(Optional<Integer> nodes, Optional<Path> file, WorkloadPlan workload) {
-    this(nodes, file, Optional.empty(), workload);
-  }
-
-  /** Returns a copy with the environment variables that the run has used. */
-  public RunSpec with(List<Variable> variables) {
-    return new RunSpec(nodes, file, maelstrom, workload, tests, junit, variables);
-  }
-
-  /** Returns a copy with the user's own tests, if there are any. */
-  public RunSpec with(Optional<TestPlan> own) {
-    return new RunSpec(nodes, file, maelstrom, workload, own, junit, environment);
-  }
-
-  /** Returns a copy with the JUnit test that has asked for the run, if there is one. */
-  public RunSpec askedBy(Optional<JunitTest> test) {
-    return new RunSpec(nodes, file, maelstrom, workload, tests, test, environment);
-  }
-
-  /** Returns the clients that take the place of the system's, if there are any. */
-  public Optional<Connector> clients() {
-    return junit.flatMap(JunitTest::clients);
-  }
-
-  /** Returns true if the run has a cluster of its own. */
-  public boolean startsCluster() {
-    return nodes.isPresent() || file.isPresent() || maelstrom.isPresent();
+  /** Returns the arguments of a trial. */
+  public static RunSpec of(Trial trial, List<Variable> environment) {
+    Subject system = trial.system();
+    return new RunSpec(
+        switch (system) {
+          case Subject.Mqnodes(int nodes) -> Optional.of(nodes);
+          case Subject.Maelstrom program -> program.nodes();
+          case Subject.FromFile _, Subject.Selected _, Subject.OfJunit _ -> Optional.empty();
+        },
+        system instanceof Subject.FromFile from ? Optional.of(from.path()) : Optional.empty(),
+        system instanceof Subject.Maelstrom program
+            ? Optional.of(program.command())
+            : Optional.empty(),
+        trial.driver().workload(),
+        trial.driver().tests(),
+        system instanceof Subject.OfJunit,
+        environment);
   }
 
   /** Returns the command that repeats the run with a schedule file. */
   public String command(String schedule) {
-    if (junit.isPresent()) {
+    if (isOfJunit) {
       return "// In the JUnit test, instead of faults() and seed(): .options(\"--schedule\", %s)"
           .formatted(Json.write(schedule));
     }
@@ -146,7 +127,9 @@ public record RunSpec(
     file.ifPresent(path -> map.put("file", path.toAbsolutePath().toString()));
     maelstrom.ifPresent(node -> map.put("maelstrom", node));
     tests.ifPresent(plan -> map.put("tests", plan.asMap()));
-    junit.ifPresent(_ -> map.put("junit", true));
+    if (isOfJunit) {
+      map.put("junit", true);
+    }
     map.put("environment", environment.stream().map(Json::fields).toList());
     map.put("workload", Json.fields(workload));
     // Release 00dd57ab had these outside of the workload, where its users still look for them.
@@ -170,7 +153,7 @@ public record RunSpec(
     }
     JsonObject run = Json.parse(Files.readString(folder.verdict())).object("run");
     if (run.has("junit")) {
-      // Its arguments name no cluster, so they would break the one that the user has selected.
+      // Its arguments name no cluster, so repeating them would inject faults into the selected one.
       throw ClusterException.usage(
           folder.path()
               + " is the run of a JUnit test, and only that test can repeat it; pass it an edited"
@@ -189,7 +172,7 @@ public record RunSpec(
         Optional.ofNullable(run.text("maelstrom", null)),
         workload(run),
         run.has("tests") ? Optional.of(TestPlan.read(run.object("tests"))) : Optional.empty(),
-        Optional.empty(),
+        false,
         environment);
   }
 

@@ -4,11 +4,11 @@
  * <p>Import rule: the JDK, {@code shared} and the services of {@code ctl}; never picocli, JLine or
  * OkHttp. It knows neither clusters nor particular systems; {@code ctl.launch} does.
  *
- * <p>{@link io.mq.ctl.chaos.ChaosRun} runs a {@link io.mq.ctl.chaos.schedule.Schedule}: {@link
- * io.mq.ctl.chaos.nemesis.Nemesis} injects its faults, {@link io.mq.ctl.chaos.load.Load} runs the
- * clients, {@link io.mq.ctl.chaos.Monitor} observes the nodes, {@link
- * io.mq.ctl.chaos.nemesis.Recovery} waits for the system to serve again, and {@link
- * io.mq.ctl.chaos.verdict.RunVerdict} judges the result.
+ * <p>{@link io.mq.ctl.chaos.ChaosRun} carries out a {@link io.mq.ctl.chaos.trial.Trial}: {@link
+ * io.mq.ctl.chaos.nemesis.Nemesis} injects its faults, a {@link io.mq.ctl.chaos.trial.Driver} keeps
+ * the system busy, {@link io.mq.ctl.chaos.Monitor} observes the nodes, and {@link
+ * io.mq.ctl.chaos.nemesis.Recovery} waits for the system to serve again. {@link
+ * io.mq.ctl.chaos.RunResult} then judges what they have written to the folder of the run.
  *
  * <h2>Plugging in</h2>
  *
@@ -28,6 +28,10 @@
  * </ol>
  *
  * <p><b>A fault.</b> See {@link io.mq.ctl.chaos.faults}.
+ *
+ * <p><b>A kind of evidence.</b> See {@link io.mq.ctl.chaos.evidence}.
+ *
+ * <p><b>A rule for verdicts.</b> See {@link io.mq.ctl.chaos.verdict}.
  *
  * <p><b>A workload.</b> See {@link io.mq.ctl.chaos.workload}.
  */

@@ -65,6 +65,11 @@ public record PowerLoss(
         names.isEmpty() ? "" : names.getFirst());
   }
 
+  /** Returns the same loss with its time on another clock. */
+  public PowerLoss at(long millis) {
+    return new PowerLoss(millis, cause, bytes, files, listed, names, firstName);
+  }
+
   /** Returns true if no data was dropped, although preallocated space may have been. */
   public boolean droppedNothing() {
     return files == 0 && names == 0;

@@ -1,7 +1,6 @@
 package io.mq.ctl.session;
 
-import io.mq.ctl.chaos.ChaosRun;
-import io.mq.ctl.chaos.JunitTest;
+import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.load.Connector;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
@@ -73,8 +72,8 @@ public final class TestSession {
 
   /** Runs {@code mqctl chaos run}. */
   public interface ChaosRuns {
-    /** Returns the result of each seed; at least one. */
-    List<ChaosRun.Result> run(Cluster cluster, List<String> options, JunitTest test)
+    /** Returns the result of each seed; at least one. The test's clients replace the system's. */
+    List<RunResult> run(Cluster cluster, List<String> options, Optional<Connector> clients)
         throws Exception;
   }
 
@@ -239,13 +238,13 @@ public final class TestSession {
       isInRun = true;
     }
     try {
-      ChaosRun.Result worst =
-          runs.run(nodes.cluster(), request.texts("options"), new JunitTest(clients)).stream()
+      RunResult worst =
+          runs.run(nodes.cluster(), request.texts("options"), clients).stream()
               .min(
                   Comparator.comparingInt(result -> WORST_FIRST.indexOf(result.verdict().status())))
               .orElseThrow();
       Map<String, Object> answer = worst.asMap();
-      answer.put("seed", worst.verdict().facts().schedule().seed().orElse(1));
+      answer.put("seed", worst.seed());
       answer.put("report", worst.folder().report().toAbsolutePath().toString());
       return answer;
     } finally {

@@ -4,19 +4,21 @@ import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.ChaosRun.Patience;
-import io.mq.ctl.chaos.ChaosRun.Result;
-import io.mq.ctl.chaos.ChaosRun.Settings;
 import io.mq.ctl.chaos.FakeSystem.Bug;
+import io.mq.ctl.chaos.evidence.Witness;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.load.WorkloadPlan.Sessions;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleShrinker;
+import io.mq.ctl.chaos.trial.SchedulePlan;
+import io.mq.ctl.chaos.trial.Site;
+import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.chaos.trial.Trial.Limits;
+import io.mq.ctl.chaos.trial.Trial.Patience;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
-import io.mq.ctl.chaos.workload.Generator;
-import io.mq.ctl.chaos.workload.QueueWorkload;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ChaosRunTest {
 
   private static final WorkloadPlan PLAN = new WorkloadPlan(4, 4_000, 2, Sessions.NONE, 1_000);
-  private static final RunSpec SPEC = new RunSpec(Optional.empty(), Optional.empty(), PLAN);
   private static final PlannedFault KILL = PlannedFault.at(10, "kill", "n1", 5);
   private static final PlannedFault CUT = PlannedFault.at(5, "partition", "n1 | rest", 5);
 
@@ -47,25 +48,32 @@ class ChaosRunTest {
 
   private final List<String> log = new CopyOnWriteArrayList<>();
 
-  private Result run(FakeSystem system, long durationMillis, PlannedFault... faults)
+  private RunResult run(FakeSystem system, long durationMillis, PlannedFault... faults)
       throws Exception {
     Schedule schedule = new Schedule(OptionalLong.of(1), durationMillis, List.of(faults));
     return run(system, schedule);
   }
 
-  private Result run(FakeSystem system, Schedule schedule) throws Exception {
+  private RunResult run(FakeSystem system, Schedule schedule) throws Exception {
     return run(system, schedule, PATIENT);
   }
 
-  private Result run(FakeSystem system, Schedule schedule, Patience patience) throws Exception {
-    Settings settings = new Settings("test", PLAN, 1, folder, patience);
-    Generator workload = QueueWorkload.generator("t-", PLAN.topics(), 20);
-    return new ChaosRun(system, workload, settings, log::add).run(schedule, SPEC);
+  private RunResult run(FakeSystem system, Schedule schedule, Patience patience) throws Exception {
+    Trial trial =
+        new Trial(
+            new Subject.Selected(),
+            new QuickQueues(PLAN),
+            new SchedulePlan.Fixed(schedule),
+            new Limits(1, patience),
+            folder,
+            "test");
+    Site site = new Site(system, Optional.empty(), true);
+    return RunResult.judge(ChaosRun.record(trial, schedule, site, Witness.ALL, log::add));
   }
 
-  private Result interruptWhen(Callable<Boolean> condition, FakeSystem system, PlannedFault fault)
-      throws Exception {
-    FutureTask<Result> run = new FutureTask<>(() -> run(system, HOUR_MILLIS, fault));
+  private RunResult interruptWhen(
+      Callable<Boolean> condition, FakeSystem system, PlannedFault fault) throws Exception {
+    FutureTask<RunResult> run = new FutureTask<>(() -> run(system, HOUR_MILLIS, fault));
     Thread thread = Thread.ofVirtual().start(run);
     try {
       waitFor("the moment to interrupt").until(condition);
@@ -79,7 +87,7 @@ class ChaosRunTest {
   void a_sound_system_is_ok_and_left_undisturbed() throws Exception {
     FakeSystem system = new FakeSystem(true);
 
-    Result result = run(system, 30, CUT, KILL, PlannedFault.at(20, "pause", "n2 n3", 10_000));
+    RunResult result = run(system, 30, CUT, KILL, PlannedFault.at(20, "pause", "n2 n3", 10_000));
 
     assertEquals(Status.OK, result.verdict().status(), result.verdict().reason());
     assertEquals(
@@ -209,7 +217,7 @@ class ChaosRunTest {
     FakeSystem system = new FakeSystem(true);
     PlannedFault pause = PlannedFault.at(0, "pause", "n1", HOUR_MILLIS);
 
-    Result result = interruptWhen(() -> !system.isUndisturbed(), system, pause);
+    RunResult result = interruptWhen(() -> !system.isUndisturbed(), system, pause);
 
     assertTrue(result.wasInterrupted());
     assertEquals(Status.UNDECIDED, result.verdict().status());

@@ -342,7 +342,11 @@ class CommandLineTest {
 
       words.set(words.size() - 1, temporary.toString());
       assertEquals(2, mqctl(words.toArray(String[]::new)));
-      assertEquals("mqctl: " + temporary + " is a folder, not a file.\n", err.toString());
+      String why =
+          command.size() == 1
+              ? " is a folder, not a file."
+              : " is not the folder of a run: it has no history.jsonl.";
+      assertEquals("mqctl: " + temporary + why + "\n", err.toString());
     }
   }
 

@@ -47,6 +47,10 @@ class ChaosIT {
       }
       assertTrue(Files.size(latest.resolve("logs/n1.log")) > 0);
       assertEquals(0, mqctl.run("chaos check " + latest.resolve("history.jsonl")).status());
+      Files.delete(latest.resolve("verdict.json"));
+      assertEquals(
+          run.out().replaceAll("\\S*-seed1", latest.toString()).strip(),
+          mqctl.run("chaos check " + latest).done().strip());
     }
   }
 

@@ -73,6 +73,7 @@ class ReleasesIT {
         Fixture.assertContains(
             then.fields().get(field), Json.parse(checked.out()).fields().get(field), checked.out());
       }
+      assertEquals(4, mqctl.run("chaos check " + run).status());
       mqctl.run("chaos report " + run).done();
       assertTrue(Files.readString(run.resolve("report.html")).contains("LOST"));
       JsonObject shrunk =

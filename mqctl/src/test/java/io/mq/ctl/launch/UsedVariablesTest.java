@@ -21,8 +21,14 @@ class UsedVariablesTest {
 
   private static String assignments(Map<String, String> environment, String... texts) {
     String command =
-        new RunSpec(Optional.empty(), Optional.empty(), WorkloadPlan.DEFAULT)
-            .with(UsedVariables.find(List.of(texts), environment))
+        new RunSpec(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                WorkloadPlan.DEFAULT,
+                Optional.empty(),
+                false,
+                UsedVariables.find(List.of(texts), environment))
             .command("s.yaml");
     return command.substring(0, command.indexOf("mqctl chaos run")).strip();
   }

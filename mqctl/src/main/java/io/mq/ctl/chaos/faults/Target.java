@@ -21,7 +21,8 @@ import java.util.random.RandomGenerator;
 public final class Target {
 
   private final SystemUnderTest system;
-  private final Load load;
+  private final Optional<Load> load;
+  private final boolean mayLoseData;
   private final RandomGenerator random;
   private final Consumer<List<FaultPlan>> onChange;
   private final List<FaultPlan> active = new ArrayList<>();
@@ -31,15 +32,26 @@ public final class Target {
   private Optional<String> escape = Optional.empty();
 
   /**
-   * Creates a target.
+   * Creates the target of a schedule.
    *
+   * @param load the built-in clients, if the run has any
    * @param onChange receives all active plans after each change
    */
   public Target(
       SystemUnderTest system,
-      Load load,
+      Optional<Load> load,
       RandomGenerator random,
       Consumer<List<FaultPlan>> onChange) {
+    this(system, load, false, random, onChange);
+  }
+
+  private Target(
+      SystemUnderTest system,
+      Optional<Load> load,
+      boolean mayLoseData,
+      RandomGenerator random,
+      Consumer<List<FaultPlan>> onChange) {
+    this.mayLoseData = mayLoseData;
     this.system = system;
     this.catchUp = new CatchUp(system::status, System::nanoTime);
     this.load = load;
@@ -52,7 +64,7 @@ public final class Target {
    * nodes that the test names, even if the system loses its data that way.
    */
   public static Target ofTest(SystemUnderTest system) {
-    return new Target(system, null, RandomGenerator.getDefault(), _ -> {});
+    return new Target(system, Optional.empty(), true, RandomGenerator.getDefault(), _ -> {});
   }
 
   /** Returns the system under test. */
@@ -60,9 +72,9 @@ public final class Target {
     return system;
   }
 
-  /** Returns the clients. */
-  public Load load() {
-    return load;
+  /** Returns the built-in clients. Runs without them refuse the faults that call this. */
+  Load load() {
+    return load.orElseThrow();
   }
 
   /** Returns the random numbers of the run. */
@@ -144,9 +156,9 @@ public final class Target {
     return catchUp;
   }
 
-  /** Stops nodes. Under load, stops only a minority if they do not keep their data. */
+  /** Stops nodes. In a schedule, stops only a minority if they do not keep their data. */
   List<NodeId> stop(List<NodeId> nodes, boolean gracefully) {
-    boolean mayStopAll = system.traits().keepsData() || load == null;
+    boolean mayStopAll = system.traits().keepsData() || mayLoseData;
     int most = mayStopAll ? nodes.size() : Minority.of(all().size());
     List<NodeId> ended = system.stop(nodes.subList(0, Math.min(most, nodes.size())), gracefully);
     stopped.addAll(ended);

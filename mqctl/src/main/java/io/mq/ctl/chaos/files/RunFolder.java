@@ -21,6 +21,7 @@ import java.util.Locale;
  * history.jsonl   requests and responses of the clients, and the faults
  * schedule.yaml   planned faults; repeat them with --schedule
  * events.jsonl    events and states of the nodes
+ * evidence.jsonl  what else the verdict rests on; absent in runs of earlier releases
  * logs/n1.log     output of each node
  * syncs.json      when each node synced, if it ran under the supervisor
  * verdict.json    the verdict
@@ -103,6 +104,10 @@ public record RunFolder(Path path) {
 
   public Path history() {
     return path.resolve("history.jsonl");
+  }
+
+  public Path evidence() {
+    return path.resolve("evidence.jsonl");
   }
 
   public Path syncs() {

@@ -7,19 +7,6 @@ import java.util.Optional;
 /** Connects clients to a system under test. Thread-safe. */
 public interface Connector {
 
-  /** For workloads that make no requests through mqctl. */
-  Connector NONE =
-      (_, _, _) ->
-          new Client() {
-            @Override
-            public Reply invoke(Request request, int timeoutMillis) {
-              throw new IllegalStateException("the workload has no requests");
-            }
-
-            @Override
-            public void close() {}
-          };
-
   /**
    * Connects a client. It first uses the node with that index, or the leader if it knows it.
    *

@@ -26,6 +26,10 @@ public record WorkloadPlan(
     List<Option> options) {
 
   public static final WorkloadPlan DEFAULT = new WorkloadPlan(8, 400, 3, Sessions.HALF, 5_000);
+
+  /** The option that says how long nodes may take to converge before their final reads. */
+  public static final String CONVERGE = "converge";
+
   public static final int MAX_CLIENTS = 1_000;
 
   /** An SDK repeats requests until the cluster serves again. */

@@ -1,18 +1,16 @@
 package io.mq.ctl.chaos.nemesis;
 
-import io.mq.ctl.chaos.load.RecordedClient;
+import io.mq.ctl.chaos.evidence.Observation;
 import io.mq.ctl.chaos.system.SystemUnderTest;
-import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -26,6 +24,9 @@ import java.util.function.LongSupplier;
  *     not bring a member back
  */
 public record Recovery(long millis, boolean isServing, String problem, boolean isExcused) {
+
+  /** The evidence that all faults were cleared at that time, and of what followed. */
+  public record Healed(long time, Recovery recovery) implements Observation {}
 
   /** The problem of a system that does nothing although all its nodes are up. */
   public static final String NOT_SERVING = "nothing is acknowledged";
@@ -50,6 +51,13 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
 
   public boolean succeeded() {
     return problem.isEmpty();
+  }
+
+  /** Returns a text such as {@code recovered in 40 ms after all faults were cleared}. */
+  public String describe() {
+    return succeeded()
+        ? "recovered in " + millis + " ms after all faults were cleared"
+        : "did not recover within " + millis + " ms after all faults were cleared: " + problem;
   }
 
   /**
@@ -77,29 +85,26 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
    * Waits until the system has recovered. Asks one node after another until one acknowledges an
    * operation, because a client may stay with a node that is still starting.
    *
-   * @param clients connects the client of the node with that index
+   * @param isServed tries an operation on the node with that index
    * @param stallMillis after which to give up if all nodes are up and nothing is acknowledged
    * @param isHopeless whether some node will never be back, so that waiting for all is pointless
    */
   public static Recovery await(
       SystemUnderTest system,
-      Generator generator,
-      IntFunction<RecordedClient> clients,
+      IntPredicate isServed,
       long timeoutMillis,
       long stallMillis,
       BooleanSupplier isHopeless)
       throws InterruptedException {
     try (StarvationMeter meter = StarvationMeter.start()) {
-      return await(
-          system, generator, clients, timeoutMillis, stallMillis, isHopeless, meter::lostMillis);
+      return await(system, isServed, timeoutMillis, stallMillis, isHopeless, meter::lostMillis);
     }
   }
 
-  /** The same; {@code lost} tells for how many milliseconds mqctl has not run since the call. */
+  /** Waits for the recovery. {@code lost} returns the milliseconds in which mqctl got no CPU. */
   static Recovery await(
       SystemUnderTest system,
-      Generator generator,
-      IntFunction<RecordedClient> clients,
+      IntPredicate isServed,
       long timeoutMillis,
       long stallMillis,
       BooleanSupplier isHopeless,
@@ -109,13 +114,9 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
     long upSinceNanos = startNanos;
     long lostBefore = 0;
     int nodes = system.nodes().size();
-    List<RecordedClient> connected = new ArrayList<>();
     boolean isServing = false;
     for (int i = 0; ; i++) {
-      if (connected.size() < nodes && !isServing) {
-        connected.add(clients.apply(i));
-      }
-      isServing = isServing || generator.isServed(connected.get(i % nodes));
+      isServing = isServing || isServed.test(i % nodes);
       Optional<String> absent = absentMember(system);
       Optional<String> down = absent.or(() -> down(system));
       long upMillis = millisSince(upSinceNanos);

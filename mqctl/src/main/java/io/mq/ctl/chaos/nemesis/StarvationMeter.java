@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
  * Measures for how long mqctl itself did not get to run, because the machine was busy or the
  * process was stopped. A system cannot be blamed for its silence during that time. Thread-safe.
  */
-final class StarvationMeter implements AutoCloseable {
+public final class StarvationMeter implements AutoCloseable {
 
   private static final long TICK_MILLIS = 10;
 
@@ -27,7 +27,7 @@ final class StarvationMeter implements AutoCloseable {
   }
 
   /** Starts a meter on a virtual thread, which waits for the same processors as the clients. */
-  static StarvationMeter start() {
+  public static StarvationMeter start() {
     StarvationMeter meter = new StarvationMeter(System::nanoTime);
     meter.thread.start();
     return meter;
@@ -55,7 +55,7 @@ final class StarvationMeter implements AutoCloseable {
   }
 
   /** Returns the time lost so far, including a tick that is overdue now. */
-  synchronized long lostMillis() {
+  public synchronized long lostMillis() {
     return TimeUnit.NANOSECONDS.toMillis(lostNanos + lostUntil(clock.getAsLong()));
   }
 

@@ -62,7 +62,10 @@ final class WriteOrderSearch {
     final List<Integer> edges = new ArrayList<>(0);
     final List<Reason> premises = new ArrayList<>(0);
 
-    /** The numbers of their edges, which increase with time. */
+    /**
+     * The guesses on which this reason rests, each by the number of the edge that it added. Later
+     * edges have higher numbers, so the last one is the newest guess, which is reversed first.
+     */
     final TreeSet<Integer> guesses = new TreeSet<>();
 
     void include(Reason premise) {

@@ -1,80 +1,50 @@
 package io.mq.ctl.chaos.verdict;
 
-import io.mq.ctl.chaos.load.RunClock;
-import io.mq.ctl.chaos.system.SystemUnderTest;
-import io.mq.ctl.clock.ClockRecord;
-import io.mq.ctl.clock.ClockRecord.Move;
-import io.mq.ctl.support.ClusterException;
-import io.mq.shared.id.NodeId;
-import java.util.ArrayList;
+import io.mq.ctl.chaos.evidence.ClockWitness.MovedClock;
+import io.mq.ctl.chaos.evidence.ClockWitness.UnknownClocks;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
-/**
- * What happened to the wall clocks of other programs in a run, and what that adds to its verdict.
- *
- * @param records of the nodes whose clocks have moved in the run
- * @param problem why the records are missing, or empty
- */
-public record ClockFindings(Map<NodeId, ClockRecord> records, String problem) {
+/** What the wall clocks of other programs add to a verdict. */
+final class ClockFindings {
 
-  static final ClockFindings NONE = new ClockFindings(Map.of(), "");
-
-  /** Asks the system, after it has had its time to recover. */
-  public static ClockFindings collect(SystemUnderTest system, RunClock clock) {
-    Map<NodeId, ClockRecord> records = new TreeMap<>();
-    try {
-      for (NodeId node : system.nodes()) {
-        system
-            .clock(node)
-            .map(record -> record.since(clock.start().toEpochMilli()))
-            .filter(record -> !record.moves().isEmpty())
-            .ifPresent(record -> records.put(node, record));
-      }
-      return new ClockFindings(records, "");
-    } catch (ClusterException e) {
-      return new ClockFindings(records, e.getMessage());
-    }
-  }
+  private ClockFindings() {}
 
   /**
-   * Returns why mqctl itself may have harmed a node, if so. Then not even a violation counts: the
-   * node has met two times that no real machine shows together.
+   * Not even a violation counts if a node has met two times that no real machine shows together.
    */
-  public Optional<String> doubt() {
-    return records.entrySet().stream()
+  static Optional<Answer> unfaithfulClock(Facts facts) {
+    return facts.evidence().all(MovedClock.class).stream()
         .flatMap(
-            each ->
-                each.getValue().doubts().stream()
+            clock ->
+                clock.doubts().stream()
                     .map(
-                        reason ->
+                        why ->
                             "the clock of %s could not be moved faithfully: %s"
-                                .formatted(each.getKey(), reason)))
+                                .formatted(clock.node(), why)))
         .findFirst()
-        .or(() -> Optional.of(problem).filter(text -> !text.isEmpty()));
+        .or(() -> facts.evidence().last(UnknownClocks.class).map(UnknownClocks::problem))
+        .map(Answer::voided);
   }
 
   /**
-   * Returns true if a clock has shown a later time than this one of the machine. A correct program
-   * may serve nothing until its clock has caught up with what it showed before.
+   * Returns true if a clock was set back from a time that the run had hardly reached at its end. A
+   * correct program may serve nothing until its clock has caught up with what it showed before.
    */
-  public boolean hasShownLaterThan(long millis) {
-    return records.values().stream().anyMatch(record -> record.peakMillis() > millis);
+  static boolean mayWaitForClock(Facts facts) {
+    long idleNanos = TimeUnit.MILLISECONDS.toNanos(facts.plan().idleMillis());
+    return facts.evidence().all(MovedClock.class).stream()
+        .anyMatch(clock -> clock.peakTime() > clock.time() - idleNanos);
   }
 
   /** Returns a line for each node. */
-  List<String> counts() {
-    List<String> lines = new ArrayList<>();
-    records.forEach(
-        (node, record) ->
-            lines.add(
+  static List<String> counts(Facts facts) {
+    return facts.evidence().all(MovedClock.class).stream()
+        .map(
+            clock ->
                 "%s read its clock during %d of %d faults of the clock"
-                    .formatted(
-                        node,
-                        record.moves().stream().filter(Move::wasRead).count(),
-                        record.moves().size())));
-    return lines;
+                    .formatted(clock.node(), clock.movesRead(), clock.moves()))
+        .toList();
   }
 }

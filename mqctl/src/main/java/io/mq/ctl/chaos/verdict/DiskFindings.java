@@ -1,114 +1,110 @@
 package io.mq.ctl.chaos.verdict;
 
-import io.mq.ctl.chaos.faults.FaultCatalog;
+import io.mq.ctl.chaos.evidence.DiskWitness;
+import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.chaos.load.RunClock;
-import io.mq.ctl.chaos.nemesis.Nemesis;
-import io.mq.ctl.chaos.schedule.Schedule;
-import io.mq.ctl.chaos.system.Need;
-import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
-import io.mq.ctl.cluster.admin.NodeHealth.Condition;
-import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.disk.DiskRecord;
 import io.mq.ctl.disk.PowerLoss;
-import io.mq.ctl.support.ClusterException;
-import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
  * What happened on the disks in a run, and what that adds to its verdict.
  *
- * @param startMillis the beginning of the run on the wall clock
- * @param records of the nodes that ran under a supervisor
+ * @param isManaged whether mqctl injects the faults of the disks, as it does for other programs
+ * @param records of the nodes that ran under a supervisor, with times since the start of the run
  * @param refusing the nodes that stayed down after a fault had changed their files, with the last
  *     line that each printed
  * @param problem why the records are missing, or empty
  */
 public record DiskFindings(
-    long startMillis,
-    Map<NodeId, DiskRecord> records,
-    Map<NodeId, String> refusing,
+    boolean isManaged,
+    Map<String, DiskRecord> records,
+    Map<String, String> refusing,
     String problem) {
 
-  static final DiskFindings NONE = new DiskFindings(0, Map.of(), Map.of(), "");
+  static final DiskFindings NONE = new DiskFindings(false, Map.of(), Map.of(), "");
 
-  /** Losses are timed in whole milliseconds of the wall clock, operations by another clock. */
+  /** A supervisor gives the time of a loss in whole milliseconds; operations have nanoseconds. */
   private static final long ROUNDING_MILLIS = 2;
 
-  /** Asks the system, after it has had its time to recover. */
-  public static DiskFindings collect(
-      SystemUnderTest system, RunClock clock, List<Nemesis.Result> faults) {
-    if (system.disks().isEmpty()) {
+  static DiskFindings of(Evidence evidence) {
+    Optional<DiskWitness.ManagedDisks> managed = evidence.last(DiskWitness.ManagedDisks.class);
+    if (managed.isEmpty()) {
       return NONE;
     }
-    Map<NodeId, String> refusing = refusing(system, faults);
-    long startMillis = clock.start().toEpochMilli();
-    try {
-      return new DiskFindings(startMillis, system.disks().get().records(startMillis), refusing, "");
-    } catch (ClusterException e) {
-      return new DiskFindings(startMillis, Map.of(), refusing, e.getMessage());
+    List<DiskWitness.Syncs> syncs = evidence.all(DiskWitness.Syncs.class);
+    List<DiskWitness.Loss> losses = evidence.all(DiskWitness.Loss.class);
+    Map<String, DiskRecord> records = new LinkedHashMap<>();
+    for (DiskWitness.SupervisedDisk disk : evidence.all(DiskWitness.SupervisedDisk.class)) {
+      records.put(
+          disk.node(),
+          new DiskRecord(
+              syncs.stream()
+                  .filter(each -> each.node().equals(disk.node()))
+                  .map(
+                      each ->
+                          new DiskRecord.Syncs(
+                              TimeUnit.NANOSECONDS.toMillis(each.time()), each.count()))
+                  .toList(),
+              losses.stream()
+                  .filter(each -> each.node().equals(disk.node()))
+                  .map(DiskWitness.Loss::loss)
+                  .toList(),
+              List.of(),
+              disk.unmodelled()));
     }
+    Map<String, String> refusing =
+        refusing(evidence.all(MissingNode.class), evidence.all(FaultOutcome.class));
+    return new DiskFindings(true, records, refusing, managed.get().problem());
   }
 
-  /**
-   * Returns the nodes that have ended again after a fault changed their files, with their last
-   * words.
-   */
-  public static Map<NodeId, String> refusing(SystemUnderTest system, List<Nemesis.Result> faults) {
-    Map<NodeId, String> refusing = new TreeMap<>();
-    Set<NodeId> absent = system.absent();
-    List<NodeId> suspects =
-        faults.stream()
-            .filter(
-                fault ->
-                    FaultCatalog.has(fault.plan().name(), Impact.DROPS_UNSYNCED, Impact.DAMAGES))
-            .flatMap(fault -> fault.victims().stream())
-            .filter(node -> !absent.contains(node))
-            .toList();
-    if (!suspects.isEmpty() && system.disks().isPresent()) {
-      for (NodeStatus node : system.status().nodes()) {
-        if (node.condition() == Condition.DOWN && suspects.contains(node.id())) {
-          refusing.put(node.id(), system.lastOutput(node.id()));
-        }
+  /** Returns the last output of each node that has exited after a fault changed its files. */
+  public static Map<String, String> refusing(List<MissingNode> missing, List<FaultOutcome> faults) {
+    Map<String, String> refusing = new LinkedHashMap<>();
+    for (MissingNode node : missing) {
+      boolean wasHit =
+          faults.stream()
+              .filter(fault -> fault.has(Impact.DROPS_UNSYNCED, Impact.DAMAGES))
+              .anyMatch(fault -> fault.victims().contains(node.node()));
+      if (wasHit && node.hasExited() && !node.isExcused()) {
+        refusing.put(node.node(), node.lastOutput());
       }
     }
     return refusing;
   }
 
-  /** Returns true if a fault has restarted its victims. Only mqnode has no findings at all. */
+  /** Returns true if a fault has restarted its victims. */
   boolean hasRestarted(FaultSpan fault) {
-    return fault.has(Impact.RESTARTS)
-        || (fault.has(Impact.RESTARTS_OTHER_PROGRAMS) && !equals(NONE));
+    return fault.has(Impact.RESTARTS) || (fault.has(Impact.RESTARTS_OTHER_PROGRAMS) && isManaged);
   }
 
   private long nanos(PowerLoss loss) {
-    return TimeUnit.MILLISECONDS.toNanos(loss.atMillis() + 1 - startMillis);
+    return TimeUnit.MILLISECONDS.toNanos(loss.atMillis() + 1);
   }
 
   /**
-   * Returns the cause of a violation if that is a fault which dropped data: the only suspect, or
-   * else the first that dropped, on a majority, data that was unsynced when the evidence began.
+   * Returns the fault that caused a violation by dropping data, if one did. Among several suspects,
+   * it is the first that hit a majority of the nodes while the affected data was still unsynced.
    */
   Optional<Cause> blame(Scene scene, List<FaultSpan> suspects, int nodes) {
     for (FaultSpan fault : suspects) {
-      Map<NodeId, PowerLoss> losses = losses(fault);
+      Map<String, PowerLoss> losses = losses(fault);
       losses.values().removeIf(loss -> nanos(loss) < scene.fromNanos());
       long reached = losses.values().stream().filter(loss -> reaches(loss, scene)).count();
       if (!losses.isEmpty() && (suspects.size() == 1 || 2 * reached > nodes)) {
         String phrase =
             "After the %s of %s"
                 .formatted(
-                    losses.values().iterator().next().cause(),
-                    Nemesis.names(List.copyOf(losses.keySet())));
+                    losses.values().iterator().next().cause(), String.join(" ", losses.keySet()));
         return Optional.of(new Cause(phrase, explain(losses, scene), details(losses)));
       }
     }
@@ -116,7 +112,7 @@ public record DiskFindings(
   }
 
   /** Names a file only if it is the one that can have held what was acknowledged. */
-  private String explain(Map<NodeId, PowerLoss> losses, Scene scene) {
+  private String explain(Map<String, PowerLoss> losses, Scene scene) {
     if (!scene.isLoss() || scene.first().f().endsWith("read")) {
       return ""; // Only an acknowledgement promises that something was written.
     }
@@ -125,7 +121,7 @@ public record DiskFindings(
     }
     return losses.entrySet().stream()
         .filter(each -> hasOneCandidate(each.getKey(), each.getValue(), scene))
-        .map(each -> each.getValue().describe(each.getKey().toString()))
+        .map(each -> each.getValue().describe(each.getKey()))
         .findFirst()
         .orElse("It dropped unsynced data: " + PowerLoss.total(losses.values()) + ".");
   }
@@ -134,11 +130,11 @@ public record DiskFindings(
    * A file that is never synced, while its node syncs others, is as likely to be a pid file or a
    * text log as to hold data.
    */
-  private boolean hasOneCandidate(NodeId node, PowerLoss loss, Scene scene) {
+  private boolean hasOneCandidate(String node, PowerLoss loss, Scene scene) {
     if (loss.files() == 0) {
       return loss.names() > 0;
     }
-    long fromMillis = startMillis + TimeUnit.NANOSECONDS.toMillis(scene.fromNanos());
+    long fromMillis = TimeUnit.NANOSECONDS.toMillis(scene.fromNanos());
     boolean hasSyncedSince =
         records.get(node).syncs().stream()
             .anyMatch(
@@ -153,12 +149,12 @@ public record DiskFindings(
   }
 
   /** Returns a line for each node, and one for each of the other files that it lost bytes of. */
-  private static List<String> details(Map<NodeId, PowerLoss> losses) {
+  private static List<String> details(Map<String, PowerLoss> losses) {
     List<String> lines = new ArrayList<>();
     losses.forEach(
         (node, loss) -> {
           // Hints have no full stop; the report adds one.
-          lines.add(loss.describe(node.toString()).replaceFirst("\\.$", ""));
+          lines.add(loss.describe(node).replaceFirst("\\.$", ""));
           loss.listed().stream().skip(1).forEach(file -> lines.add("  " + file.describe()));
         });
     return lines;
@@ -178,13 +174,13 @@ public record DiskFindings(
         || file.unsyncedMillis() + ROUNDING_MILLIS >= millis;
   }
 
-  private Map<NodeId, PowerLoss> losses(FaultSpan fault) {
-    Map<NodeId, PowerLoss> losses = new TreeMap<>();
+  private Map<String, PowerLoss> losses(FaultSpan fault) {
+    Map<String, PowerLoss> losses = new LinkedHashMap<>();
     records.forEach(
         (node, record) ->
             record.losses().stream()
                 .filter(_ -> fault.has(Impact.DROPS_UNSYNCED))
-                .filter(_ -> fault.victims().contains(node.toString()))
+                .filter(_ -> fault.victims().contains(node))
                 .filter(
                     loss ->
                         fault.overlaps(
@@ -199,17 +195,17 @@ public record DiskFindings(
    * Returns true if all nodes refuse to start, although their files suffered nothing worse than
    * power losses that were simulated completely.
    */
-  public boolean isUnrecoverable(int nodes, List<Nemesis.Result> faults) {
+  boolean isUnrecoverable(int nodes, List<FaultOutcome> faults) {
     return refusing.size() == nodes
         && problem.isEmpty()
         && records.values().stream().allMatch(record -> record.unmodelled().isEmpty())
         && faults.stream()
-            .filter(Nemesis.Result::hasActed)
-            .noneMatch(fault -> fault.plan().kind().has(Impact.DAMAGES));
+            .filter(FaultOutcome::hasActed)
+            .noneMatch(fault -> fault.has(Impact.DAMAGES));
   }
 
   /** Returns the finding that no node starts, if {@link #isUnrecoverable}. */
-  public Breach unrecoverable() {
+  Breach unrecoverable() {
     long nanos =
         records.values().stream()
             .flatMap(record -> record.losses().stream())
@@ -225,7 +221,7 @@ public record DiskFindings(
 
   /** Returns what each node that refuses to start lost last. */
   List<String> lastLosses() {
-    Map<NodeId, PowerLoss> last = new TreeMap<>();
+    Map<String, PowerLoss> last = new LinkedHashMap<>();
     records.forEach((node, record) -> record.losses().forEach(loss -> last.put(node, loss)));
     last.keySet().retainAll(refusing.keySet());
     return details(last);
@@ -251,7 +247,7 @@ public record DiskFindings(
     return Optional.of(
         "%s %s to start on what the faults left of %s files: %s%s"
             .formatted(
-                Nemesis.names(List.copyOf(refusing.keySet())),
+                String.join(" ", refusing.keySet()),
                 refusing.size() == 1 ? "refuses" : "refuse",
                 refusing.size() == 1 ? "its" : "their",
                 isDataWhole
@@ -261,10 +257,7 @@ public record DiskFindings(
   }
 
   /** Returns why the faults of the disks prove less than they should, if so. */
-  Optional<String> doubt(Schedule schedule) {
-    if (!schedule.needs(Need.DISKS)) {
-      return Optional.empty();
-    }
+  Optional<String> doubt() {
     return records.entrySet().stream()
         .flatMap(
             each ->
@@ -310,12 +303,12 @@ public record DiskFindings(
     records.forEach(
         (node, record) -> {
           for (PowerLoss loss : record.losses()) {
-            Map<String, Object> map = Json.object("node", node.toString(), "time", nanos(loss));
+            Map<String, Object> map = Json.object("node", node, "time", nanos(loss));
             map.putAll(
                 Json.object(
                     "cause", loss.cause(), "bytes", loss.bytes(), "names", (long) loss.names()));
             map.put("files", loss.listed().stream().map(PowerLoss.File::name).toList());
-            map.put("explanation", loss.describe(node.toString()));
+            map.put("explanation", loss.describe(node));
             maps.add(map);
           }
         });
@@ -328,9 +321,9 @@ public record DiskFindings(
     records.forEach(
         (node, record) ->
             syncs.put(
-                node.toString(),
+                node,
                 record.syncs().stream()
-                    .map(each -> List.of(each.atMillis() - startMillis, (long) each.count()))
+                    .map(each -> List.of(each.atMillis(), (long) each.count()))
                     .toList()));
     return syncs;
   }

@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
 import java.util.LinkedHashMap;
@@ -17,7 +17,7 @@ import java.util.Map;
 record FaultSpan(String kind, List<String> victims, long fromNanos, long toNanos) {
 
   /** Returns the faults of a history by their beginnings, except those that touched nothing. */
-  static List<FaultSpan> of(List<FaultEvent> events, List<Nemesis.Result> results) {
+  static List<FaultSpan> of(List<FaultEvent> events, List<FaultOutcome> results) {
     Map<Long, FaultSpan> spans = new LinkedHashMap<>();
     for (FaultEvent event : events) {
       List<String> victims = event.node() == null ? List.of() : List.of(event.node().split(" "));

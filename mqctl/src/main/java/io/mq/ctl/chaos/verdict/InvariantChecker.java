@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.ctl.chaos.evidence.Observation;
 import io.mq.shared.history.Operation;
 import io.mq.shared.wire.Checkpoint;
 import java.util.ArrayList;
@@ -15,10 +16,10 @@ import java.util.Map;
 public final class InvariantChecker {
 
   /** An invariant that did not hold at that time of the run. */
-  public record Breach(Kind kind, String explanation, long nanos) {
+  public record Breach(Kind kind, String explanation, long time) implements Observation {
 
     String describe() {
-      return kind + " at " + Operation.millis(nanos) + ": " + explanation;
+      return kind + " at " + Operation.millis(time) + ": " + explanation;
     }
   }
 

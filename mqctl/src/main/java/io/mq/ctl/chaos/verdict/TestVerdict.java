@@ -1,14 +1,12 @@
 package io.mq.ctl.chaos.verdict;
 
-import io.mq.ctl.chaos.verdict.RunVerdict.Facts;
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
 import io.mq.shared.check.Violation;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -30,58 +28,61 @@ public final class TestVerdict {
   private final long toNanos;
   private final List<FaultSpan> earlier;
 
-  private TestVerdict(HistoryVerdict history, Facts facts, Violation worst) {
-    this.history = history;
+  private TestVerdict(Facts facts, Violation worst) {
+    this.history = facts.history();
     this.facts = facts;
     this.worst = worst;
     this.fromNanos = worst.operations().getFirst().callNanos();
     this.toNanos = worst.operations().getLast().endNanos();
-    this.earlier =
-        FaultSpan.of(history.history().faults(), facts.faults()).stream()
-            .filter(fault -> fault.fromNanos() <= toNanos)
-            .toList();
+    this.earlier = facts.spans().stream().filter(fault -> fault.fromNanos() <= toNanos).toList();
   }
 
-  /** Returns empty unless a test or an assertion has failed. */
-  public static Optional<TestVerdict> of(HistoryVerdict history, Facts facts) {
-    return history
+  private static Optional<TestVerdict> of(Facts facts) {
+    return facts
+        .history()
         .worst()
-        .filter(_ -> TestsWorkload.wrote(history.history()))
-        .filter(_ -> facts.clocks().doubt().isEmpty())
-        .map(worst -> new TestVerdict(history, facts, worst));
+        .filter(_ -> facts.isOfTests())
+        .map(worst -> new TestVerdict(facts, worst));
   }
 
-  /** Returns why a run of tests without a violation proves nothing, by the faults that acted. */
-  static Optional<String> unmetFaults(HistoryVerdict history, Facts facts) {
-    List<FaultSpan> faults = FaultSpan.of(history.history().faults(), facts.faults());
+  /** The rule that no test or assertion may fail. */
+  static Optional<Answer> failedTest(Facts facts) {
+    return of(facts).map(TestVerdict::answer);
+  }
+
+  /** The checker knows why the tests ended before the first fault, so its sentence comes early. */
+  static Optional<Answer> endedBeforeFaults(Facts facts) {
+    return HistoryRule.undecided(facts).filter(_ -> facts.isOfTests() && facts.faults().isEmpty());
+  }
+
+  /** The rule that a test must have run while a fault acted. */
+  static Optional<Answer> unmetFaults(Facts facts) {
+    if (!facts.isOfTests()) {
+      return Optional.empty();
+    }
+    List<FaultSpan> faults = facts.spans();
     boolean hasMet =
-        history.history().operations().stream()
+        facts.history().history().operations().stream()
             .filter(Phase.DURING::has)
             .anyMatch(
                 test ->
                     faults.stream()
                         .anyMatch(fault -> fault.overlaps(test.callNanos(), test.returnNanos())));
-    return hasMet || !TestsWorkload.wrote(history.history())
+    return hasMet
         ? Optional.empty()
-        : Optional.of("no test ran while a fault had an effect");
+        : Optional.of(Answer.doubt("no test ran while a fault had an effect"));
   }
 
-  /** Returns how long a control run must last; empty if no fault came before the failure. */
-  public Optional<Long> controlMillis() {
-    return Optional.of(Math.min(facts.schedule().durationMillis(), toNanos / 1_000_000 + 1_000))
-        .filter(_ -> !earlier.isEmpty());
+  /** Returns how long a control run must last; empty unless a test has failed after a fault. */
+  public static Optional<Long> controlMillis(RunVerdict verdict) {
+    long plannedMillis = verdict.facts().plan().durationMillis();
+    return of(verdict.facts())
+        .filter(failure -> verdict.status() == Status.VIOLATION && !failure.earlier.isEmpty())
+        .map(failure -> Math.min(plannedMillis, failure.toNanos / 1_000_000 + 1_000));
   }
 
-  /** Returns the verdict without a control run. */
-  RunVerdict verdict() {
-    return verdict(when(), "");
-  }
-
-  /** Returns the verdict, given that on a control run and its folder. */
-  public RunVerdict verdict(RunVerdict control, Path folder) {
-    if (control.failures().contains(worst.topic())) {
-      return verdict(NO_FAULT, "It also fails without faults, in " + folder + ".");
-    }
+  /** Returns what a control run adds to the evidence of another. */
+  public static Course.Control asEvidence(RunVerdict control, Facts of) {
     List<TestEnd> ends =
         control.history().history().operations().stream()
             .filter(test -> Phase.DURING.has(test) || Phase.AFTER.has(test))
@@ -89,35 +90,44 @@ public final class TestVerdict {
             .filter(end -> end != TestEnd.CANCELLED)
             .distinct()
             .toList();
-    boolean hasPassed =
-        control.status() != Status.VIOLATION && ends.equals(List.of(TestEnd.PASSED));
-    return verdict(
+    return new Course.Control(
+        of.evidence().last(Course.End.class).orElseThrow().time(),
+        control.facts().folder().path().toString(),
+        control.failures(),
+        control.status() != Status.VIOLATION && ends.equals(List.of(TestEnd.PASSED)));
+  }
+
+  private Answer answer() {
+    Optional<Course.Control> control = facts.evidence().last(Course.Control.class);
+    if (control.isEmpty()) {
+      return answer(when(), "");
+    }
+    String folder = control.get().folder();
+    if (control.get().failures().contains(worst.topic())) {
+      return answer(NO_FAULT, "It also fails without faults, in " + folder + ".");
+    }
+    return answer(
         when(),
-        hasPassed
+        control.get().hasPassed()
             ? "A run without faults passed."
             : "A run without faults did not pass either; see " + folder + ".");
   }
 
-  private RunVerdict verdict(String cause, String control) {
+  private Answer answer(String cause, String control) {
     String title = cause + ": " + worst.explanation() + ".";
-    List<String> evidence = new ArrayList<>(history.evidence());
-    facts.breaches().forEach(more -> evidence.add("also " + more.describe()));
     boolean mayBeOutage =
         !cause.equals(NO_FAULT)
             && worst.operations().stream()
                 .allMatch(test -> Phase.DURING.has(test) && TestEnd.of(test) == TestEnd.FAILED);
-    return new RunVerdict(
-        Status.VIOLATION,
+    return Answer.violation(
         (title + " " + control).strip(),
         new Summary(title, control),
-        evidence,
+        history.evidence(),
         mayBeOutage
             ? List.of(
                 "If the test failed only because it got no answer, let it exit with 75 then, or"
                     + " name its error with --tolerate")
-            : List.of(),
-        history,
-        facts);
+            : List.of());
   }
 
   private String when() {

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * @param leaders in the order of their beginnings
  * @param staleLeader a leader that never stepped down, although it could hear of its successor
  */
-record Timeline(List<String> nodes, List<Leader> leaders, Optional<Leader> staleLeader) {
+public record Timeline(List<String> nodes, List<Leader> leaders, Optional<Leader> staleLeader) {
 
   /** Time to hear of a successor, which counts only while no fault is active. */
   private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -33,7 +33,7 @@ record Timeline(List<String> nodes, List<Leader> leaders, Optional<Leader> stale
   }
 
   /** A period in which a node led; begins at 0 or before if it already did before the run. */
-  record Leader(String node, long term, long fromNanos, long toNanos) {
+  public record Leader(String node, long term, long fromNanos, long toNanos) {
 
     /** Returns a text such as {@code n3 led term 5 from 1200.00 ms}. */
     String describe() {

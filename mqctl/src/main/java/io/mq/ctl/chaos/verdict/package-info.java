@@ -1,7 +1,11 @@
 /**
- * Job: judges a run by its history and faults, and says which fault caused a violation.
+ * Job: judges a run from its folder alone, and says which fault caused a violation.
+ *
+ * <p>Each {@link io.mq.ctl.chaos.verdict.Rule} looks at the {@code Facts} by itself, and may object
+ * with a sentence. The worst {@code Answer} wins, and a run to which no rule objects is OK. A new
+ * doubt or violation is one such rule, and one line in {@link io.mq.ctl.chaos.verdict.Rules}.
  *
  * <p>Import rule: the JDK, {@code shared}, the other packages below {@code chaos} and what they
- * use; no particular system.
+ * use; never a running system.
  */
 package io.mq.ctl.chaos.verdict;

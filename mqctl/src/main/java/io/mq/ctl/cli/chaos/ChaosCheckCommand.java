@@ -1,9 +1,10 @@
 package io.mq.ctl.cli.chaos;
 
+import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.verdict.HistoryVerdict;
 import io.mq.ctl.chaos.workload.Options;
 import io.mq.ctl.chaos.workload.Workloads;
-import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.jepsen.EdnParser;
@@ -14,7 +15,10 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Values;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,18 +43,19 @@ import picocli.CommandLine.Parameters;
       "locks are checked too, also those that Jepsen wrote. Prints one line per file,",
       "and the fewest operations that prove a violation. Needs no cluster. Exit code 4",
       "if any file has a violation, else 2 if any is refused, else 5 if any is",
-      "undecided. See docs/testing/histories.md."
+      "undecided. The folder of a run is judged as the run was, with all of its",
+      "evidence. See docs/testing/histories.md."
     },
     footer = {
-      "  mqctl chaos check runs/latest/history.jsonl",
+      "  mqctl chaos check runs/latest",
       "  mqctl chaos check history.edn --consistency snapshot-isolation"
     })
-final class ChaosCheckCommand extends BaseCommand {
+final class ChaosCheckCommand extends JudgingCommand {
 
   @Parameters(
       arity = "1..*",
       paramLabel = "FILE",
-      description = "Histories: our own, or Jepsen's EDN, JSON or logs")
+      description = "Folders of runs, or histories: our own, or Jepsen's EDN, JSON or logs")
   List<Path> files;
 
   @Option(
@@ -96,7 +101,7 @@ final class ChaosCheckCommand extends BaseCommand {
       names = "--minimum",
       paramLabel = "N",
       description = "Acknowledged operations required for the verdict OK (default: 1)")
-  int minimum = 1;
+  Integer minimum;
 
   @Mixin JunitOption junit;
 
@@ -113,7 +118,12 @@ final class ChaosCheckCommand extends BaseCommand {
     Optional<ExitCode> refusal = Optional.empty();
     for (Path file : files) {
       try {
-        worst = ChaosCommand.worse(worst, check(file, name, options));
+        worst =
+            ChaosCommand.worse(
+                worst,
+                Files.isDirectory(file)
+                    ? checkRun(RunFolder.open(file))
+                    : check(file, name, options));
       } catch (IOException | ClusterException e) {
         if (files.size() == 1 || Thread.currentThread().isInterrupted()) {
           throw e;
@@ -124,6 +134,46 @@ final class ChaosCheckCommand extends BaseCommand {
       }
     }
     return worst == ExitCode.VIOLATION ? worst : refusal.orElse(worst);
+  }
+
+  private ExitCode checkRun(RunFolder folder) throws IOException {
+    if (workload != null || minimum != null || !options().isEmpty()) {
+      throw ClusterException.usage(
+          "%s is judged with the options of its run; to choose others, check %s."
+              .formatted(folder.path(), folder.history()));
+    }
+    if (!Files.exists(folder.evidence())) {
+      return checkWithoutEvidence(folder);
+    }
+    long startNanos = System.nanoTime();
+    RunResult result = RunResult.judge(folder);
+    print(result, printer()::item);
+    Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
+    junit.add(SeedRuns.asCase(folder.path().toString(), result, time));
+    return ExitCode.valueOf(result.verdict().status().name());
+  }
+
+  /**
+   * Checks the history of a run from a release that saved no evidence. A sound history does not
+   * make such a run OK: its faults may have had no effect, or its nodes may have broken an
+   * invariant.
+   */
+  private ExitCode checkWithoutEvidence(RunFolder folder) throws IOException {
+    ExitCode ofHistory = check(folder.history(), Optional.empty(), Map.of());
+    JsonObject saved =
+        Files.exists(folder.verdict())
+            ? Json.parse(Files.readString(folder.verdict()))
+            : new JsonObject(Map.of("reason", "the run did not finish"));
+    String status = saved.text("verdict", "");
+    Outcome then = status.matches("OK|VIOLATION") ? Outcome.valueOf(status) : Outcome.UNDECIDED;
+    note(folder.path() + " has no evidence.jsonl, so only its history was checked again.");
+    if (then == Outcome.OK || ofHistory.name().equals(then.name())) {
+      return ofHistory;
+    }
+    String reason = saved.text("reason", "");
+    warn("the verdict of the whole run was " + then + ": " + style().text(reason));
+    junit.add(new Case(folder.path().toString(), then, reason, List.of(), Duration.ZERO));
+    return ExitCode.valueOf(then.name());
   }
 
   private Map<String, String> options() {
@@ -155,10 +205,13 @@ final class ChaosCheckCommand extends BaseCommand {
   private ExitCode check(Path file, Optional<String> name, Map<String, String> options)
       throws IOException {
     long startNanos = System.nanoTime();
-    History history = HistoryFile.read(requireFile(file), name, options);
+    History history = HistoryFile.read(file, name, options);
     options.keySet().forEach(option -> requireFit(option, file, history.header().workload()));
     HistoryVerdict verdict =
-        HistoryVerdict.check(file, history, CheckSettings.DEFAULT.withMinimum(minimum));
+        HistoryVerdict.check(
+            file,
+            history,
+            CheckSettings.DEFAULT.withMinimum(Objects.requireNonNullElse(minimum, 1)));
     print(verdict);
     junit.add(asCase(verdict, Duration.ofNanos(System.nanoTime() - startNanos)));
     ExitCode result = ExitCode.valueOf(verdict.report().verdict().name());

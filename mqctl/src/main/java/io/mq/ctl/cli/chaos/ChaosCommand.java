@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.ChaosRun;
-import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.CommandGroup;
 import io.mq.ctl.cli.base.ExitCode;
@@ -10,7 +10,6 @@ import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -44,23 +43,23 @@ public final class ChaosCommand extends CommandGroup {
         new ChaosExportCommand());
   }
 
-  /** Reads a cluster file, once for all runs of a command, so that they test the same cluster. */
+  /** Reads a cluster file, if there is one. */
   static Optional<ClusterFile> read(BaseCommand command, Optional<Path> file)
       throws ConfigException {
     return file.isEmpty() ? Optional.empty() : Optional.of(command.readCluster(file.get()));
   }
 
-  /** Returns a launcher of runs for a command. */
-  static ChaosLauncher launcher(
-      BaseCommand command,
-      RunSpec spec,
-      Optional<ClusterFile> file,
-      ChaosRun.Settings settings,
-      Consumer<String> log) {
-    if (!spec.startsCluster()) {
+  /** Reads a cluster file as the system of trials. */
+  static Optional<Subject.FromFile> subject(BaseCommand command, Optional<Path> file)
+      throws ConfigException {
+    return read(command, file).map(content -> new Subject.FromFile(file.orElseThrow(), content));
+  }
+
+  /** Returns a launcher for trials like this one, if the user consents to their faults. */
+  static ChaosLauncher launcher(BaseCommand command, Trial trial) {
+    if (!trial.system().isTemporary()) {
       command.confirmFaults(command.cluster());
     }
-    return new ChaosLauncher(
-        command.context().clusters(), command::cluster, spec, file, settings, log);
+    return new ChaosLauncher(command.context().clusters(), command::cluster);
   }
 }

@@ -1,18 +1,17 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.ChaosRun;
-import io.mq.ctl.chaos.ChaosRun.Patience;
-import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.schedule.ScheduleGenerator;
+import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.chaos.trial.Trial.Patience;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.output.Table;
-import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.launch.Choices;
 import io.mq.ctl.report.JunitFile.Case;
 import io.mq.ctl.report.JunitFile.Outcome;
 import io.mq.ctl.report.Report;
@@ -56,7 +55,9 @@ import picocli.CommandLine.Parameters;
     footer = "  mqctl chaos grade submissions --jobs 2")
 final class ChaosGradeCommand extends BaseCommand {
 
+  /** For queues. Other workloads use all of the idle time to converge, and so keep the default. */
   private static final Patience PATIENCE = new Patience(30_000, 7_000);
+
   private static final String FINISHED = "finished.jsonl";
   private static final String PASSED = "passed all";
   private static final String FAILED = "failed ";
@@ -65,7 +66,7 @@ final class ChaosGradeCommand extends BaseCommand {
 
   /** The levels, in the order in which programs climb them. */
   @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
-  private enum Level {
+  enum Level {
     CALM(8, 4),
     KILL(28, 6, "kill"),
     PAUSE(12, 4, "pause"),
@@ -223,9 +224,9 @@ final class ChaosGradeCommand extends BaseCommand {
     String finding = "";
     String report = "";
     try {
-      Optional<ClusterFile> cluster = ChaosCommand.read(this, Optional.of(file));
+      Subject.FromFile program = ChaosCommand.subject(this, Optional.of(file)).orElseThrow();
       for (Level level : Level.values()) {
-        ChaosRun.Result worst = run(file, cluster, level, each);
+        RunResult worst = run(trial(program, level), each);
         RunVerdict verdict = worst.verdict();
         passed += verdict.status() == Status.OK ? 1 : 0;
         if (verdict.status() != Status.OK) {
@@ -287,26 +288,21 @@ final class ChaosGradeCommand extends BaseCommand {
     return result.startsWith(UNDECIDED) ? Outcome.UNDECIDED : Outcome.ERROR;
   }
 
-  /** Runs a level with each seed, and returns the first run that was not OK, or else the last. */
-  private ChaosRun.Result run(Path file, Optional<ClusterFile> cluster, Level level, long[] each)
-      throws IOException, ConfigException, InterruptedException {
-    WorkloadPlan load = WorkloadPlan.DEFAULT;
-    RunSpec spec = new RunSpec(Optional.empty(), Optional.of(file), load);
-    String name = file.getFileName().toString().replaceFirst("[.][^.]*$", "") + "-" + level;
-    ChaosRun.Settings settings = new ChaosRun.Settings(name, load, 100, runs, PATIENCE);
-    ChaosRun.Result result = null;
+  Trial trial(Subject.FromFile program, Level level) {
+    Choices choices = new Choices(program, this::cluster);
+    choices.faults = Optional.of(level.faults);
+    choices.intervalMillis = Optional.of(level.intervalSeconds * 1_000L);
+    choices.durationMillis = Optional.of(level.seconds * 1_000L);
+    choices.patience = Optional.of(PATIENCE).filter(_ -> choices.workload().isOfQueues());
+    String name = program.path().getFileName().toString().replaceFirst("[.][^.]*$", "");
+    return choices.trial(runs, name + "-" + level);
+  }
+
+  /** Runs a trial with each seed, and returns the first run that was not OK, or else the last. */
+  private RunResult run(Trial trial, long[] each) throws IOException, InterruptedException {
+    RunResult result = null;
     for (long seed : each) {
-      result =
-          ChaosCommand.launcher(this, spec, cluster, settings, _ -> {})
-              .run(
-                  seed,
-                  system ->
-                      ScheduleGenerator.generate(
-                          seed,
-                          level.faults,
-                          system,
-                          level.intervalSeconds * 1_000L,
-                          level.seconds * 1_000L));
+      result = ChaosCommand.launcher(this, trial).run(trial.withSeed(seed), _ -> {});
       if (result.wasInterrupted()) {
         throw new InterruptedException();
       }

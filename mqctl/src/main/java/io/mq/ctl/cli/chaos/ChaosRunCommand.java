@@ -1,40 +1,27 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.ChaosRun;
-import io.mq.ctl.chaos.JunitTest;
-import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
-import io.mq.ctl.chaos.faults.SupportedFaults;
+import io.mq.ctl.chaos.load.Connector;
 import io.mq.ctl.chaos.load.WorkloadPlan;
-import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
-import io.mq.ctl.chaos.schedule.ScheduleGenerator;
-import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.tests.TestPlan;
-import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.workload.Availability;
-import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.chaos.workload.Workloads;
-import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.TimeSpan;
-import io.mq.ctl.cluster.Clusters;
-import io.mq.ctl.cluster.state.ProgramState;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.launch.ChaosLauncher;
+import io.mq.ctl.launch.Choices;
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.systems.Systems;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -59,18 +46,17 @@ import picocli.CommandLine.Option;
       "  mqctl chaos run -n 5 --schedule runs/latest/schedule.yaml",
       "  mqctl chaos run -f cluster.yaml -- pytest tests/"
     })
-final class ChaosRunCommand extends BaseCommand {
+final class ChaosRunCommand extends JudgingCommand {
 
   private static final long MIN_INTERVAL_MILLIS = 100;
-  private static final long DEFAULT_DURATION_MILLIS = 60_000;
 
   @Option(
       names = "--faults",
       paramLabel = "KIND",
       split = ",",
-      defaultValue = "kill,pause,partition,one-way",
       description =
-          "Kinds of faults, or none (default: ${DEFAULT-VALUE}): ${COMPLETION-CANDIDATES}",
+          "Kinds of faults, or none (default: kill,pause,partition,one-way):"
+              + " ${COMPLETION-CANDIDATES}",
       completionCandidates = Kinds.class)
   List<String> faults;
 
@@ -78,7 +64,7 @@ final class ChaosRunCommand extends BaseCommand {
       names = "--interval",
       paramLabel = "TIME",
       description = "Time between faults (default: 5s)")
-  TimeSpan interval = TimeSpan.parse("5s");
+  TimeSpan interval;
 
   @Option(
       names = "--for",
@@ -124,13 +110,13 @@ final class ChaosRunCommand extends BaseCommand {
       description =
           "Number of clients (default: 8, and at least one for each node; of your tests: 1, or 4"
               + " with --tests)")
-  int clients = 8;
+  Integer clients;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       description = "Total operations per second (default: 400; 0: unlimited)")
-  int rate = 400;
+  Integer rate;
 
   @Option(
       names = "--workload",
@@ -139,26 +125,26 @@ final class ChaosRunCommand extends BaseCommand {
           "What the clients do: ${COMPLETION-CANDIDATES} (default: that of the cluster file, else"
               + " queue)",
       completionCandidates = WorkloadNames.class)
-  String workload = QueueWorkload.QUEUE.name();
+  String workload;
 
   @Option(
       names = "--topics",
       paramLabel = "N",
       description = "Number of topics or keys (default: 3; sets: 16)")
-  int topics = 3;
+  Integer topics;
 
   @Option(
       names = "--sessions",
       paramLabel = "WHO",
       description = "Clients that use sessions: all, half or none (default: half)")
-  WorkloadPlan.Sessions sessions = WorkloadPlan.Sessions.HALF;
+  WorkloadPlan.Sessions sessions;
 
   @Option(
       names = "--minimum",
       paramLabel = "N",
       description =
           "Acknowledged operations required for the verdict OK (default: 100; of your tests: 1)")
-  int minimum = 100;
+  Integer minimum;
 
   @Option(
       names = "--availability",
@@ -192,8 +178,6 @@ final class ChaosRunCommand extends BaseCommand {
 
   @Mixin JunitOption junit;
 
-  private int timeoutMillis = WorkloadPlan.DEFAULT.timeoutMillis();
-
   /** The values of --faults, for help and completion. */
   static final class Kinds extends ArrayList<String> {
     Kinds() {
@@ -210,112 +194,90 @@ final class ChaosRunCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() throws Exception {
-    return junit.around("chaos run", () -> runSeeds(Optional.empty(), this::print));
+    return junit.around(
+        "chaos run",
+        () ->
+            runSeeds(
+                new Choices(subject(), this::cluster), result -> print(result, printer()::record)));
   }
 
-  /** Runs the command on the cluster of a JUnit test, and returns the result of each seed. */
-  List<ChaosRun.Result> runFor(JunitTest test) throws Exception {
+  /**
+   * Runs the command on the cluster of a JUnit test, and returns the result of each seed.
+   *
+   * @param clientsOfTest take the place of the system's clients
+   */
+  List<RunResult> runFor(Optional<Connector> clientsOfTest) throws Exception {
     if (nodes != null || file != null || maelstrom != null || isClusterNamed()) {
       throw ClusterException.usage(
           "a workload runs on the cluster of its test; omit -n, -f, --maelstrom and --cluster.");
     }
-    List<ChaosRun.Result> results = new ArrayList<>();
-    var _ = junit.around("chaos run", () -> runSeeds(Optional.of(test), results::add));
+    Choices choices = new Choices(new Subject.OfJunit(), this::cluster);
+    choices.clientsOfTest = clientsOfTest;
+    List<RunResult> results = new ArrayList<>();
+    var _ = junit.around("chaos run", () -> runSeeds(choices, results::add));
     return results;
   }
 
-  private ExitCode runSeeds(Optional<JunitTest> test, Consumer<ChaosRun.Result> results)
-      throws Exception {
-    Optional<ClusterFile> parsed = ChaosCommand.read(this, Optional.ofNullable(file));
-    Optional<TestPlan> tests = testOptions.plan(spec.commandLine().getParseResult());
-    if (tests.isPresent()) {
-      useDefaultsOf(tests.get());
-    } else if (Workloads.named(workload).name().equals(TestsWorkload.NAME)) {
-      throw ClusterException.usage("instead of --workload tests, give -- COMMAND or --tests DIR.");
-    } else if (!isGiven("--workload") && maelstrom == null) {
-      workload = Systems.defaultWorkload(program(parsed)).name();
-    }
-    checkOptions();
-    List<WorkloadPlan.Option> options = workloadOptions.of(workload, maelstrom != null);
-    options.addAll(testOptions.given());
-    if (availability != null) {
-      options.add(new WorkloadPlan.Option(Availability.OPTION, availability));
-    }
-    if (!isGiven("--topics")) {
-      topics = Workloads.named(workload).defaultKeys();
-    }
-    if (converge == null && maelstrom == null) {
-      converge =
-          program(parsed).flatMap(OtherProgram::system).flatMap(OtherSystem::converge).orElse(null);
-    }
-    if (converge != null) {
-      options.add(new WorkloadPlan.Option(ChaosRun.CONVERGE, converge));
-    }
-    if (!isGiven("--clients") && tests.isEmpty()) {
-      clients = Math.max(clients, size(parsed)); // Each client stays with one node.
-    }
-    WorkloadPlan plan =
-        new WorkloadPlan(workload, clients, rate, topics, sessions, timeoutMillis, options);
-    RunSpec spec =
-        new RunSpec(
-                Optional.ofNullable(nodes),
-                Optional.ofNullable(file),
-                Optional.ofNullable(maelstrom),
-                plan)
-            .with(tests)
-            .askedBy(test);
-    seeds.check(spec, parsed);
-    ChaosLauncher launcher =
-        ChaosCommand.launcher(
-            this, spec, parsed, new ChaosRun.Settings(name, plan, minimum, runs), this::note);
+  private Subject subject() throws ConfigException {
+    return Subject.of(
+        Optional.ofNullable(nodes),
+        ChaosCommand.subject(this, Optional.ofNullable(file)),
+        Optional.ofNullable(maelstrom));
+  }
+
+  private ExitCode runSeeds(Choices choices, Consumer<RunResult> results) throws Exception {
+    choose(choices);
+    seeds.check(choices.system);
+    Trial trial = choices.trial(runs, name);
+    ChaosLauncher launcher = ChaosCommand.launcher(this, trial);
     SeedRuns.Launch launch =
-        (seed, log) -> launcher.withLog(log).run(seed, system -> schedule(seed, system));
+        (seed, log) -> launcher.run(seeds.areChosen() ? trial.withSeed(seed) : trial, log);
     return new SeedRuns(this, seeds, junit, launch, results).runAll();
   }
 
-  /** Returns the program of the cluster under test, unless that is mqnode. */
-  private Optional<OtherProgram> program(Optional<ClusterFile> parsed) {
-    if (parsed.isPresent()) {
-      return parsed.get().program();
+  /** Checks the options that were given, and adds them to the choices. */
+  private void choose(Choices choices) throws ConfigException {
+    choices.tests = testOptions.plan(spec.commandLine().getParseResult());
+    choices.workload = Optional.ofNullable(workload);
+    Workload chosen = choices.workload();
+    if (choices.tests.isEmpty() && chosen.name().equals(TestsWorkload.NAME)) {
+      throw ClusterException.usage("instead of --workload tests, give -- COMMAND or --tests DIR.");
     }
-    // A missing cluster is reported later, after mistakes in the options.
-    try {
-      return nodes != null
-          ? Optional.empty()
-          : cluster().state().program().map(ProgramState::program);
-    } catch (ClusterException e) {
-      return Optional.empty();
+    int mostClients =
+        choices.tests.isPresent() ? TestOptions.MAX_CLIENTS : WorkloadPlan.MAX_CLIENTS;
+    choices.clients = inRange("-c", clients, 1, mostClients);
+    choices.rate = inRange("--rate", rate, 0, Integer.MAX_VALUE);
+    choices.topics = inRange("--topics", topics, 1, Integer.MAX_VALUE);
+    checkOptions(chosen);
+    choices.options.addAll(workloadOptions.of(chosen.name(), maelstrom != null));
+    choices.options.addAll(testOptions.given());
+    choices.sessions = Optional.ofNullable(sessions);
+    choices.availability = Optional.ofNullable(availability);
+    choices.converge = Optional.ofNullable(converge);
+    choices.minimum = Optional.ofNullable(minimum);
+    choices.faults =
+        Optional.ofNullable(faults).map(kinds -> kinds.equals(List.of("none")) ? List.of() : kinds);
+    choices.intervalMillis = Optional.ofNullable(interval).map(TimeSpan::millis);
+    choices.longestMillis = Optional.ofNullable(longest).map(TimeSpan::millis);
+    choices.durationMillis = Optional.ofNullable(duration).map(TimeSpan::millis);
+    if (schedule != null) {
+      choices.schedule = Optional.of(ScheduleFile.read(schedule));
     }
   }
 
-  /** Returns the number of nodes under test. */
-  private int size(Optional<ClusterFile> parsed) {
-    if (parsed.isPresent()) {
-      return parsed.get().nodes().size();
+  private static Optional<Integer> inRange(String option, Integer value, int min, int max) {
+    if (value != null) {
+      requireRange(option, value, min, max);
     }
-    if (nodes != null || maelstrom != null) {
-      return Objects.requireNonNullElse(nodes, Clusters.DEFAULT_SIZE);
-    }
-    return cluster().state().nodes().size();
+    return Optional.ofNullable(value);
   }
 
-  private boolean isAttached() {
-    return nodes == null
-        && file == null
-        && maelstrom == null
-        && cluster().state().attachment().isPresent();
-  }
-
-  private void checkOptions() {
-    workload = Workloads.named(workload).name();
+  private void checkOptions(Workload chosen) {
     for (String option : List.of("--faults", "--interval", "--for")) {
-      if (schedule != null && isGiven(option)) {
+      if (schedule != null && spec.commandLine().getParseResult().hasMatchedOption(option)) {
         throw ClusterException.usage("--schedule and " + option + " exclude each other.");
       }
     }
-    requireRange("-c", clients, 1, WorkloadPlan.MAX_CLIENTS);
-    requireRange("--rate", rate, 0, Integer.MAX_VALUE);
-    requireRange("--topics", topics, 1, Integer.MAX_VALUE);
     if (availability != null && Availability.parse(availability).isEmpty()) {
       throw ClusterException.usage(
           "--availability must be total or a number from 0 to 1; got \"" + availability + "\".");
@@ -324,7 +286,7 @@ final class ChaosRunCommand extends BaseCommand {
       throw ClusterException.usage(
           "--converge must be %s; got \"%s\".".formatted(OtherSystem.TIMES_TO_CONVERGE, converge));
     }
-    if (interval.millis() < MIN_INTERVAL_MILLIS) {
+    if (interval != null && interval.millis() < MIN_INTERVAL_MILLIS) {
       throw ClusterException.usage("--interval must be 100ms or more; got " + interval + ".");
     }
     if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
@@ -333,107 +295,10 @@ final class ChaosRunCommand extends BaseCommand {
               + name
               + "\".");
     }
-    if (maelstrom != null && (file != null || Workloads.named(workload).isOfQueues())) {
+    if (maelstrom != null && (file != null || chosen.isOfQueues())) {
       throw ClusterException.usage(
           "--maelstrom needs a --workload other than queue and sqs, and no -f.");
     }
-    if (maelstrom != null) {
-      useDefaultsOfMaelstrom();
-    }
-    if (workload.equals(QueueWorkload.SQS.name())) {
-      useDefaultsOfSdk();
-    }
     requireSize(nodes, file);
-  }
-
-  private void useDefaultsOf(TestPlan tests) {
-    workload = TestsWorkload.NAME;
-    if (!isGiven("--clients")) {
-      clients = tests.defaultClients();
-    }
-    if (!isGiven("--minimum")) {
-      minimum = 1;
-    }
-    requireRange("-c", clients, 1, TestOptions.MAX_CLIENTS);
-  }
-
-  /** Each client is a process of its own, and always repeats its requests. */
-  private void useDefaultsOfSdk() {
-    sessions = WorkloadPlan.Sessions.ALL;
-    timeoutMillis = WorkloadPlan.SDK_TIMEOUT_MILLIS;
-    if (!isGiven("--rate")) {
-      rate = 100;
-    }
-  }
-
-  /** As in the challenges that its programs were written for. */
-  private void useDefaultsOfMaelstrom() {
-    if (!isGiven("--faults")) {
-      faults = List.of(Objects.equals(nodes, 1) ? "none" : "partition");
-    }
-    if (!isGiven("--rate")) {
-      rate = 100;
-    }
-    if (schedule == null && duration == null) {
-      duration = TimeSpan.parse("20s");
-    }
-    // Maelstrom demands every echo. It has only partitions, which do not keep a node from
-    // answering.
-    if (availability == null
-        && workload.equals("echo")
-        && schedule == null
-        && List.of("none", "partition").containsAll(faults)) {
-      availability = "total";
-    }
-  }
-
-  private boolean isGiven(String option) {
-    return spec.commandLine().getParseResult().hasMatchedOption(option);
-  }
-
-  private Schedule schedule(long seedOfRun, Traits system) throws ConfigException {
-    Optional<Long> millis = Optional.ofNullable(duration).map(TimeSpan::millis);
-    if (schedule != null) {
-      Schedule read = ScheduleFile.read(schedule);
-      read = seeds.areChosen() ? read.withSeed(seedOfRun) : read;
-      return millis.map(read::withDuration).orElse(read);
-    }
-    if (maelstrom != null
-        && faults.equals(List.of("partition"))
-        && !isGiven("--interval")
-        && !isGiven("--for")) {
-      return ScheduleGenerator.partitionsOfMaelstrom(seedOfRun, system, millis.orElseThrow());
-    }
-    List<String> kinds = faults.equals(List.of("none")) ? List.of() : faults;
-    if (!isGiven("--faults") && isAttached()) {
-      List<String> possible =
-          new SupportedFaults(system).names().stream().filter(kinds::contains).toList();
-      kinds =
-          possible.isEmpty() ? List.of("partition") : possible; // Its error says what is missing.
-    }
-    return ScheduleGenerator.generate(
-        seedOfRun,
-        kinds,
-        system,
-        interval.millis(),
-        Optional.ofNullable(longest).orElse(interval).millis(),
-        millis.orElse(DEFAULT_DURATION_MILLIS));
-  }
-
-  private void print(ChaosRun.Result result) {
-    RunVerdict verdict = result.verdict();
-    String folder = result.folder().path().toString();
-    if (!isTable()) {
-      Map<String, Object> record = new LinkedHashMap<>();
-      record.put("folder", folder);
-      record.putAll(result.asMap());
-      printer().record(record);
-      return;
-    }
-    out().println(folder + ": " + verdict.status() + " " + style().text(verdict.reason()));
-    if (!isQuiet()) {
-      SeedRuns.details(result).forEach(line -> out().println("  " + style().text(line)));
-    }
-    out().flush();
   }
 }

@@ -1,11 +1,13 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.ChaosRun;
+import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.chaos.schedule.ScheduleShrinker;
+import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.verdict.HistoryVerdict;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
@@ -14,8 +16,10 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.launch.ChaosLauncher;
+import io.mq.ctl.launch.Choices;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.check.CheckSettings;
+import io.mq.shared.config.ConfigException;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
@@ -90,18 +94,12 @@ final class ChaosShrinkCommand extends BaseCommand {
             .map(violation -> violation.text("topic", ""))
             .findFirst();
     Schedule failing = ScheduleFile.read(folder.schedule());
-    Path runs = Files.createDirectories(folder.path().resolve("shrink"));
-    ChaosLauncher launcher =
-        ChaosCommand.launcher(
-            this,
-            spec,
-            ChaosCommand.read(this, spec.file()),
-            new ChaosRun.Settings("shrink", spec.workload(), 1, runs),
-            this::note);
+    Trial trial = repeat(spec, failing, Files.createDirectories(folder.path().resolve("shrink")));
+    ChaosLauncher launcher = ChaosCommand.launcher(this, trial);
     ScheduleShrinker shrinker =
         new ScheduleShrinker(
             spec.tests().isPresent() ? reached(failing, folder) : failing,
-            schedule -> fails(launcher, schedule, kinds, test),
+            schedule -> fails(launcher.runOnce(trial.with(schedule), this::note), kinds, test),
             tries,
             time.millis(),
             this::note);
@@ -132,7 +130,7 @@ final class ChaosShrinkCommand extends BaseCommand {
 
   /**
    * Returns the part of a schedule that a run of the user's tests has reached. Their first failure
-   * ends the schedule, so later faults can be dropped without a trial.
+   * ends the schedule, so later faults can be dropped without trying them.
    */
   private static Schedule reached(Schedule schedule, RunFolder folder) throws IOException {
     History history = HistoryVerdict.check(folder.history(), CheckSettings.DEFAULT).history();
@@ -150,10 +148,19 @@ final class ChaosShrinkCommand extends BaseCommand {
         .orElse(schedule);
   }
 
-  private static boolean fails(
-      ChaosLauncher launcher, Schedule schedule, List<String> kinds, Optional<String> test)
-      throws Exception {
-    ChaosRun.Result result = launcher.runOnce(schedule.seed().orElse(1), _ -> schedule);
+  private Trial repeat(RunSpec spec, Schedule schedule, Path runs) throws ConfigException {
+    Subject system =
+        Subject.of(spec.nodes(), ChaosCommand.subject(this, spec.file()), spec.maelstrom());
+    Choices choices = new Choices(system, this::cluster);
+    choices.recorded = Optional.of(spec.workload());
+    choices.tests = spec.tests();
+    choices.schedule = Optional.of(schedule);
+    choices.minimum = Optional.of(1);
+    return choices.trial(runs, "shrink");
+  }
+
+  private static boolean fails(RunResult result, List<String> kinds, Optional<String> test)
+      throws InterruptedException {
     if (result.wasInterrupted()) {
       throw new InterruptedException();
     }

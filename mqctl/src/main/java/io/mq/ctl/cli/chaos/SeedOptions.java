@@ -1,6 +1,6 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.config.ClusterFile;
@@ -8,6 +8,7 @@ import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.launch.SeedRunner;
 import io.mq.ctl.support.ClusterException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -75,22 +76,28 @@ final class SeedOptions {
   }
 
   /** Rejects invalid values, and jobs that would disturb each other. */
-  void check(RunSpec spec, Optional<ClusterFile> file) {
+  void check(Subject system) {
     BaseCommand.requireRange("--jobs", jobs, 1, MAX_JOBS);
     if (budget != null && budget.millis() == 0) {
       throw ClusterException.usage("--budget must be more than zero; got " + budget + ".");
     }
-    if (jobs > 1 && !spec.startsCluster()) {
+    if (jobs > 1 && !system.isTemporary()) {
       throw ClusterException.usage("--jobs needs a cluster for each run; add -f FILE or -n N.");
     }
-    Optional<String> shared = file.filter(_ -> jobs > 1).flatMap(SeedOptions::fixedPort);
+    if (jobs > 1 && system instanceof Subject.FromFile(Path path, ClusterFile file)) {
+      requireNoFixedPort(path, file);
+    }
+  }
+
+  private static void requireNoFixedPort(Path path, ClusterFile file) {
+    Optional<String> shared = fixedPort(file);
     if (shared.isPresent()) {
       throw ClusterException.usage(
           "--jobs cannot run copies of %s side by side, because they would share port %s; leave the ports to mqctl%s."
               .formatted(
-                  spec.file().orElseThrow(),
+                  path,
                   shared.get(),
-                  file.get().program().flatMap(OtherProgram::system).isPresent()
+                  file.program().flatMap(OtherProgram::system).isPresent()
                       ? ", or add sandbox: true"
                       : ""));
     }

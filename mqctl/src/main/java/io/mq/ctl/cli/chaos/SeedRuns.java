@@ -1,6 +1,6 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.ChaosRun;
+import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
@@ -26,14 +26,14 @@ final class SeedRuns {
 
   /** Carries out the run of one seed. */
   interface Launch {
-    ChaosRun.Result run(long seed, Consumer<String> log) throws Exception;
+    RunResult run(long seed, Consumer<String> log) throws Exception;
   }
 
   private final BaseCommand command;
   private final SeedOptions options;
   private final JunitOption junit;
   private final Launch launch;
-  private final Consumer<ChaosRun.Result> print;
+  private final Consumer<RunResult> print;
   private Optional<RunFolder> firstViolation = Optional.empty();
 
   SeedRuns(
@@ -41,7 +41,7 @@ final class SeedRuns {
       SeedOptions options,
       JunitOption junit,
       Launch launch,
-      Consumer<ChaosRun.Result> print) {
+      Consumer<RunResult> print) {
     this.command = command;
     this.options = options;
     this.junit = junit;
@@ -75,7 +75,7 @@ final class SeedRuns {
   private Status run(long seed) throws Exception {
     long startNanos = System.nanoTime();
     String prefix = options.jobs > 1 ? "seed " + seed + ": " : "";
-    ChaosRun.Result result;
+    RunResult result;
     try {
       result = launch.run(seed, line -> note(prefix + line));
     } catch (Exception e) {
@@ -94,23 +94,24 @@ final class SeedRuns {
     command.note(line);
   }
 
-  private synchronized void report(ChaosRun.Result result, Duration time) throws IOException {
+  private synchronized void report(RunResult result, Duration time) throws IOException {
     RunVerdict verdict = result.verdict();
     print.accept(result);
     if (verdict.status() == Status.VIOLATION && firstViolation.isEmpty()) {
       firstViolation = Optional.of(result.folder());
     }
-    junit.add(
-        new Case(
-            "seed " + verdict.facts().schedule().seed().orElse(1),
-            Outcome.valueOf(verdict.status().name()),
-            verdict.reason(),
-            details(result),
-            time));
+    junit.add(asCase("seed " + result.seed(), result, time));
+  }
+
+  /** Returns a run as a test case for JUnit XML. */
+  static Case asCase(String name, RunResult result, Duration time) {
+    RunVerdict verdict = result.verdict();
+    return new Case(
+        name, Outcome.valueOf(verdict.status().name()), verdict.reason(), details(result), time);
   }
 
   /** Returns the lines that follow the verdict. */
-  static List<String> details(ChaosRun.Result result) {
+  static List<String> details(RunResult result) {
     List<String> lines = new ArrayList<>(result.verdict().evidence());
     lines.addAll(result.verdict().hints());
     lines.addAll(result.counts());

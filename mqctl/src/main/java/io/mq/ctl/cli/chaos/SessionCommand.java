@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.ChaosRun;
-import io.mq.ctl.chaos.JunitTest;
+import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.load.Connector;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ErrorHandler;
@@ -66,8 +66,8 @@ public final class SessionCommand extends BaseCommand {
     return ExitCode.OK;
   }
 
-  private List<ChaosRun.Result> chaosRun(Cluster cluster, List<String> options, JunitTest test)
-      throws Exception {
+  private List<RunResult> chaosRun(
+      Cluster cluster, List<String> options, Optional<Connector> clients) throws Exception {
     List<String> words = new ArrayList<>(List.of("chaos", "run"));
     words.addAll(options);
     try (Context context = context().copy(cluster)) {
@@ -76,7 +76,7 @@ public final class SessionCommand extends BaseCommand {
       root.setErr(err());
       ChaosRunCommand command =
           root.parseArgs(words.toArray(String[]::new)).asCommandLineList().getLast().getCommand();
-      return command.runFor(test);
+      return command.runFor(clients);
     }
   }
 }

@@ -188,7 +188,10 @@ class ScheduleTest {
     List<FaultPlan> active = new ArrayList<>();
     Target target =
         new Target(
-            new FakeSystem(false), null, new Random(1), plans -> active.add(plans.getLast()));
+            new FakeSystem(false),
+            Optional.empty(),
+            new Random(1),
+            plans -> active.add(plans.getLast()));
 
     schedule.faults().forEach(fault -> fault.inject(target));
 
@@ -219,7 +222,8 @@ class ScheduleTest {
         .require(schedule.faults());
     List<FaultPlan> active = new ArrayList<>();
     Target target =
-        new Target(new FakeSystem(false), null, new Random(1), plans -> active.addAll(plans));
+        new Target(
+            new FakeSystem(false), Optional.empty(), new Random(1), plans -> active.addAll(plans));
 
     PlannedFault fault = schedule.faults().getFirst();
     fault.inject(target);

@@ -33,8 +33,7 @@ class RecoveryTest {
       assertTrue(workload.prepare(load.client("setup", true, 0)));
       return Recovery.await(
           system,
-          workload,
-          i -> load.client("r" + i, true, i),
+          i -> workload.isServed(load.client("r" + i, true, i)),
           timeoutMillis,
           50,
           () -> false,

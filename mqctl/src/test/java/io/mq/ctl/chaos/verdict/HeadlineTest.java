@@ -11,7 +11,6 @@ import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.HistoryWriter;
 import io.mq.shared.history.Operation.Kind;
-import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,10 +86,7 @@ class HeadlineTest {
             "hits", List.of());
     disks =
         new DiskFindings(
-            0,
-            Map.of(new NodeId(1), Json.parse(Json.write(record)).as(DiskRecord.class)),
-            Map.of(),
-            "");
+            true, Map.of("n1", Json.parse(Json.write(record)).as(DiskRecord.class)), Map.of(), "");
   }
 
   @Test

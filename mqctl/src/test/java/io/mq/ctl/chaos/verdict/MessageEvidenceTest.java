@@ -2,35 +2,21 @@ package io.mq.ctl.chaos.verdict;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.schedule.Schedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The messages of nodes that were written for Maelstrom explain what went wrong. */
 class MessageEvidenceTest {
-
-  private static final RunVerdict.Facts NO_FAULTS =
-      new RunVerdict.Facts(
-          new Schedule(OptionalLong.empty(), 1_000, List.of()),
-          List.of(),
-          List.of(),
-          0,
-          Optional.empty(),
-          Optional.empty(),
-          OptionalInt.empty(),
-          Optional.empty(),
-          DiskFindings.NONE,
-          ClockFindings.NONE);
 
   @TempDir Path path;
   private RunFolder folder;
@@ -68,7 +54,15 @@ class MessageEvidenceTest {
               .replace('\'', '"'));
     }
     Files.writeString(folder.messages(), file);
-    return RunVerdict.judge(folder, NO_FAULTS, 1).hints();
+    return judge().hints();
+  }
+
+  private RunVerdict judge() throws IOException {
+    try (EvidenceLog log = new EvidenceLog(folder)) {
+      log.add(new Course.Plan(0, 1, 1_000, List.of(), false, 1, 1_000, Optional.empty()));
+      log.add(new Course.End(1_000, 0));
+    }
+    return RunVerdict.judge(folder, Rules.ALL);
   }
 
   private static List<String> about(String words, List<String> evidence) {
@@ -138,7 +132,7 @@ class MessageEvidenceTest {
 
     assertEquals(
         List.of("a fault dropped the gossip from n1 to n2 at 0.00 ms (message 7)"),
-        RunVerdict.judge(folder, NO_FAULTS, 1).hints());
+        judge().hints());
   }
 
   private void elect(String node, long nanos) throws IOException {
@@ -166,6 +160,6 @@ class MessageEvidenceTest {
         about("votes", evidence));
     assertEquals(
         "n1 and n2 both led term 3: a read returned a value that had been overwritten.",
-        RunVerdict.judge(folder, NO_FAULTS, 1).reason());
+        judge().reason());
   }
 }

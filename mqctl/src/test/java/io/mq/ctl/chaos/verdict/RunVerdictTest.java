@@ -1,39 +1,38 @@
 package io.mq.ctl.chaos.verdict;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.evidence.ClockWitness;
+import io.mq.ctl.chaos.evidence.ClockWitness.MovedClock;
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.evidence.EvidenceLog;
+import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.evidence.Observation;
 import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.ctl.chaos.nemesis.Recovery;
-import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Kind;
-import io.mq.ctl.chaos.verdict.RunVerdict.Facts;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
-import io.mq.ctl.chaos.workload.Generator.Drained;
-import io.mq.ctl.clock.ClockRecord;
-import io.mq.ctl.clock.ClockRecord.Move;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.FaultEvidence;
-import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RunVerdictTest {
 
-  private static final PlannedFault KILL = PlannedFault.at(1_000, "kill", "leader", 500);
-  private static final Schedule SCHEDULE = new Schedule(OptionalLong.of(1), 10_000, List.of(KILL));
-  private static final Nemesis.Result KILLED = new Nemesis.Result(KILL, List.of(new NodeId(1)), "");
+  private static final FaultOutcome KILLED = outcome("kill", Optional.empty(), List.of());
+  private static final Recovery RECOVERED = new Recovery(40, true, "");
 
   @TempDir Path path;
   private RunFolder folder;
@@ -49,6 +48,7 @@ class RunVerdictTest {
         {"time":900,"type":"state","node":"n1","condition":"down"}
         {"time":1000,"type":"role","node":"n2","role":"LEADER","term":4}
         """);
+    finished(1, KILLED, RECOVERED);
   }
 
   private void history(String put, String got) throws IOException {
@@ -66,27 +66,40 @@ class RunVerdictTest {
             .replace("GOT", got));
   }
 
-  private static Facts facts(Nemesis.Result fault, List<Breach> breaches, Recovery recovery) {
-    return new Facts(
-        SCHEDULE,
-        List.of(fault),
-        breaches,
-        7,
-        Optional.of(recovery),
-        Optional.of(new Drained(0, "")),
-        OptionalInt.empty(),
-        Optional.empty(),
-        DiskFindings.NONE,
-        ClockFindings.NONE);
+  private static FaultOutcome outcome(
+      String kind, Optional<FaultEvidence> traffic, List<String> behind) {
+    return new FaultOutcome(40, kind, 1, List.of("n1"), "", traffic, behind, "");
   }
 
-  private static Facts sound() {
-    return facts(KILLED, List.of(), new Recovery(40, true, ""));
+  /** Writes the evidence of a finished run whose schedule has one kill. */
+  private void finished(int minimum, FaultOutcome fault, Recovery recovery) throws IOException {
+    Files.deleteIfExists(folder.evidence());
+    add(new Course.Plan(0, 1, 10_000, List.of("kill"), false, minimum, 1_000, Optional.empty()));
+    add(fault);
+    add(new Recovery.Healed(1_000, recovery));
+    add(new Course.Drain(1_000, 0, ""));
+    add(new Course.End(1_000, 7));
+  }
+
+  private <T extends Record & Observation> void add(T observation) throws IOException {
+    try (EvidenceLog log = new EvidenceLog(folder)) {
+      log.add(observation);
+    }
+  }
+
+  private RunVerdict judge() throws IOException {
+    return RunVerdict.judge(folder, Rules.ALL);
+  }
+
+  private RunVerdict judge(String kind, Optional<FaultEvidence> traffic, List<String> behind)
+      throws IOException {
+    finished(1, outcome(kind, traffic, behind), RECOVERED);
+    return judge();
   }
 
   @Test
   void linearizable_history_with_faults_is_ok() throws IOException {
-    RunVerdict verdict = RunVerdict.judge(folder, sound(), 1);
+    RunVerdict verdict = judge();
 
     assertEquals(Status.OK, verdict.status());
     assertEquals(
@@ -97,23 +110,10 @@ class RunVerdictTest {
   @Test
   void not_even_a_violation_counts_if_a_clock_could_not_be_moved_faithfully() throws IOException {
     history("a1", "never put");
-    assertEquals(Status.VIOLATION, RunVerdict.judge(folder, sound(), 1).status());
-    ClockRecord clock =
-        new ClockRecord(List.of(new Move("f1", 0, true)), 0, List.of("it runs a 32-bit program"));
-    Facts facts =
-        new Facts(
-            SCHEDULE,
-            List.of(KILLED),
-            List.of(),
-            0,
-            sound().recovery(),
-            sound().drained(),
-            OptionalInt.empty(),
-            Optional.empty(),
-            DiskFindings.NONE,
-            new ClockFindings(Map.of(new NodeId(2), clock), ""));
+    assertEquals(Status.VIOLATION, judge().status());
+    add(new MovedClock(900, "n2", 1, 1, 0, List.of("it runs a 32-bit program")));
 
-    RunVerdict verdict = RunVerdict.judge(folder, facts, 1);
+    RunVerdict verdict = judge();
 
     assertEquals(Status.UNDECIDED, verdict.status());
     assertEquals(
@@ -130,10 +130,7 @@ class RunVerdictTest {
             + """
             {"index":5,"time":960,"process":"nemesis","op":1,"type":"info","f":"kill","value":"ended","node":"n1"}
             """);
-    assertTrue(
-        RunVerdict.judge(folder, sound(), 1)
-            .counts()
-            .contains("acknowledged while a fault was active: 1"));
+    assertTrue(judge().counts().contains("acknowledged while a fault was active: 1"));
 
     Files.writeString(
         folder.history(),
@@ -146,7 +143,7 @@ class RunVerdictTest {
                 {"index":4,\
                 """));
 
-    RunVerdict verdict = RunVerdict.judge(folder, sound(), 1);
+    RunVerdict verdict = judge();
     assertEquals(Status.OK, verdict.status());
     assertEquals(
         "2 operations, all linearizable; effective faults: 1 kill; nothing was acknowledged while a"
@@ -158,7 +155,7 @@ class RunVerdictTest {
   void evidence_includes_operations_faults_and_leaders() throws IOException {
     history("a1", "ghost");
 
-    RunVerdict verdict = RunVerdict.judge(folder, sound(), 1);
+    RunVerdict verdict = judge();
 
     assertEquals(Status.VIOLATION, verdict.status());
     assertEquals(
@@ -180,10 +177,9 @@ class RunVerdictTest {
 
   @Test
   void broken_invariant_is_a_violation() throws IOException {
-    Breach breach = new Breach(Kind.STATE_DIVERGED, "n2 differs", 950);
+    add(new Breach(Kind.STATE_DIVERGED, "n2 differs", 950));
 
-    RunVerdict verdict =
-        RunVerdict.judge(folder, facts(KILLED, List.of(breach), new Recovery(1, true, "")), 1);
+    RunVerdict verdict = judge();
 
     assertEquals(Status.VIOLATION, verdict.status());
     assertEquals("STATE_DIVERGED at 0.00 ms: n2 differs", verdict.reason());
@@ -192,9 +188,9 @@ class RunVerdictTest {
 
   @Test
   void missing_recovery_is_undecided() throws IOException {
-    RunVerdict verdict =
-        RunVerdict.judge(
-            folder, facts(KILLED, List.of(), new Recovery(60_000, true, "n3 is down")), 1);
+    add(new Recovery.Healed(1_000, new Recovery(60_000, true, "n3 is down")));
+
+    RunVerdict verdict = judge();
 
     assertEquals(Status.UNDECIDED, verdict.status());
     assertTrue(
@@ -204,22 +200,9 @@ class RunVerdictTest {
   @Test
   void network_faults_without_effect_are_undecided_even_if_others_had_one() throws IOException {
     Files.writeString(folder.events(), "{\"events\":1,\"nodes\":[\"n1\",\"n2\",\"n3\"]}\n");
-    PlannedFault cut = PlannedFault.at(1_000, "partition", "n1 | rest", 500);
-    Facts known = sound();
-    Facts facts =
-        new Facts(
-            SCHEDULE,
-            List.of(KILLED, new Nemesis.Result(cut, List.of(), "no traffic passes the proxies")),
-            List.of(),
-            7,
-            known.recovery(),
-            known.drained(),
-            OptionalInt.empty(),
-            Optional.empty(),
-            DiskFindings.NONE,
-            ClockFindings.NONE);
+    add(FaultOutcome.missed(0, "partition", "no traffic passes the proxies"));
 
-    RunVerdict verdict = RunVerdict.judge(folder, facts, 1);
+    RunVerdict verdict = judge();
 
     assertEquals(Status.UNDECIDED, verdict.status());
     assertEquals(
@@ -246,7 +229,7 @@ class RunVerdictTest {
   void a_finding_after_a_kill_that_may_have_been_too_early_says_so() throws IOException {
     history("a1", "ghost");
 
-    RunVerdict verdict = judge("kill", Optional.empty(), List.of(new NodeId(2)));
+    RunVerdict verdict = judge("kill", Optional.empty(), List.of("n2"));
 
     assertTrue(
         verdict.reason().contains("it stopped n1 while n2 may still have been catching up"),
@@ -256,24 +239,108 @@ class RunVerdictTest {
         judge("kill", Optional.empty(), KILLED.victims()).reason());
   }
 
-  private RunVerdict judge(String kind, Optional<FaultEvidence> evidence, List<NodeId> behind)
-      throws IOException {
-    Nemesis.Result fault =
-        new Nemesis.Result(
-            PlannedFault.at(0, kind, "n1", 500), KILLED.victims(), "", 40, evidence, behind, 1, "");
-    return RunVerdict.judge(folder, facts(fault, List.of(), new Recovery(1, true, "")), 1);
-  }
-
   @Test
   void ineffective_faults_or_few_operations_are_undecided() throws IOException {
-    Nemesis.Result missed = new Nemesis.Result(KILL, List.of(), "");
-
-    RunVerdict idle =
-        RunVerdict.judge(folder, facts(missed, List.of(), new Recovery(1, true, "")), 1);
-    RunVerdict few = RunVerdict.judge(folder, sound(), 3);
+    finished(1, FaultOutcome.missed(0, "kill", ""), RECOVERED);
+    RunVerdict idle = judge();
+    finished(3, KILLED, RECOVERED);
+    RunVerdict few = judge();
 
     assertEquals("no fault had any effect, so the run proves nothing", idle.reason());
     assertEquals(Status.UNDECIDED, few.status());
     assertTrue(few.reason().contains("at least 3 are needed"), few.reason());
+  }
+
+  @Test
+  void the_worst_answer_wins_in_any_order_of_the_rules() throws IOException {
+    add(new Course.Interrupt(900, "interrupted"));
+    assertStatusInBothOrders(Status.UNDECIDED);
+    history("a1", "ghost");
+    assertStatusInBothOrders(Status.VIOLATION);
+    add(new Course.OwnFailure(900, "the sidecar ended"));
+    assertStatusInBothOrders(Status.UNDECIDED);
+  }
+
+  private void assertStatusInBothOrders(Status expected) throws IOException {
+    assertEquals(expected, judge().status());
+    assertEquals(expected, RunVerdict.judge(folder, Rules.ALL.reversed()).status());
+  }
+
+  @Test
+  void a_run_that_was_killed_before_its_end_is_undecided() throws IOException {
+    String evidence = Files.readString(folder.evidence());
+    Files.writeString(folder.evidence(), evidence.substring(0, evidence.length() - 9));
+
+    assertEquals(Status.UNDECIDED, judge().status());
+    assertTrue(judge().reason().startsWith("the run did not finish"), judge().reason());
+  }
+
+  @Test
+  void evidence_that_is_damaged_or_too_new_is_refused() throws IOException {
+    String evidence = Files.readString(folder.evidence());
+    for (String wrong :
+        List.of(
+            evidence.replace("\"evidence\":1", "\"evidence\":2"),
+            evidence.replace("\"escape\"", "\"other\""),
+            evidence.replace("\"drain\",", "\"drain\""),
+            "")) {
+      Files.writeString(folder.evidence(), wrong);
+
+      String message = assertThrows(ClusterException.class, this::judge).getMessage();
+
+      assertTrue(message.startsWith(folder.evidence().toString()), message);
+    }
+  }
+
+  /** The names of the records are the format, so renaming one must fail here. */
+  @Test
+  void every_type_of_evidence_in_the_first_format_is_still_understood() throws IOException {
+    Files.writeString(
+        folder.evidence(),
+        """
+        {"evidence":1}
+        {"type":"plan","time":0,"seed":1,"durationMillis":9,"faults":["power-loss"],"needsDisks":true,"minimum":1,"idleMillis":1,"version":null}
+        {"type":"fault-outcome","time":40,"name":"power-loss","op":1,"victims":["n1"],"problem":"","traffic":null,"behind":[],"escape":""}
+        {"type":"healed","time":50,"recovery":{"millis":7,"isServing":true,"problem":"n1 is down","isExcused":false}}
+        {"type":"retry","time":60,"nodes":1}
+        {"type":"drain","time":70,"messages":3,"problem":""}
+        {"type":"breach","kind":"TWO_LEADERS","explanation":"n1 and n2","time":45}
+        {"type":"missing-node","time":80,"node":"n1","hasExited":true,"isUnreachable":false,"isExcused":false,"lastOutput":"bad log"}
+        {"type":"supervised-disk","time":80,"node":"n1","unmodelled":[]}
+        {"type":"syncs","time":0,"node":"n1","count":5}
+        {"type":"loss","time":0,"node":"n1","loss":{"atMillis":0,"cause":"power loss","bytes":0,"files":0,"listed":[],"names":1,"firstName":"log"}}
+        {"type":"managed-disks","time":80,"problem":""}
+        {"type":"moved-clock","time":80,"node":"n1","moves":2,"movesRead":1,"peakTime":0,"doubts":[]}
+        {"type":"last-served","time":20,"chokedAt":30}
+        {"type":"end","time":90,"comparisons":4}
+        """);
+
+    RunVerdict verdict = judge();
+
+    assertEquals(List.of("UNRECOVERABLE", "TWO_LEADERS"), verdict.kinds());
+    assertTrue(verdict.reason().endsWith("the last log line of n1: bad log"), verdict.reason());
+    assertEquals(
+        List.of("also TWO_LEADERS at 0.00 ms: n1 and n2"),
+        verdict.evidence().stream().filter(line -> line.startsWith("also")).toList());
+    assertEquals(
+        List.of(
+            "effective faults: 1 power-loss",
+            "acknowledged while a fault was active: 1",
+            "n1 synced 5 times, and lost 1 name in 1 fault",
+            "n1 read its clock during 1 of 2 faults of the clock",
+            "comparisons of committed entries between nodes: 4",
+            "did not recover within 7 ms after all faults were cleared: n1 is down",
+            "answers took more than a second at 30 operations per second, without a fault",
+            "drained 3 messages"),
+        verdict.counts().stream().skip(1).toList());
+    assertEquals(
+        List.of("interrupt", "own-failure", "unknown-clocks", "control"),
+        Stream.of(
+                Course.Interrupt.class,
+                Course.OwnFailure.class,
+                ClockWitness.UnknownClocks.class,
+                Course.Control.class)
+            .map(Evidence::typeOf)
+            .toList());
   }
 }

@@ -42,6 +42,22 @@ class ChaosCheckCommandTest {
   }
 
   @Test
+  void a_sound_history_does_not_make_a_run_without_evidence_ok() throws IOException {
+    Path run = Files.createDirectory(folder.resolve("run"));
+    Files.copy(HistoryFiles.correct(folder), run.resolve("history.jsonl"));
+    assertEquals(ExitCode.UNDECIDED, mqctl("chaos", "check", run.toString()));
+
+    Files.writeString(
+        run.resolve("verdict.json"), "{\"verdict\":\"VIOLATION\",\"reason\":\"STALLED\"}");
+    assertEquals(ExitCode.VIOLATION, mqctl("chaos", "check", run.toString()));
+    assertTrue(err.toString().contains("the whole run was VIOLATION: STALLED"), err.toString());
+
+    Files.writeString(run.resolve("verdict.json"), "{\"verdict\":\"OK\"}");
+    assertEquals(ExitCode.OK, mqctl("chaos", "check", run.toString()));
+    assertEquals(ExitCode.USAGE, mqctl("chaos", "check", run.toString(), "--minimum", "9"));
+  }
+
+  @Test
   void lost_message_is_a_violation_with_evidence() throws IOException {
     Path file = HistoryFiles.lost(folder);
 

@@ -36,7 +36,10 @@ class WrittenTextTest {
             Optional.empty(),
             Optional.of(Path.of(awkward)),
             Optional.of(awkward),
-            WorkloadPlan.DEFAULT);
+            WorkloadPlan.DEFAULT,
+            Optional.empty(),
+            false,
+            List.of());
 
     Process shell =
         new ProcessBuilder("sh", "-c", "printf '%s\\n' " + spec.command(awkward)).start();

@@ -1,0 +1,66 @@
+package io.mq.ctl.chaos;
+
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.verdict.DiskFindings;
+import io.mq.ctl.chaos.verdict.Rules;
+import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.shared.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A run that has been judged. */
+public record RunResult(RunFolder folder, RunVerdict verdict, Optional<MaelstromFigures> figures) {
+
+  /**
+   * Judges a run from its folder alone, and changes nothing in it.
+   *
+   * @throws IOException if its files cannot be read
+   */
+  public static RunResult judge(RunFolder folder) throws IOException {
+    RunVerdict verdict = RunVerdict.judge(folder, Rules.ALL);
+    return new RunResult(
+        folder, verdict, MaelstromFigures.read(folder, verdict.history().history()));
+  }
+
+  /** Writes the files that follow from the verdict, with the arguments that repeat the run. */
+  public void save(Map<String, Object> arguments) throws IOException {
+    DiskFindings disks = verdict.facts().disks();
+    if (!disks.records().isEmpty()) {
+      Files.writeString(folder.syncs(), Json.write(disks.syncs()) + "\n");
+    }
+    Map<String, Object> json = asMap();
+    json.put("run", arguments);
+    Files.writeString(folder.verdict(), Json.writePretty(json) + "\n");
+  }
+
+  /** Returns everything for programs. The names are stable. */
+  public Map<String, Object> asMap() {
+    Map<String, Object> map = new LinkedHashMap<>(verdict.asMap());
+    figures.map(MaelstromFigures::asMap).ifPresent(map::putAll);
+    verdict.facts().plan().version().ifPresent(text -> map.put("system_version", text));
+    return map;
+  }
+
+  /** Returns what was counted, in lines for people. */
+  public List<String> counts() {
+    List<String> lines = new ArrayList<>(verdict.counts());
+    figures.map(MaelstromFigures::lines).ifPresent(lines::addAll);
+    verdict.facts().plan().version().ifPresent(text -> lines.add("version of the system: " + text));
+    return lines;
+  }
+
+  /** Returns the seed of the faults and the clients. */
+  public long seed() {
+    return verdict.facts().plan().seed();
+  }
+
+  /** Returns true if an interrupt ended the run early; the interrupt has been cleared. */
+  public boolean wasInterrupted() {
+    return verdict.facts().wasInterrupted();
+  }
+}

@@ -1,0 +1,108 @@
+package io.mq.ctl.chaos.driver;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.nemesis.Nemesis;
+import io.mq.ctl.chaos.nemesis.Recovery;
+import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.tests.TestHost;
+import io.mq.ctl.chaos.tests.TestPlan;
+import io.mq.ctl.chaos.tests.TestRun;
+import io.mq.ctl.chaos.trial.Driver;
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.support.ClusterException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+
+/** Runs the user's own tests. */
+public final class CommandDriver implements Driver {
+
+  /** One command, or a folder of them. */
+  public record Commands(WorkloadPlan workload, TestPlan plan) implements Driver.Plan {
+
+    @Override
+    public Optional<TestPlan> tests() {
+      return Optional.of(plan);
+    }
+
+    @Override
+    public boolean usesClientsOfSystem() {
+      return false;
+    }
+
+    @Override
+    public void require(Schedule schedule) {
+      for (PlannedFault fault : schedule.faults()) {
+        if (fault.kind().has(Impact.CLIENTS)) {
+          throw ClusterException.usage(
+              "the fault "
+                  + fault.name()
+                  + " acts on built-in clients, and not on your own tests.");
+        }
+      }
+    }
+
+    @Override
+    public Driver open(Context run) {
+      TestHost host = run.site().testHost().orElseThrow();
+      return new CommandDriver(
+          run, new TestRun(plan, host, workload, run.seed(), run.clock(), run.history()));
+    }
+  }
+
+  private final Context run;
+  private final TestRun tests;
+
+  private CommandDriver(Context run, TestRun tests) {
+    this.run = run;
+    this.tests = tests;
+  }
+
+  @Override
+  public boolean prepare() throws InterruptedException {
+    return tests.prepare(PREPARE_MILLIS);
+  }
+
+  @Override
+  public void work(Nemesis nemesis) throws InterruptedException {
+    tests.start();
+    nemesis.run((_, _) -> tests.isOver());
+    tests.stop();
+  }
+
+  /** Commands cannot be aimed at one node, so the final test shows whether the system serves. */
+  @Override
+  public IntPredicate probe() throws InterruptedException {
+    tests.await();
+    return _ -> true;
+  }
+
+  @Override
+  public void finish(Recovery recovery) throws InterruptedException {
+    if (recovery.succeeded()) {
+      tests.finish(run.convergeMillis());
+    }
+    run.evidence()
+        .add(new Course.Drain(run.clock().nanos(), 0, "")); // Tests leave nothing to read.
+  }
+
+  @Override
+  public String progress() {
+    return tests.progress();
+  }
+
+  @Override
+  public void cancel() {
+    tests.close();
+  }
+
+  @Override
+  public void close() throws IOException {
+    tests.close();
+    tests.keepLog(Files.createDirectories(run.folder().logs()));
+  }
+}

@@ -1,0 +1,70 @@
+package io.mq.ctl.chaos.evidence;
+
+import java.util.List;
+import java.util.Optional;
+
+/** What a run observes about itself, in the usual order. */
+public final class Course {
+
+  private Course() {}
+
+  /**
+   * What the run set out to do. The schedule's own file is no evidence, because users edit it.
+   *
+   * @param faults the name of each fault in the schedule
+   * @param needsDisks whether one of them needs control of the disks
+   * @param minimum the acknowledged operations that the verdict OK requires
+   * @param idleMillis how long the system may make no progress
+   * @param version of the system, if there is a way to ask for it
+   */
+  public record Plan(
+      long time,
+      long seed,
+      long durationMillis,
+      List<String> faults,
+      boolean needsDisks,
+      int minimum,
+      long idleMillis,
+      Optional<String> version)
+      implements Observation {}
+
+  /** The user has ended the run early. */
+  public record Interrupt(long time, String reason) implements Observation {}
+
+  /** All nodes refused to start after their files had changed, and were started once more. */
+  public record Retry(long time, int nodes) implements Observation {}
+
+  /**
+   * The final reads.
+   *
+   * @param problem why something could not be read; empty if all was
+   */
+  public record Drain(long time, int messages, String problem) implements Observation {}
+
+  /**
+   * The last operation of a built-in client that the system has acknowledged.
+   *
+   * @param chokedAt operations per second at which the system became slow without any fault
+   */
+  public record LastServed(long time, Optional<Long> chokedAt) implements Observation {}
+
+  /** A part of mqctl itself has failed. */
+  public record OwnFailure(long time, String reason) implements Observation {}
+
+  /**
+   * The evidence is complete.
+   *
+   * @param comparisons how often the committed entries of two nodes were compared
+   */
+  public record End(long time, int comparisons) implements Observation {}
+
+  /**
+   * The outcome of the user's tests on a new cluster without faults. It has the time of the end.
+   *
+   * @param folder of that run
+   * @param failures the tests and assertions that failed there
+   * @param hasPassed whether tests ran there, and all of them passed
+   */
+  public record Control(long time, String folder, List<String> failures, boolean hasPassed)
+      implements Observation {}
+}

@@ -1,0 +1,13 @@
+package io.mq.ctl.chaos.trial;
+
+import io.mq.ctl.chaos.system.SystemUnderTest;
+import io.mq.ctl.chaos.tests.TestHost;
+import java.util.Optional;
+
+/**
+ * The running system on which a trial takes place.
+ *
+ * @param testHost where the user's commands run; empty for nodes that are no cluster
+ * @param isShared whether it may have the data of other runs, before this one or after it
+ */
+public record Site(SystemUnderTest system, Optional<TestHost> testHost, boolean isShared) {}

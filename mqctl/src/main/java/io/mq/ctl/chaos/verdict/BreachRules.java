@@ -1,0 +1,96 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
+import io.mq.ctl.chaos.nemesis.Recovery;
+import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
+import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
+import io.mq.shared.check.Verdict;
+import io.mq.shared.history.Operation;
+import java.util.List;
+import java.util.Optional;
+
+/** The rules about violations that the history does not show. */
+final class BreachRules {
+
+  private BreachRules() {}
+
+  /** A node has ended by itself or broken the protocol. Whatever else is wrong may follow. */
+  static Optional<Answer> failedProgram(Facts facts) {
+    List<String> also =
+        facts.history().worst().stream()
+            .map(worst -> "also " + new Verdict.Violated(worst).reason())
+            .toList();
+    return Optional.of(observed(facts, true))
+        .filter(breaches -> !breaches.isEmpty())
+        .map(breaches -> Answer.breached(breaches, also));
+  }
+
+  static Optional<Answer> brokenInvariant(Facts facts) {
+    return Optional.of(observed(facts, false))
+        .filter(breaches -> !breaches.isEmpty())
+        .map(breaches -> Answer.breached(breaches, leaders(facts, breaches.getFirst())));
+  }
+
+  private static List<Breach> observed(Facts facts, boolean isOfProgram) {
+    return facts.evidence().all(Breach.class).stream()
+        .filter(breach -> (breach.kind() == InvariantChecker.Kind.PROGRAM_FAILED) == isOfProgram)
+        .toList();
+  }
+
+  /** The system acknowledges nothing, although no fault is active. */
+  static Optional<Answer> stalled(Facts facts) {
+    Optional<Recovery.Healed> healed = facts.evidence().last(Recovery.Healed.class);
+    if (healed.isEmpty() || !healed.get().recovery().hasStalled() || isSilenceExcused(facts)) {
+      return Optional.empty();
+    }
+    String cause =
+        facts.plan().faults().isEmpty()
+            ? "without any fault"
+            : "although all faults were cleared at " + Operation.millis(healed.get().time());
+    String problem = healed.get().recovery().problem();
+    Breach breach =
+        new Breach(
+            InvariantChecker.Kind.STALLED,
+            "nothing was acknowledged after that, "
+                + cause
+                + (problem.equals(Recovery.NOT_SERVING) ? "" : "; " + problem),
+            facts.evidence().last(Course.LastServed.class).map(Course.LastServed::time).orElse(0L));
+    return Optional.of(Answer.breached(List.of(breach), leaders(facts, breach)));
+  }
+
+  /** An unreachable node may be serving others, while only the way from here to it is broken. */
+  private static boolean isSilenceExcused(Facts facts) {
+    return !facts.disks().refusing().isEmpty()
+        || facts.hasEscape()
+        || facts.evidence().all(MissingNode.class).stream().anyMatch(MissingNode::isUnreachable)
+        || ClockFindings.mayWaitForClock(facts);
+  }
+
+  /** No node starts after a power loss, even at the second attempt. */
+  static Optional<Answer> unrecoverable(Facts facts) {
+    DiskFindings disks = facts.disks();
+    return facts
+        .evidence()
+        .last(Course.Retry.class)
+        .filter(
+            retry ->
+                !facts.wasInterrupted() && disks.isUnrecoverable(retry.nodes(), facts.faults()))
+        .map(_ -> disks.unrecoverable())
+        .map(
+            breach ->
+                new Answer(
+                    Answer.Weight.VIOLATION,
+                    breach.describe(),
+                    new Summary(
+                        "No node starts again after a power loss.",
+                        "What was acknowledged can no longer be read."),
+                    leaders(facts, breach),
+                    disks.lastLosses(),
+                    List.of(breach)));
+  }
+
+  private static List<String> leaders(Facts facts, Breach breach) {
+    return facts.leaders(breach.time(), breach.time());
+  }
+}

@@ -1,0 +1,118 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.nemesis.Recovery;
+import io.mq.ctl.chaos.verdict.Timeline.Leader;
+import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.shared.check.CheckSettings;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What the folder of a run says: all that a {@link Rule} may know.
+ *
+ * @param history with the result of the workload's checker
+ * @param events of the nodes, from which the timeline is made
+ * @param faults the outcome of each fault, in the order of their ends
+ */
+public record Facts(
+    RunFolder folder,
+    HistoryVerdict history,
+    Evidence evidence,
+    List<JsonObject> events,
+    Timeline timeline,
+    Course.Plan plan,
+    List<FaultOutcome> faults,
+    DiskFindings disks) {
+
+  private static final int MAX_LEADERS = 10;
+
+  /**
+   * Reads a folder, and checks its history.
+   *
+   * @throws IOException if a file cannot be read
+   */
+  public static Facts read(RunFolder folder) throws IOException {
+    Evidence evidence = Evidence.read(folder);
+    Course.Plan plan =
+        evidence.last(Course.Plan.class).orElseThrow(() -> evidence.damaged("it has no plan"));
+    HistoryVerdict history =
+        HistoryVerdict.check(folder.history(), CheckSettings.DEFAULT.withMinimum(plan.minimum()));
+    List<JsonObject> events = folder.readEvents();
+    return new Facts(
+        folder,
+        history,
+        evidence,
+        events,
+        Timeline.of(events, history.history().faults()),
+        plan,
+        evidence.all(FaultOutcome.class),
+        DiskFindings.of(evidence));
+  }
+
+  /** Returns the result of the last wait for a recovery, if the run got that far. */
+  public Optional<Recovery> recovery() {
+    return evidence.last(Recovery.Healed.class).map(Recovery.Healed::recovery);
+  }
+
+  /** Returns the result of the final reads, if the run got that far. */
+  public Optional<Course.Drain> drained() {
+    return evidence.last(Course.Drain.class);
+  }
+
+  /** Returns true if the user has ended the run early. */
+  public boolean wasInterrupted() {
+    return evidence.last(Course.Interrupt.class).isPresent();
+  }
+
+  /** Returns true if the history is one of the user's own tests. */
+  public boolean isOfTests() {
+    return TestsWorkload.wrote(history.history());
+  }
+
+  /** Counts the faults that had an effect, by kind. */
+  public Map<String, Integer> effectiveFaults() {
+    Map<String, Integer> counts = new LinkedHashMap<>();
+    plan.faults().forEach(name -> counts.putIfAbsent(name, 0));
+    faults.forEach(fault -> counts.merge(fault.name(), fault.hadEffect() ? 1 : 0, Integer::sum));
+    return counts;
+  }
+
+  /** Returns the network faults whose traffic was counted, in the order of their beginnings. */
+  List<FaultOutcome> counted() {
+    return faults.stream()
+        .filter(fault -> fault.traffic().isPresent())
+        .sorted(Comparator.comparingLong(FaultOutcome::time))
+        .toList();
+  }
+
+  /** Returns the faults that have acted, each from its beginning to its end. */
+  List<FaultSpan> spans() {
+    return FaultSpan.of(history.history().faults(), faults);
+  }
+
+  /** Returns true if a server has kept serving although it was stopped or paused. */
+  boolean hasEscape() {
+    return faults.stream().anyMatch(fault -> !fault.escape().isEmpty());
+  }
+
+  /** Returns a line for each leader in a period. A single node has no others to lead. */
+  List<String> leaders(long from, long to) {
+    List<Leader> all = timeline.nodes().size() == 1 ? List.of() : timeline.leadersDuring(from, to);
+    List<String> lines = new ArrayList<>();
+    all.stream().limit(MAX_LEADERS).map(Leader::describe).forEach(lines::add);
+    if (all.size() > MAX_LEADERS) {
+      lines.add("and " + (all.size() - MAX_LEADERS) + " more leaders");
+    }
+    return lines;
+  }
+}

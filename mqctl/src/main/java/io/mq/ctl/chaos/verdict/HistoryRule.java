@@ -1,0 +1,75 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
+import io.mq.shared.check.Verdict;
+import io.mq.shared.check.Violation;
+import io.mq.shared.history.Operation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Turns the result of the workload's checker into an answer, with the cause of a violation. */
+final class HistoryRule {
+
+  private HistoryRule() {}
+
+  static Optional<Answer> undecided(Facts facts) {
+    return facts.history().report().verdict() instanceof Verdict.Undecided(String reason)
+        ? Optional.of(Answer.doubt(reason))
+        : Optional.empty();
+  }
+
+  /** Leaves the user's own tests to {@link TestVerdict}. */
+  static Optional<Answer> violation(Facts facts) throws IOException {
+    HistoryVerdict history = facts.history();
+    if (history.worst().isEmpty() || facts.isOfTests()) {
+      return Optional.empty();
+    }
+    Violation worst = history.worst().get();
+    Scene scene = Scene.of(worst, history.history());
+    Cause cause = Cause.find(scene, facts.timeline(), facts.spans(), facts.disks());
+    Headline headline = new Headline(history, worst, cause.phrase());
+    String caveat = (cause.explanation() + " " + slowCatchUp(facts, scene).orElse("")).strip();
+    String detail =
+        Stream.of(headline.counts(), caveat)
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining(". "));
+
+    List<String> evidence = new ArrayList<>(List.of(new Verdict.Violated(worst).reason()));
+    evidence.addAll(history.evidence());
+    long endNanos = worst.operations().stream().mapToLong(Operation::endNanos).max().orElseThrow();
+    evidence.addAll(facts.leaders(scene.fromNanos(), endNanos));
+    List<String> hints = new ArrayList<>(cause.details());
+    hints.addAll(
+        MessageEvidence.read(facts.folder(), facts.events(), facts.timeline(), worst)
+            .explain(worst));
+    return Optional.of(
+        Answer.violation(
+            (headline.sentence() + " " + caveat).strip(),
+            new Summary(headline.title() + ".", detail),
+            evidence,
+            hints));
+  }
+
+  /** Returns a sentence if the run may have been unfair to the system before a violation. */
+  private static Optional<String> slowCatchUp(Facts facts, Scene scene) {
+    for (FaultOutcome fault : facts.faults()) {
+      // Stopping the node that is behind takes no further copy of the data away.
+      List<String> others = new ArrayList<>(fault.behind());
+      others.removeAll(fault.victims());
+      if (!others.isEmpty()
+          && fault.hasActed()
+          && fault.time() <= scene.toNanos()
+          && fault.time() >= scene.fromNanos() - Cause.AFTERMATH_NANOS) {
+        return Optional.of(
+            "The test may have been too fast: it stopped %s while %s may still have been catching up after a restart."
+                .formatted(String.join(" ", fault.victims()), String.join(" ", others)));
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,37 @@
+package io.mq.ctl.chaos.verdict;
+
+import java.util.List;
+
+/** The rules of all runs. */
+public final class Rules {
+
+  /**
+   * Their order never changes whether a run is OK, a violation or undecided. It chooses the
+   * sentence among answers of equal weight, so causes come before their consequences.
+   */
+  public static final List<Rule> ALL =
+      List.of(
+          RunRules::unfinished,
+          RunRules::ownFailure,
+          ClockFindings::unfaithfulClock,
+          TestVerdict::failedTest,
+          BreachRules::failedProgram,
+          HistoryRule::violation,
+          BreachRules::stalled,
+          BreachRules::unrecoverable,
+          BreachRules::brokenInvariant,
+          RunRules::interrupted,
+          FaultRules::escapedServer,
+          TestVerdict::endedBeforeFaults,
+          RunRules::refusedStart,
+          FaultRules::incompleteLoss,
+          RunRules::failedRecovery,
+          RunRules::failedDrain,
+          HistoryRule::undecided,
+          FaultRules::unprovenFault,
+          FaultRules::ineffectiveNetwork,
+          FaultRules::ineffectiveFaults,
+          TestVerdict::unmetFaults);
+
+  private Rules() {}
+}

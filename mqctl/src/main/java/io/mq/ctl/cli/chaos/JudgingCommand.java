@@ -1,0 +1,30 @@
+package io.mq.ctl.cli.chaos;
+
+import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.verdict.RunVerdict;
+import io.mq.ctl.cli.base.BaseCommand;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** A command that prints the verdicts of runs. */
+abstract class JudgingCommand extends BaseCommand {
+
+  /** Prints a verdict for people, or passes its fields to {@code records}. */
+  final void print(RunResult result, Consumer<Map<String, Object>> records) {
+    RunVerdict verdict = result.verdict();
+    String folder = result.folder().path().toString();
+    if (!isTable()) {
+      Map<String, Object> record = new LinkedHashMap<>();
+      record.put("folder", folder);
+      record.putAll(result.asMap());
+      records.accept(record);
+      return;
+    }
+    out().println(folder + ": " + verdict.status() + " " + style().text(verdict.reason()));
+    if (!isQuiet()) {
+      SeedRuns.details(result).forEach(line -> out().println("  " + style().text(line)));
+    }
+    out().flush();
+  }
+}
