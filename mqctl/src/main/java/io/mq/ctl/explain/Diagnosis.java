@@ -1,6 +1,7 @@
 package io.mq.ctl.explain;
 
 import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.FoundingFindings;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
@@ -57,6 +58,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     private final TreeSet<NodeId> voters = new TreeSet<>();
     private final TreeSet<NodeId> repairing = new TreeSet<>();
     private final TreeSet<NodeId> diverged = new TreeSet<>();
+    private final TreeSet<NodeId> empty = new TreeSet<>();
     private final TreeSet<NodeId> slow = new TreeSet<>();
     private final int majority;
 
@@ -96,6 +98,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
           "%s of %s voters answer; a majority is %s."
               .formatted(answering, voters.size(), majority));
       health.nodes().forEach(this::addCondition);
+      reasons.addAll(FoundingFindings.of(health));
       addConnections(groups);
       health.nodes().forEach(node -> node.state().ifPresent(this::addOldAddresses));
       Optional<NodeHealth> leader = health.leader();
@@ -130,6 +133,10 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
         return "No node serves: %s voters must have the same queues, and those of %s differ."
             .formatted(majority, names(diverged));
       }
+      if (largest.stream().filter(node -> !empty.contains(node)).count() < majority) {
+        return "No leader is possible: %s voters with data must reach each other, and %s none."
+            .formatted(majority, names(empty) + (empty.size() == 1 ? " has" : " have"));
+      }
       if (largest.stream().filter(node -> !repairing.contains(node)).count() < majority) {
         return ("No leader is possible: %s undamaged voters must reach each other, and %s lost"
                 + " data. If too few undamaged nodes are left to start, start a new cluster from a"
@@ -153,6 +160,9 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       }
       if (node.hasDiverged()) {
         diverged.add(id);
+      }
+      if (node.state().filter(AdminState::awaitsInit).isPresent()) {
+        empty.add(id);
       }
       reasons.addAll(node.diskFindings());
       long millis = node.state().map(AdminState::slowForceMillis).orElse(0L);

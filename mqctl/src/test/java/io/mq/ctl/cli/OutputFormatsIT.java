@@ -50,6 +50,7 @@ class OutputFormatsIT {
           "cluster detach",
           "cluster down",
           "cluster export",
+          "cluster init",
           "cluster remove",
           "cluster restart",
           "cluster rotate",

@@ -45,6 +45,7 @@ class ServersIT {
     String hint = configure(node("n1", "127.0.0.1", 0), node("n2", "127.0.0.1", 1)).err();
     start("n1");
     start("n2");
+    follow(hint, "cluster init").done();
     attach(hint);
     awaitVoters("n1", "n2");
     mqctl.run("topic create orders --timeout 60s").done();
@@ -82,6 +83,7 @@ class ServersIT {
     String hint = configure(nodes).err();
     start("n1");
     start("n2");
+    follow(hint, "cluster init").done();
     attach(hint);
     mqctl.run("topic create orders --timeout 60s").done();
     String oldToken = Files.readString(mqctl.state().resolve("prod/admin-token"));
@@ -103,6 +105,7 @@ class ServersIT {
     hint = configureWith(" --from " + backup, nodes).err();
     start("n1");
     start("n2");
+    follow(hint, "cluster init").done();
     attach(hint);
 
     assertEquals("n1\nn2\nn1\nn2", mqctl.run("consume orders -n 4").done());
@@ -117,12 +120,14 @@ class ServersIT {
     }
   }
 
-  /** Runs the command that configure has suggested, and waits for a leader. */
+  /** Runs a command that configure has suggested. */
+  private Tool.Ended follow(String hint, String command) {
+    String line = hint.lines().filter(each -> each.contains(command)).findFirst().orElseThrow();
+    return mqctl.run(line.replaceFirst("#.*", "").strip().substring("mqctl ".length()));
+  }
+
   private void attach(String hint) {
-    String attach =
-        hint.lines().filter(line -> line.contains("cluster attach")).findFirst().orElseThrow();
-    waitFor("the nodes")
-        .until(() -> mqctl.run(attach.strip().substring("mqctl ".length())).status() == 0);
+    waitFor("the nodes").until(() -> follow(hint, "cluster attach").status() == 0);
     mqctl.run("wait leader 60s").done();
   }
 

@@ -99,7 +99,8 @@ class DiagnosisTest {
             null,
             Optional.empty(),
             Optional.empty(),
-            false);
+            false,
+            Optional.empty());
     put(number, Condition.UP, Optional.of(state), "");
   }
 

@@ -72,7 +72,8 @@ class FrameTest {
         null,
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty());
   }
 
   static NodeHealth view(NodeId node, Condition condition, Optional<AdminState> state) {

@@ -89,6 +89,11 @@ public final class AdminApi {
     /** Returns true if {@code peer} is connected to this node. */
     boolean incoming(NodeId peer);
 
+    /** Returns why this node is not connected to {@code peer}, if that is known. */
+    default Optional<String> problem(NodeId peer) {
+      return Optional.empty();
+    }
+
     /** Returns the certificates that they use, if any. */
     default Optional<AdminState.Tls> tls() {
       return Optional.empty();
@@ -99,6 +104,7 @@ public final class AdminApi {
   private final Optional<UserDirectory> users;
   private final AddressBook addresses;
   private final ReplicaPort replica;
+  private final FoundingPort founding;
   private final FaultTable faults;
   private final Runnable powerOff;
   private final Runnable leaveSharedPort;
@@ -119,6 +125,7 @@ public final class AdminApi {
       AddressBook addresses,
       ReplicaPort replica,
       Links links,
+      FoundingPort founding,
       FaultTable faults,
       Runnable powerOff,
       Runnable leaveSharedPort,
@@ -128,10 +135,11 @@ public final class AdminApi {
     this.users = info.users();
     this.addresses = addresses;
     this.replica = replica;
+    this.founding = founding;
     this.faults = faults;
     this.powerOff = powerOff;
     this.leaveSharedPort = leaveSharedPort;
-    this.state = new StateView(info, addresses, replica, links, faults);
+    this.state = new StateView(info, addresses, replica, links, founding, faults);
     this.events = new EventStream(events, replica);
     this.token = new AdminToken(tokens);
   }
@@ -144,6 +152,7 @@ public final class AdminApi {
         route(GET, "/admin/events", events::handle),
         route(GET, "/admin/backup", this::backUp),
         route(POST, "/admin/snapshot", this::takeSnapshot),
+        route(POST, "/admin/init", this::init),
         route(POST, "/admin/members", this::changeMembers),
         route(POST, "/admin/users", this::reloadUsers),
         route(POST, "/admin/transfer", this::transferLeadership),
@@ -206,6 +215,12 @@ public final class AdminApi {
   private HttpResponse takeSnapshot(HttpRequest request) throws ApiException {
     LogIndex index = await(replica.takeSnapshot(), SNAPSHOT_TIMEOUT_MILLIS);
     return respond(200, Map.of("index", index.value()));
+  }
+
+  /** Lets this node vote in the first election. The order ends with the process. */
+  private HttpResponse init(HttpRequest request) throws ApiException, JsonException {
+    var _ = json(request, List.of());
+    return respond(202, Map.of("node", await(founding.found(), TIMEOUT_MILLIS)));
   }
 
   /** Reloads the file of users without waiting for the next poll. */

@@ -46,6 +46,7 @@ public final class EventLog {
               changed.role().name(),
               changed.term().value(),
               changed.leader().map(NodeId::toString).orElse(null));
+      case ReplicaEvent.Admitted _ -> {} // A part of every start.
       case ReplicaEvent.MembersChanged _ -> members(event.describe());
       case ReplicaEvent.MessageUnreadable _,
           ReplicaEvent.SnapshotSending _,

@@ -26,6 +26,7 @@ final class StateView {
   private final AddressBook addresses;
   private final ReplicaPort replica;
   private final AdminApi.Links links;
+  private final FoundingPort founding;
   private final FaultTable faults;
 
   StateView(
@@ -33,11 +34,13 @@ final class StateView {
       AddressBook addresses,
       ReplicaPort replica,
       AdminApi.Links links,
+      FoundingPort founding,
       FaultTable faults) {
     this.info = info;
     this.addresses = addresses;
     this.replica = replica;
     this.links = links;
+    this.founding = founding;
     this.faults = faults;
   }
 
@@ -91,7 +94,8 @@ final class StateView {
         status.divergence().orElse(null),
         links.tls(),
         info.users().map(StateView::users),
-        info.isOpenToAll());
+        info.isOpenToAll(),
+        Optional.of(founding.founding()));
   }
 
   static AdminState.Users users(UserDirectory directory) {
@@ -100,7 +104,13 @@ final class StateView {
   }
 
   private AdminState.Link link(NodeId peer) {
-    return new AdminState.Link(peer.toString(), links.outgoing(peer), links.incoming(peer));
+    boolean isUp = links.outgoing(peer);
+    return new AdminState.Link(
+        peer.toString(),
+        isUp,
+        links.incoming(peer),
+        links.problem(peer),
+        founding.objection(peer).filter(_ -> !isUp));
   }
 
   private static AdminState.Follower follower(RaftStatus.FollowerStatus follower) {

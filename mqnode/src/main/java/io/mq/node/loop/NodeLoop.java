@@ -218,6 +218,11 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     return adminRequest(operator -> replica.log(after, max, operator));
   }
 
+  /** Orders this node to take part in the founding of a cluster. */
+  public CompletableFuture<AdminOutcome<NodeId>> found() {
+    return adminRequest(replica::found);
+  }
+
   /** Returns up to {@code max} of the wanted topics: those with the most messages. */
   public CompletableFuture<AdminOutcome<TopicSample>> sampleTopics(
       int max, Predicate<String> isWanted) {

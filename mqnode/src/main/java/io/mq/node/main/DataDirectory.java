@@ -1,7 +1,9 @@
 package io.mq.node.main;
 
+import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Credentials;
+import io.mq.node.raft.Founding;
 import io.mq.node.snapshot.DiskRecovery;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.KnownPeers;
@@ -72,7 +74,7 @@ record DataDirectory(
             refusal.get() + " (recorded in " + path.resolve(Refusal.FILE) + ")");
       }
       if (!SegmentedLog.isCreated(disk)) {
-        create(disk, identity, initial, bootstrap);
+        create(disk, identity, initial, bootstrap, Founding.NO_BACKUP);
         log.accept("storage created in " + path);
       }
       Origin origin = Origin.read(disk).orElseThrow(() -> originLost(identity.nodeId()));
@@ -81,8 +83,7 @@ record DataDirectory(
       DiskRecovery.Opened opened =
           new DiskRecovery(disk, identity, settings, origin.initial(), storage)
               .open(new SecureRandom().nextLong());
-      Credentials credentials =
-          peers.start(origin, new SecureRandom().nextLong(), bootstrap == Bootstrap.ALL);
+      Credentials credentials = peers.start(origin, new SecureRandom().nextLong(), bootstrap);
       opened.snapshots().scrubber().watch(origin.on(disk));
       opened.snapshots().scrubber().watch(peers);
       opened
@@ -116,17 +117,20 @@ record DataDirectory(
 
   /** Creates the files of a node that is known never to have run. */
   static void create(Disk disk, Identity identity, Configuration initial) throws IOException {
-    create(disk, identity, initial, Bootstrap.NEW);
+    create(disk, identity, initial, Bootstrap.NEW, Founding.NO_BACKUP);
   }
 
-  /** Creates the files of a node without data. */
-  static void create(Disk disk, Identity identity, Configuration initial, Bootstrap bootstrap)
+  /**
+   * Creates the files of a node without data.
+   *
+   * @param data see {@link Founding#data}
+   */
+  static void create(
+      Disk disk, Identity identity, Configuration initial, Bootstrap bootstrap, long data)
       throws IOException {
     SecureRandom random = new SecureRandom();
     new Origin(random.nextLong(), initial).create(disk);
-    if (bootstrap != Bootstrap.NEW) {
-      KnownPeers.createUnjoined(disk);
-    }
+    KnownPeers.create(disk, bootstrap, Founding.of(initial, data));
     SegmentedLog.create(disk, identity, LogSettings.DEFAULT, random.nextLong());
   }
 
@@ -188,10 +192,14 @@ record DataDirectory(
             + node);
   }
 
-  /** Ignores a file "log", which may contain the output of the node. */
+  /**
+   * Ignores a file "log", which may contain the output of the node, and what file systems and
+   * storage servers put into the root of a new volume.
+   */
   private static Optional<String> firstForeignFile(Path path) throws IOException {
     try (Stream<Path> files = Files.list(path)) {
       return files
+          .filter(file -> !isOfFileSystem(file))
           .map(file -> file.getFileName().toString())
           .filter(
               name ->
@@ -199,6 +207,14 @@ record DataDirectory(
           .sorted()
           .findFirst();
     }
+  }
+
+  private static boolean isOfFileSystem(Path file) {
+    return Files.isDirectory(file)
+        && file.getFileName()
+            .toString()
+            .matches(
+                "lost\\+found|\\.zfs|\\.snapshots?|\\.snap|\\.Trash(es|-[0-9]+)|\\.fseventsd|\\.Spotlight-V100");
   }
 
   /** Unlocks the directory. The node's loop closes the log. */

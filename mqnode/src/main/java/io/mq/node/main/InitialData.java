@@ -5,6 +5,7 @@ import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.CommandCodec;
+import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.HardState;
@@ -28,6 +29,9 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,8 +108,8 @@ final class InitialData {
   }
 
   /**
-   * Restores a backup as the first snapshot, unless the node has data. All initial nodes of a
-   * cluster must restore the same backup, because they treat it as committed.
+   * Restores a backup as the first snapshot, unless the node has data. The nodes treat it as
+   * committed, so its digest becomes a part of their founding.
    *
    * @param members the members in the configuration file
    * @param maxQueueBytes memory limit of the queues
@@ -138,9 +142,10 @@ final class InitialData {
       }
       SnapshotStore snapshots = SnapshotStore.open(disk, identity, LogSettings.DEFAULT);
       BackupSummary summary;
+      MessageDigest digest = sha256();
       try (KeptWriter kept = snapshots.beginKept()) {
         BackupLoader<IOException> loader = SnapshotFiles.loader(kept);
-        summary = read(file, loader);
+        summary = read(file, loader, digest);
         QueueState state = loader.finish();
         if (state.memoryBytes() > maxQueueBytes) {
           throw tooLarge(file, maxQueueBytes);
@@ -151,16 +156,26 @@ final class InitialData {
         SnapshotFiles.save(snapshots, point, state.freeze(), kept.finish(), kept);
       }
       // Last, because it marks the directory as complete.
-      DataDirectory.create(disk, identity, members, bootstrap);
+      DataDirectory.create(
+          disk, identity, members, bootstrap, ByteBuffer.wrap(digest.digest()).getLong());
       return Optional.of(summary);
     } catch (IOException e) {
       throw new StartFailedException("data directory " + directory + ": " + e.getMessage(), e);
     }
   }
 
-  private static BackupSummary read(Path file, BackupLoader<IOException> loader)
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java runtime has SHA-256", e);
+    }
+  }
+
+  private static BackupSummary read(
+      Path file, BackupLoader<IOException> loader, MessageDigest digest)
       throws StartFailedException {
-    try (InputStream in = Files.newInputStream(file)) {
+    try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
       return BackupReader.read(in, loader);
     } catch (IOException e) {
       throw new StartFailedException("backup " + file + " cannot be used: " + e.getMessage(), e);

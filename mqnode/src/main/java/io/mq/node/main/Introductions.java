@@ -1,37 +1,64 @@
 package io.mq.node.main;
 
+import io.mq.node.admin.FoundingPort;
 import io.mq.node.http.ApiException;
 import io.mq.node.link.Greeter;
 import io.mq.node.loop.NodeLoop;
+import io.mq.node.raft.Founding;
 import io.mq.node.raft.Greeting;
 import io.mq.node.raft.Input;
 import io.mq.node.raft.Storage;
+import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.ReplicaEvent;
+import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.Refusal;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
+import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
  * Takes the greetings of peers from the links to the data directory and the Raft core, which
  * decides who counts, and stores the core's decisions about this node. Thread-safe.
  */
-final class Introductions implements Greeter {
+final class Introductions implements Greeter, FoundingPort, AutoCloseable {
 
   private final DataDirectory data;
   private final NodeLoop loop;
+  private final Runnable greetAgain;
   private final Consumer<IOException> onDiskFailure;
+  private final Consumer<String> log;
 
-  Introductions(DataDirectory data, NodeLoop loop, Consumer<IOException> onDiskFailure) {
+  /** The last reason for which each peer was refused, so that the log has it once. */
+  private final Map<NodeId, String> objections = new ConcurrentHashMap<>();
+
+  /** Keeps a slow disk away from the replica's thread. Gets a few tasks in a node's life. */
+  private final ExecutorService recorder =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("admission").factory());
+
+  Introductions(
+      DataDirectory data,
+      NodeLoop loop,
+      Runnable greetAgain,
+      Consumer<IOException> onDiskFailure,
+      Consumer<String> log) {
     this.data = data;
     this.loop = loop;
+    this.greetAgain = greetAgain;
     this.onDiskFailure = onDiskFailure;
+    this.log = log;
   }
 
   @Override
@@ -68,7 +95,10 @@ final class Introductions implements Greeter {
         new Storage.Sighting(~data.origin().incarnation(), Storage.Start.UNKNOWN);
     loop.met(
         new Input.Met(
-            peer, false, Optional.of(new Greeting.Testimony(other, Term.ZERO, LogIndex.ZERO))));
+            peer,
+            false,
+            Optional.of(new Greeting.Testimony(other, Term.ZERO, LogIndex.ZERO)),
+            Optional.empty()));
   }
 
   private static Greeting parse(String text) throws ApiException {
@@ -77,24 +107,53 @@ final class Introductions implements Greeter {
   }
 
   private void meet(NodeId peer, Greeting greeting, boolean reportsStranger) throws ApiException {
-    Input.Met met;
+    KnownPeers.Meeting meeting;
     try {
-      met = data.peers().meet(peer, greeting);
+      meeting = data.peers().meet(peer, greeting, loop.status().raft());
     } catch (IOException e) {
       onDiskFailure.accept(e);
       throw new ApiException(ErrorCode.STOPPING, "the disk of this node has failed");
     }
+    Input.Met met = meeting.met();
     if (reportsStranger || !met.isStranger()) {
       loop.met(met);
     }
-    if (met.isStranger()) {
-      throw new ApiException(
-          ErrorCode.DATA_LOST,
-          peer
-              + " has a different data directory than before, or an old copy, and may have lost"
-              + " votes and entries; let it rejoin under a new name with mqctl node rejoin "
-              + peer);
+    if (meeting.conflict().isEmpty() && !met.isStranger()) {
+      objections.remove(peer);
+      return;
     }
+    String objection =
+        meeting
+            .conflict()
+            .orElse(
+                peer
+                    + " has a different data directory than before, or an old copy, and may have"
+                    + " lost votes and entries; start it on its own disk, or let it rejoin under a"
+                    + " new name with mqctl node rejoin "
+                    + peer);
+    if (!objection.equals(objections.put(peer, objection))) {
+      log.accept("refuses " + peer + ": " + objection);
+    }
+    throw new ApiException(ErrorCode.DATA_LOST, objection);
+  }
+
+  @Override
+  public Optional<String> objection(NodeId peer) {
+    return Optional.ofNullable(objections.get(peer));
+  }
+
+  @Override
+  public CompletableFuture<AdminOutcome<NodeId>> found() {
+    return loop.found();
+  }
+
+  @Override
+  public AdminState.Founding founding() {
+    Founding known = data.peers().founding();
+    return new AdminState.Founding(
+        known.id() == 0 ? null : known.describeId(),
+        data.credentials().bootstrap().name().toLowerCase(Locale.ROOT),
+        data.peers().hasJoined());
   }
 
   /**
@@ -103,8 +162,11 @@ final class Introductions implements Greeter {
    */
   void record(ReplicaEvent event) {
     try {
-      if (event instanceof ReplicaEvent.Joined) {
-        data.peers().joined();
+      if (event instanceof ReplicaEvent.Joined(boolean isFounder)) {
+        data.peers().joined(isFounder);
+        recorder.execute(greetAgain);
+      } else if (event instanceof ReplicaEvent.Admitted(Founding founding)) {
+        recorder.execute(() -> recordAdmission(founding));
       } else if (event instanceof ReplicaEvent.Refused(String reason)) {
         Refusal.write(data.disk(), reason);
       }
@@ -112,5 +174,20 @@ final class Introductions implements Greeter {
       onDiskFailure.accept(e);
       throw new UncheckedIOException(e);
     }
+  }
+
+  private void recordAdmission(Founding founding) {
+    try {
+      data.peers().admitted(founding);
+      greetAgain.run();
+    } catch (IOException e) {
+      onDiskFailure.accept(e);
+    }
+  }
+
+  /** Waits for what is still to be stored. Comes after the replica has stopped. */
+  @Override
+  public void close() {
+    recorder.close();
   }
 }

@@ -3,6 +3,7 @@ package io.mq.node.main;
 import io.mq.node.auth.NodeSecrets;
 import io.mq.node.convert.ConvertCommand;
 import io.mq.node.offline.BackupCommand;
+import io.mq.node.raft.Bootstrap;
 import io.mq.node.sim.command.SimulateCommand;
 import io.mq.node.storage.Identity;
 import io.mq.node.tls.TlsSettings;
@@ -14,11 +15,13 @@ import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.net.ProxySelector;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +39,18 @@ public final class MqNode implements Callable<Integer> {
   static final String SECRET_VARIABLE = NodeSecrets.CLUSTER_SECRET;
   static final String TOKEN_VARIABLE = NodeSecrets.ADMIN_TOKEN;
   static final String SQS_VARIABLE = "MQ_SQS_CREDENTIALS";
+  static final String BOOTSTRAP_VARIABLE = "MQ_BOOTSTRAP";
+
+  /**
+   * Not a value of {@link #BOOTSTRAP_VARIABLE}, because cc8a53cf must start with the same files.
+   */
+  static final String WAIT_VARIABLE = "MQ_WAIT_FOR_INIT";
+
+  /**
+   * Names a file outside of the data directory. The node creates it when that directory exists, and
+   * from then on behaves as with {@code --existing}. Its starter may not stay to see that moment.
+   */
+  static final String MARK_VARIABLE = "MQ_DATA_MARK";
 
   /** How long a signal waits for a node that is starting. */
   private static final long START_MILLIS = 1_000;
@@ -158,10 +173,12 @@ public final class MqNode implements Callable<Integer> {
     Path data = given.matchedOptionValue(NodeUsage.DATA, null);
     Path initial = given.matchedOptionValue(NodeUsage.INITIAL, null);
     Path backup = given.matchedOptionValue(NodeUsage.RESTORE, null);
-    boolean existing = given.hasMatchedOption(NodeUsage.EXISTING);
+    Optional<Path> mark = NodeSecrets.value(environment, MARK_VARIABLE).map(Path::of);
+    boolean existing =
+        given.hasMatchedOption(NodeUsage.EXISTING) || mark.filter(Files::exists).isPresent();
     boolean joins = given.hasMatchedOption(NodeUsage.JOIN);
     Optional<TlsSettings> tls = NodeUsage.tls(given);
-    Bootstrap bootstrap = Bootstrap.of(NodeSecrets.value(environment, Bootstrap.VARIABLE));
+    Bootstrap bootstrap = bootstrap();
     NodeConfig config;
     try {
       config =
@@ -192,10 +209,37 @@ public final class MqNode implements Callable<Integer> {
             NodeUsage.monitor(given),
             Optional.ofNullable(given.matchedOptionValue(NodeUsage.USERS, null)),
             bootstrap);
-    Node node = Node.start(options, log, parts);
+    Node node = Node.start(options, log, parts, mark);
     String serves = "serves " + address.clientUrl() + ", peers at " + address.peerUrl();
     log.accept(tls.isPresent() ? serves.replace("http:", "https:") : serves);
     return node;
+  }
+
+  private Bootstrap bootstrap() throws StartFailedException {
+    Bootstrap given =
+        switch (word(BOOTSTRAP_VARIABLE, "majority")) {
+          case "majority" -> Bootstrap.MAJORITY;
+          case "all" -> Bootstrap.ALL;
+          case "new" -> Bootstrap.NEW;
+          default -> throw invalid(BOOTSTRAP_VARIABLE, "majority, all or new");
+        };
+    return switch (word(WAIT_VARIABLE, "false")) {
+      case "true" -> Bootstrap.ORDERED;
+      case "false" -> given;
+      default -> throw invalid(WAIT_VARIABLE, "true or false");
+    };
+  }
+
+  private String word(String variable, String otherwise) {
+    return NodeSecrets.value(environment, variable)
+        .orElse(otherwise)
+        .strip()
+        .toLowerCase(Locale.ROOT);
+  }
+
+  private StartFailedException invalid(String variable, String expected) {
+    return new StartFailedException(
+        variable + " must be " + expected + "; got '" + environment.apply(variable) + "'");
   }
 
   private Optional<String> sqsCredentials() throws StartFailedException {

@@ -15,6 +15,7 @@ import io.mq.node.loop.NodeLoop;
 import io.mq.node.loop.StorageLog;
 import io.mq.node.peer.PeerIdentity;
 import io.mq.node.peer.PeerLinks;
+import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.replica.ReplicaEvent;
@@ -33,6 +34,7 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -136,7 +138,7 @@ final class Node {
     this.tls = ports.tls();
     monitor.watch(loop, tls);
     PeerLinks links = new PeerLinks(tls);
-    this.introductions = new Introductions(data, loop, this::onDiskFailure);
+    this.introductions = new Introductions(data, loop, links::greetAgain, this::onDiskFailure, log);
     this.memberLinks = new MemberLinks(config, data.origin().initial(), introductions, links, book);
     this.connections =
         new PeerConnections(identity(options), memberLinks, links, tls, faults, loop, log);
@@ -171,6 +173,7 @@ final class Node {
             book,
             loop,
             connections,
+            introductions,
             faults.table(),
             faults::losePower,
             this::leaveSharedPort,
@@ -280,6 +283,12 @@ final class Node {
   /** Starts a node with some parts replaced by a test. */
   static Node start(Options options, Consumer<String> log, NodeParts parts)
       throws StartFailedException {
+    return start(options, log, parts, Optional.empty());
+  }
+
+  /** Starts a node, and creates the file {@code mark} before the node meets a peer. */
+  static Node start(Options options, Consumer<String> log, NodeParts parts, Optional<Path> mark)
+      throws StartFailedException {
     NodeConfig config = options.config();
     NodeAddress address = config.selfAddress();
     ListeningPort clients = null;
@@ -308,6 +317,9 @@ final class Node {
                 events.fault(text);
               });
       DataDirectory data = openData(options, faults, log, parts);
+      if (mark.isPresent() && !Files.exists(mark.get())) {
+        Files.createFile(mark.get());
+      }
       data.opened().lost().ifPresent(what -> events.storage("under repair: " + what));
       return new Node(options, ports, users, events, book, faults, data, log, parts);
     } catch (IOException e) {
@@ -401,6 +413,7 @@ final class Node {
     if (!clientApi.awaitLongPolls(LAST_RESPONSES_MILLIS)) {
       log.accept("waiting clients still without a response after " + LAST_RESPONSES_MILLIS + " ms");
     }
+    introductions.close();
     tls.ifPresent(NodeTls::close);
     connections.close();
     clientApi.close();

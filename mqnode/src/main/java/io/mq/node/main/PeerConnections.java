@@ -104,6 +104,11 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
   }
 
   @Override
+  public Optional<String> problem(NodeId peer) {
+    return links.problem(peer);
+  }
+
+  @Override
   public Optional<AdminState.Tls> tls() {
     return tls.map(NodeTls::status);
   }

@@ -74,6 +74,13 @@ public final class CombinedLog {
             "the queues in %s differ from those of other nodes and cannot be combined with them; back up that directory alone, with mqnode backup FILE DIR"
                 .formatted(node.path()));
       }
+      for (StoppedNode peer : nodes) {
+        if (node.peers().founding().isOtherThan(peer.peers().founding())) {
+          throw new IOException(
+              "%s and %s belong to two clusters that were founded under one name; back up the directories of one at a time"
+                  .formatted(node.path(), peer.path()));
+        }
+      }
       Identity other = node.remains().identity().orElseThrow();
       if (!other.clusterId().equals(first.clusterId())) {
         throw new IOException(

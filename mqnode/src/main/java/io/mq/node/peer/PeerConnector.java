@@ -5,11 +5,14 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.tls.TlsErrors;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import okhttp3.Call;
+import okhttp3.Callback;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -57,6 +60,7 @@ final class PeerConnector {
   private String lastRefusal = "";
   private List<String> urls;
   private volatile String url;
+  private volatile Optional<String> problem = Optional.empty();
   private int failures;
 
   PeerConnector(
@@ -92,6 +96,8 @@ final class PeerConnector {
   private void missed(Optional<String> unexplained) {
     String tried;
     synchronized (this) {
+      unexplained.ifPresent(
+          text -> problem = Optional.of("no answer at " + url + " (" + text + ")"));
       url = urls.get((urls.indexOf(url) + 1) % urls.size());
       if (unexplained.isEmpty()
           || failures == FAILURES_TO_REPORT
@@ -108,6 +114,36 @@ final class PeerConnector {
   /** Starts to open a connection. Events arrive on other threads. */
   WebSocket dial(Channel channel, Events events) {
     Handshake.Hello hello = handshake.hello(peer, channel);
+    return client.newWebSocket(request(hello), new Listener(hello, channel, events));
+  }
+
+  /**
+   * Sends the current greeting, and leaves the link alone. Every release takes the greeting of a
+   * request before it finds that no WebSocket is asked for. A peer that misses it gets it with the
+   * next connection.
+   */
+  void greetAgain() {
+    Request request = request(handshake.hello(peer, Channel.LINK));
+    client
+        .newCall(request.newBuilder().header("Connection", "close").build())
+        .enqueue(
+            new Callback() {
+              @Override
+              public void onResponse(Call call, Response response) {
+                response.close();
+              }
+
+              @Override
+              public void onFailure(Call call, IOException e) {}
+            });
+  }
+
+  /** Returns why the last attempt to open a link has failed, unless a later one has succeeded. */
+  Optional<String> problem() {
+    return problem;
+  }
+
+  private Request request(Handshake.Hello hello) {
     Request.Builder request =
         new Request.Builder()
             .url(url + PeerEndpoint.PATH)
@@ -129,7 +165,7 @@ final class PeerConnector {
         .greet(peer)
         .ifPresent(
             text -> request.header(Handshake.STORAGE, handshake.signGreeting(hello, true, text)));
-    return client.newWebSocket(request.build(), new Listener(hello, channel, events));
+    return request.build();
   }
 
   private static Optional<Refused> refusal(Response response) {
@@ -146,6 +182,9 @@ final class PeerConnector {
 
   /** A refusal needs an operator, but repeating it on every attempt would flood the log. */
   private void reportOnce(Channel channel, String reason) {
+    if (channel == Channel.LINK) {
+      problem = Optional.of(reason);
+    }
     synchronized (this) {
       if (reason.equals(lastRefusal)) {
         return;
@@ -156,6 +195,7 @@ final class PeerConnector {
   }
 
   private synchronized void forgetRefusal() {
+    problem = Optional.empty();
     failures = 0;
     lastRefusal = "";
   }

@@ -244,6 +244,18 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
     reconcile();
   }
 
+  /** Sends the current greeting to all peers, without opening the links again. */
+  public void greetAgain() {
+    peers.values().forEach(peer -> peer.connector().greetAgain());
+  }
+
+  /** Returns why the link that this node opens to {@code peer} is down, if that is known. */
+  public Optional<String> problem(NodeId peer) {
+    return Optional.ofNullable(peers.get(peer))
+        .filter(known -> !known.link().isUp())
+        .flatMap(known -> known.connector().problem());
+  }
+
   /** Runs {@code action} once links to former members may close. */
   public void later(Runnable action) {
     try {

@@ -18,7 +18,7 @@ public final class Entry {
 
   /** The purpose of an entry. The codes are part of the file and wire formats. */
   public enum Kind {
-    /** The first entry of a leader's term (Raft §8). */
+    /** The first entry of a leader's term (Raft §8). That of a cluster holds its founding's id. */
     NO_OP(0),
     /** A command for the replicated state machine. */
     COMMAND(1),

@@ -11,10 +11,30 @@ import java.util.Optional;
  *
  * @param storage the sender's data directory
  * @param testimony what the sender knows of the receiver; empty if they have never met
+ * @param status empty if the sender runs an earlier release
  */
-public record Greeting(Storage storage, Optional<Testimony> testimony) {
+public record Greeting(Storage storage, Optional<Testimony> testimony, Optional<Status> status) {
 
   private static final int TESTIMONY_FIELDS = 6;
+
+  /** Must stay below {@link #TESTIMONY_FIELDS}, or release cc8a53cf takes them for a testimony. */
+  private static final int STATUS_FIELDS = 5;
+
+  private static final long JOINED = 1;
+  private static final long HAS_ENTRIES = 2;
+  private static final long HAS_FIRST_MEMBERS = 4;
+
+  /**
+   * How far the sender has come.
+   *
+   * @param start the nonce of its current start, which its storage lacks until it is admitted
+   */
+  public record Status(boolean hasJoined, long start, Founding.Claim claim) {}
+
+  /** Creates the greeting of an earlier release. */
+  public Greeting(Storage storage, Optional<Testimony> testimony) {
+    this(storage, testimony, Optional.empty());
+  }
 
   /**
    * What a node knows of a peer.
@@ -37,6 +57,15 @@ public record Greeting(Storage storage, Optional<Testimony> testimony) {
           Storage.Start start = known.sighting().start();
           fields.addAll(List.of(known.sighting().id(), start.series(), start.number()));
           fields.addAll(List.of(start.nonce(), known.term().value(), known.acknowledged().value()));
+        });
+    status.ifPresent(
+        own -> {
+          Founding founding = own.claim().founding();
+          fields.add(
+              (own.hasJoined() ? JOINED : 0)
+                  | (own.claim().hasEntries() ? HAS_ENTRIES : 0)
+                  | (own.claim().hasFirstMembers() ? HAS_FIRST_MEMBERS : 0));
+          fields.addAll(List.of(own.start(), founding.id(), founding.data(), founding.voters()));
         });
     return String.join(" ", fields.stream().map(String::valueOf).toList());
   }
@@ -63,7 +92,7 @@ public record Greeting(Storage storage, Optional<Testimony> testimony) {
     }
     Storage storage = new Storage(fields[0], starts);
     if (fields.length - at < TESTIMONY_FIELDS) {
-      return new Greeting(storage, Optional.empty());
+      return new Greeting(storage, Optional.empty(), readStatus(fields, at));
     }
     Storage.Start start = new Storage.Start(fields[at + 1], fields[at + 2], fields[at + 3]);
     return new Greeting(
@@ -72,6 +101,18 @@ public record Greeting(Storage storage, Optional<Testimony> testimony) {
             new Testimony(
                 new Storage.Sighting(fields[at], start),
                 new Term(fields[at + 4]),
-                new LogIndex(fields[at + 5]))));
+                new LogIndex(fields[at + 5]))),
+        readStatus(fields, at + TESTIMONY_FIELDS));
+  }
+
+  private static Optional<Status> readStatus(long[] fields, int at) {
+    if (fields.length - at < STATUS_FIELDS) {
+      return Optional.empty();
+    }
+    long flags = fields[at];
+    Founding founding = new Founding(fields[at + 2], fields[at + 3], fields[at + 4]);
+    Founding.Claim claim =
+        new Founding.Claim(founding, (flags & HAS_ENTRIES) != 0, (flags & HAS_FIRST_MEMBERS) != 0);
+    return Optional.of(new Status((flags & JOINED) != 0, fields[at + 1], claim));
   }
 }

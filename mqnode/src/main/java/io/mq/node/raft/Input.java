@@ -57,13 +57,21 @@ public sealed interface Input {
   record Persisted(long sequence) implements Input {}
 
   /**
-   * A connection to {@code peer} opens. Comes before any message on it.
+   * A connection to {@code peer} opens, before any message on it, or the peer greets again.
    *
    * @param isStranger the peer does not have the storage with which this node has met it before
    * @param testimony what the peer knows of this node
+   * @param status what the peer says of itself; empty if it runs an earlier release
    */
-  record Met(NodeId peer, boolean isStranger, Optional<Greeting.Testimony> testimony)
+  record Met(
+      NodeId peer,
+      boolean isStranger,
+      Optional<Greeting.Testimony> testimony,
+      Optional<Greeting.Status> status)
       implements Input {}
+
+  /** An operator orders this node to take part in the founding of a cluster. */
+  record Found() implements Input {}
 
   /** The connection to {@code peer} is up. */
   record LinkUp(NodeId peer) implements Input {}

@@ -50,6 +50,7 @@ public final class RaftCore {
       case Input.Tick _ -> tick();
       case Input.Receive(NodeId from, Message message) -> receive(from, message);
       case Input.Met met -> state.standing.met(met);
+      case Input.Found _ -> state.standing.found();
       case Input.Persisted persisted -> persisted(persisted);
       case Input.StartElection _ -> election.start();
       case Input.Compact(LogIndex upTo) -> state.compact(upTo);
@@ -75,6 +76,7 @@ public final class RaftCore {
     if (state.role instanceof Role.Leader leader) {
       replication.confirmReads(leader);
     }
+    state.standing.learnFounding();
     return state.out.finish(state);
   }
 
@@ -103,6 +105,7 @@ public final class RaftCore {
       case Message.AppendRequest request -> {
         enterLaterTerm(message, Optional.of(from));
         election.heard(from);
+        state.standing.follow(from);
         appendHandler.receive(from, request);
         state.followTime(request.timeMillis());
       }
@@ -190,6 +193,7 @@ public final class RaftCore {
     }
     if (install.term().equals(state.term())) {
       election.heard(install.from());
+      state.standing.follow(install.from());
       appendHandler.install(install.from(), install.snapshot());
     }
   }
@@ -291,6 +295,21 @@ public final class RaftCore {
   /** Returns the voters that must connect before this node takes part in a first election. */
   public List<NodeId> awaitedFounders() {
     return state.standing.isBlank() ? state.standing.awaited() : List.of();
+  }
+
+  /** Returns true if this node's storage is new, and only an operator lets it found a cluster. */
+  public boolean awaitsOrder() {
+    return state.standing.awaitsOrder();
+  }
+
+  /** Returns true if the log has, or had, an entry from a leader. */
+  public boolean hasEntries() {
+    return state.standing.hasEntries();
+  }
+
+  /** Returns the founding, once this node has voted or followed a leader since its start. */
+  public Optional<Founding> admittedTo() {
+    return state.standing.admittedTo();
   }
 
   /** Returns why this node must never count again, if a peer has shown that. */

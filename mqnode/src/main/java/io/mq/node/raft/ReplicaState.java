@@ -114,6 +114,7 @@ final class ReplicaState {
 
   void voteFor(NodeId candidate) {
     standing.join();
+    standing.admit();
     if (!vote.equals(Optional.of(candidate))) {
       vote = Optional.of(candidate);
       out.hardStateChanged();

@@ -132,6 +132,17 @@ public class Rules {
     return isKnownToFounders;
   }
 
+  /** Under a supervisor, an empty directory founds no cluster without an order (lesson 26). */
+  public boolean awaitsOrder(Bootstrap bootstrap) {
+    return bootstrap == Bootstrap.ORDERED;
+  }
+
+  /** Returns why nodes of two foundings ignore each other. */
+  public Optional<String> conflict(
+      NodeId self, Founding.Claim own, NodeId peer, Founding.Claim ofPeer) {
+    return Founding.conflict(self, own, peer, ofPeer);
+  }
+
   /** A peer without the storage with which it was first met is ignored (lesson 26). */
   public boolean hears(boolean isStranger) {
     return !isStranger;

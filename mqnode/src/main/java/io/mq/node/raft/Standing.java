@@ -2,9 +2,12 @@ package io.mq.node.raft;
 
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -21,33 +24,47 @@ import java.util.TreeSet;
  *       forgotten, so this does not depend on any peer's memory.
  *   <li><i>It votes in the first election</i>, in which neither it nor the candidate has an entry
  *       from a leader. Only this can go wrong: a majority of empty directories looks like a new
- *       cluster. With {@link Credentials#needsAllFounders}, it therefore votes only when every
- *       other voter has durably recorded its storage. Every founder then knows every other one, and
- *       a single surviving disk prevents a second founding, whether its node is up or not.
+ *       cluster. With {@link Bootstrap#ALL}, it therefore votes only when every other voter has
+ *       been empty too since this node started, or has recorded this directory as a founder. A
+ *       single surviving disk then prevents a second founding, whether its node is up or not. But
+ *       the first voters are those of a file, which may be older than the cluster's growth. So with
+ *       {@link Bootstrap#ORDERED}, it also waits for an operator.
  * </ul>
  *
- * <p>Each node also remembers the storage with which it first met a peer, and the latest start of
- * it. A peer that comes with another one, or with an old copy, is a stranger: its messages are
- * ignored. And a node that learns from a peer that it is such a stranger is refused for good.
+ * <p>Each node also remembers the storage with which a peer joined, and the latest start of it. A
+ * peer that comes with another one, or with an old copy, is a stranger: its messages are ignored,
+ * like those of a peer from another {@link Founding}. A node that learns from a peer that it is
+ * such a stranger is refused for good.
+ *
+ * <p>A start must leave no trace until it is <i>admitted</i>, which is when the node first votes or
+ * follows a leader. Otherwise an old copy that the leader refuses would make the right disk look
+ * like the stranger.
  */
 final class Standing {
 
   private final ReplicaState state;
   private final Storage storage;
-  private final boolean needsAllFounders;
+  private final Bootstrap bootstrap;
   private final boolean startedNew;
+  private Founding founding;
   private boolean hasJoined;
+  private boolean isOrdered;
+  private boolean isAdmitted;
   private Optional<String> refusal = Optional.empty();
 
-  /** The peers that have recorded this storage. */
+  /** The peers that have shown that they know no earlier storage of this node. */
   private final SortedSet<NodeId> witnesses = new TreeSet<>();
 
   private final SortedSet<NodeId> strangers = new TreeSet<>();
 
+  /** From the latest greeting of each peer. */
+  private final SortedMap<NodeId, Founding.Claim> claims = new TreeMap<>();
+
   Standing(ReplicaState state, Credentials credentials) {
     this.state = state;
     this.storage = credentials.storage();
-    this.needsAllFounders = credentials.needsAllFounders();
+    this.bootstrap = credentials.bootstrap();
+    this.founding = credentials.founding();
     this.hasJoined = credentials.hasJoined();
     this.startedNew = !hasJoined || state.term().equals(Term.ZERO);
   }
@@ -63,12 +80,33 @@ final class Standing {
 
   /** Returns true if a message from {@code peer} may have any effect. */
   boolean hears(NodeId peer) {
-    return refusal.isEmpty() && state.rules.hears(strangers.contains(peer));
+    return refusal.isEmpty() && state.rules.hears(strangers.contains(peer)) && !isForeign(peer);
+  }
+
+  /** Not decided once, because this node may learn its founding while a connection is open. */
+  private boolean isForeign(NodeId peer) {
+    Founding.Claim claim = claims.get(peer);
+    if (claim == null || claim.founding().equals(founding)) {
+      return false;
+    }
+    Founding.Claim own = Founding.Claim.of(founding, hasEntries(), state.configuration());
+    return state.rules.conflict(state.self, own, peer, claim).isPresent();
+  }
+
+  boolean hasEntries() {
+    return !state.log.lastTerm().equals(Term.ZERO);
   }
 
   /** Returns true if this node has neither joined nor seen that its cluster has had a leader. */
   boolean isBlank() {
-    return !hasJoined && state.log.lastTerm().equals(Term.ZERO);
+    return !hasJoined && !hasEntries();
+  }
+
+  boolean awaitsOrder() {
+    return isBlank()
+        && !isOrdered
+        && state.configuration().isVoter(state.self)
+        && state.rules.awaitsOrder(bootstrap);
   }
 
   /** Returns true if this node may vote for a candidate, or itself, with such a log. */
@@ -80,14 +118,34 @@ final class Standing {
         || (isBlank()
             && candidateLastTerm.equals(Term.ZERO)
             && state.configuration().isVoter(state.self)
+            && !awaitsOrder()
             && state.rules.mayFound(awaited().isEmpty()));
   }
 
   /** Returns the voters without which this node takes no part in a first election. */
   List<NodeId> awaited() {
+    boolean needsAll = bootstrap == Bootstrap.ALL || bootstrap == Bootstrap.ORDERED;
     return state.configuration().voters().stream()
-        .filter(node -> needsAllFounders && !node.equals(state.self) && !witnesses.contains(node))
+        .filter(node -> needsAll && !node.equals(state.self) && !witnesses.contains(node))
         .toList();
+  }
+
+  /** Takes the order to found a cluster, unless it would have to wait for a later moment. */
+  void found() {
+    Optional<String> objection = Optional.empty();
+    if (hasEntries()) {
+      objection = Optional.of("the cluster of " + state.self + " is already founded");
+    } else if (!state.configuration().isVoter(state.self)) {
+      objection = Optional.of(state.self + " was started with --join, so it founds no cluster");
+    } else if (isBlank() && !awaited().isEmpty()) {
+      objection =
+          Optional.of(state.self + " has not met " + awaited() + " with empty data directories");
+    }
+    isOrdered |= objection.isEmpty();
+    state.out.answer(
+        objection.isPresent()
+            ? new Output.AdminAnswer.Refused(objection.get())
+            : new Output.AdminAnswer.Started());
   }
 
   /** Notes that this node has voted, or was repaired: it counts from now on. */
@@ -99,28 +157,89 @@ final class Standing {
     }
   }
 
-  /** Takes note of a peer that has connected. What a stranger says of this node is not believed. */
-  void met(Input.Met met) {
-    if (met.isStranger()) {
-      strangers.add(met.peer());
-      witnesses.remove(met.peer());
-      return;
-    }
-    strangers.remove(met.peer());
-    met.testimony()
-        .ifPresent(
-            testimony -> {
-              if (refusal.isEmpty()) {
-                refusal = objection(testimony).map(text -> sentence(met.peer(), text));
-              }
-              if (testimony.sighting().id() == storage.id()) {
-                witnesses.add(met.peer());
-              }
-            });
+  /** Notes that this start takes part in the cluster. */
+  void admit() {
+    isAdmitted = !storage.starts().isEmpty();
   }
 
-  private Optional<String> objection(Greeting.Testimony testimony) {
+  Optional<Founding> admittedTo() {
+    return isAdmitted ? Optional.of(founding) : Optional.empty();
+  }
+
+  /** Notes a message from the leader, whose snapshot may replace the first entry. */
+  void follow(NodeId leader) {
+    admit();
+    Founding.Claim claim = claims.get(leader);
+    if (claim != null && !claim.founding().equals(founding)) {
+      founding = founding.following(claim.founding());
+    }
+  }
+
+  /** Returns the payload of a new leader's entry if that is the first of the cluster. */
+  Optional<ByteBuffer> foundingMark() {
+    return hasEntries() || storage.starts().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            ByteBuffer.allocate(Long.BYTES).putLong(storage.sighting().start().nonce()).flip());
+  }
+
+  /** Takes the id from the first entry once no other leader can replace it. */
+  void learnFounding() {
+    if (founding.id() == 0
+        && state.log.snapshot().term().equals(Term.ZERO)
+        && !state.log.commitIndex().isBefore(state.log.firstIndex())) {
+      Entry first = state.log.at(state.log.firstIndex());
+      if (first.kind() == Entry.Kind.NO_OP && first.payload().remaining() == Long.BYTES) {
+        founding = founding.withId(first.payload().getLong());
+      }
+    }
+  }
+
+  /** Takes note of a peer that has connected. What a stranger says of this node is not believed. */
+  void met(Input.Met met) {
+    NodeId peer = met.peer();
+    if (met.isStranger()) {
+      strangers.add(peer);
+      witnesses.remove(peer);
+      return;
+    }
+    strangers.remove(peer);
+    claims.remove(peer);
+    met.status().ifPresent(status -> claims.put(peer, status.claim()));
+    if (refusal.isEmpty()) {
+      refusal =
+          met.testimony().flatMap(said -> objection(peer, said)).map(text -> sentence(peer, text));
+    }
+    if (isForeign(peer)) {
+      witnesses.remove(peer);
+    } else if (met.testimony().filter(said -> said.sighting().id() == storage.id()).isPresent()
+        || met.status().filter(it -> !it.hasJoined() && !it.claim().hasEntries()).isPresent()) {
+      witnesses.add(peer);
+    }
+  }
+
+  /**
+   * Returns true if this node's founding may have repeated that of {@code peer} by accident. After
+   * an order, or with other data, it was intended, and a disk from before must not stop it.
+   */
+  private boolean mayRepeatFoundingOf(NodeId peer) {
+    Founding.Claim claim = claims.get(peer);
+    if (claim == null || (bootstrap != Bootstrap.MAJORITY && bootstrap != Bootstrap.ALL)) {
+      return false;
+    }
+    Founding other = claim.founding();
+    return other.equals(Founding.UNKNOWN)
+        ? claim.hasEntries() && founding.id() != 0 && founding.data() == Founding.NO_BACKUP
+        : other.isOtherThan(founding) && other.data() == founding.data();
+  }
+
+  private Optional<String> objection(NodeId peer, Greeting.Testimony testimony) {
     if (testimony.sighting().id() != storage.id()) {
+      if (mayRepeatFoundingOf(peer)) {
+        return Optional.of(
+            "has a different data directory than before, on which a second cluster was founded"
+                + " (save its messages with mqnode backup),");
+      }
       // An established member stays: the peer may have met only a replacement of this directory.
       return Optional.of("has a different data directory than before").filter(_ -> startedNew);
     }
@@ -138,8 +257,8 @@ final class Standing {
         + state.self
         + " "
         + objection
-        + " and may have lost votes and entries; let it rejoin under a new name with mqctl node"
-        + " rejoin "
+        + " and may have lost votes and entries; start it on its own disk, or let it rejoin under a"
+        + " new name with mqctl node rejoin "
         + state.self;
   }
 }

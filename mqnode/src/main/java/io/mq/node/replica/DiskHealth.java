@@ -187,7 +187,7 @@ final class DiskHealth {
     }
     if (core.leader().isEmpty() && tick % REPAIR_REMINDER_TICKS == 0) {
       if (!core.hasJoined()) {
-        environment.observe(new ReplicaEvent.NotJoined(core.awaitedFounders()));
+        environment.observe(new ReplicaEvent.NotJoined(core.awaitedFounders(), core.awaitsOrder()));
       } else if (core.isRepairing()) {
         environment.observe(new ReplicaEvent.RepairStalled());
       }

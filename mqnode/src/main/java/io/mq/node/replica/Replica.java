@@ -69,6 +69,7 @@ public final class Replica {
   private final FormatUpgrade upgrade;
   private final DiskHealth disk;
   private final Snapshots snapshots;
+  private final StandingEvents standing;
   private final CatchUp catchUp;
   private final StopChecks stopChecks;
   private final StateComparison comparison;
@@ -80,7 +81,6 @@ public final class Replica {
   private long forcedSequence;
   private boolean delaysAcks;
   private boolean isDamaged;
-  private boolean hasJoined;
   private boolean isWithdrawn;
 
   private record Request(ByteBuffer payload, Consumer<Answer> client) {}
@@ -105,7 +105,6 @@ public final class Replica {
     this.environment = environment;
     this.queues = queues;
     this.isDamaged = restored.repair().isPresent();
-    this.hasJoined = restored.credentials().hasJoined();
     this.appliedIndex = restored.snapshot().index();
     this.appliedTimeMillis = restored.snapshot().timeMillis();
     this.compaction = new LogCompaction(settings.snapshots(), appliedIndex, queues.diskBytes());
@@ -127,6 +126,7 @@ public final class Replica {
     this.members = new MemberChanges(core, environment::observe);
     this.upgrade = new FormatUpgrade(self, settings.build(), core);
     this.isWithdrawn = comparison.isOutvoted();
+    this.standing = new StandingEvents(core, environment::observe);
     this.catchUp = new CatchUp(core, electionTicks);
     this.stopChecks = new StopChecks(environment, this::status);
   }
@@ -236,11 +236,14 @@ public final class Replica {
 
   /** Reports the greeting of a peer, before any message on its connection. */
   public void met(Input.Met met) {
-    boolean wasRefused = core.refusal().isPresent();
     step(met);
-    if (!wasRefused) {
-      core.refusal().map(ReplicaEvent.Refused::new).ifPresent(environment::observe);
-    }
+  }
+
+  /** Orders this node to take part in the founding of a cluster. */
+  public void found(Consumer<AdminOutcome<NodeId>> operator) {
+    Output output = core.step(new Input.Found());
+    operator.accept(AdminOutcome.of(output.admin().orElseThrow(), core.status().self()));
+    carryOut(output);
   }
 
   /** See {@link LinkEvents#supports}. */
@@ -564,6 +567,7 @@ public final class Replica {
     roles.stepped(tick);
     routing.stepped();
     members.stepped();
+    standing.stepped();
   }
 
   private final class Effects implements OutputHandler.Effects {
@@ -587,10 +591,7 @@ public final class Replica {
 
     @Override
     public void repaired() {
-      if (!hasJoined) {
-        hasJoined = true;
-        environment.observe(new ReplicaEvent.Joined());
-      }
+      standing.repaired();
       if (isDamaged) {
         isDamaged = false;
         environment.repaired();

@@ -1,6 +1,7 @@
 package io.mq.node.replica;
 
 import io.mq.node.raft.Configuration;
+import io.mq.node.raft.Founding;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.Damage;
@@ -38,10 +39,21 @@ public sealed interface ReplicaEvent {
   }
 
   /** This node's new storage counts from now on. The observer must store that before it returns. */
-  record Joined() implements ReplicaEvent {
+  record Joined(boolean isFounder) implements ReplicaEvent {
     @Override
     public String describe() {
       return "joined: this data directory counts from now on";
+    }
+  }
+
+  /**
+   * This node has voted or followed a leader for the first time since its start, or has learned
+   * more of its founding. The observer must store both, and then greet the peers again.
+   */
+  record Admitted(Founding founding) implements ReplicaEvent {
+    @Override
+    public String describe() {
+      return founding.id() == 0 ? "admitted" : "admitted to founding " + founding.describeId();
     }
   }
 
@@ -50,9 +62,13 @@ public sealed interface ReplicaEvent {
    *
    * @param awaited the nodes without which it founds no cluster
    */
-  record NotJoined(List<NodeId> awaited) implements ReplicaEvent {
+  record NotJoined(List<NodeId> awaited, boolean awaitsOrder) implements ReplicaEvent {
     @Override
     public String describe() {
+      if (awaitsOrder) {
+        return "this data directory is empty, so this node waits for a leader; if the cluster is"
+            + " new, found it with mqctl cluster init; if not, mount the disk of this node";
+      }
       return "this data directory is new and may replace a lost one, so it does not vote until the"
           + " other nodes have elected a leader, or "
           + (awaited.isEmpty()

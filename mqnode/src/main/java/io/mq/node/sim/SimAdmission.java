@@ -1,6 +1,8 @@
 package io.mq.node.sim;
 
+import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Credentials;
+import io.mq.node.raft.Founding;
 import io.mq.node.raft.Greeting;
 import io.mq.node.raft.Input;
 import io.mq.node.raft.Storage;
@@ -47,8 +49,13 @@ final class SimAdmission {
 
   /** Writes the files that come before the log of a new directory. */
   void create(Disk empty) throws IOException {
-    new Origin(random.nextLong(), sim.firstMembersAsKnownTo(node.id())).create(empty);
-    KnownPeers.createUnjoined(empty);
+    Origin origin = new Origin(random.nextLong(), sim.firstMembersAsKnownTo(node.id()));
+    origin.create(empty);
+    KnownPeers.create(empty, bootstrap(), Founding.of(origin.initial(), Founding.NO_BACKUP));
+  }
+
+  private Bootstrap bootstrap() {
+    return needsAllFounders(sim) ? Bootstrap.ALL : Bootstrap.MAJORITY;
   }
 
   /** Records the start of a process. */
@@ -59,7 +66,7 @@ final class SimAdmission {
     greeted.clear();
     store.scrubber().watch(origin.on(opened));
     store.scrubber().watch(peers);
-    Credentials credentials = peers.start(origin, random.nextLong(), needsAllFounders(sim));
+    Credentials credentials = peers.start(origin, random.nextLong(), bootstrap());
     storage = credentials.storage();
     return credentials;
   }
@@ -96,18 +103,31 @@ final class SimAdmission {
     }
     String text = peers.greeting(peer.id(), node.replica().core().status()).encode();
     try {
-      Input.Met met = peer.admission().peers.meet(node.id(), Greeting.decode(text).orElseThrow());
+      Input.Met met =
+          peer.admission()
+              .peers
+              .meet(node.id(), Greeting.decode(text).orElseThrow(), peer.replica().core().status())
+              .met();
       peer.process().event(() -> peer.replica().met(met));
     } catch (IOException e) {
       peer.failed(e);
     }
   }
 
+  /** Greets after the current step, as a real node does on another thread. */
+  private void greetAgain() {
+    sim.scheduler.after(0, () -> sim.nodes.stream().filter(this::hasMet).forEach(this::greet));
+  }
+
   /** Stores a decision of the core. Returns why the process must end, if it must. */
   Optional<String> record(ReplicaEvent event) throws IOException {
-    if (event instanceof ReplicaEvent.Joined) {
+    if (event instanceof ReplicaEvent.Joined(boolean isFounder)) {
       node.joined();
-      peers.joined();
+      peers.joined(isFounder);
+      greetAgain();
+    } else if (event instanceof ReplicaEvent.Admitted(Founding founding)) {
+      peers.admitted(founding);
+      greetAgain();
     } else if (event instanceof ReplicaEvent.Refused(String reason)) {
       Refusal.write(disk, reason);
       return Optional.of(reason);

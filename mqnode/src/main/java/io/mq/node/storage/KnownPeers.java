@@ -1,7 +1,9 @@
 package io.mq.node.storage;
 
+import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Credentials;
+import io.mq.node.raft.Founding;
 import io.mq.node.raft.Frame;
 import io.mq.node.raft.Greeting;
 import io.mq.node.raft.Input;
@@ -18,16 +20,18 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The file {@code peers}: the storage with which each peer was first met, and what this directory
- * knows of itself: its starts, and whether it has joined. The Raft core decides by them who counts
- * (lesson 26).
+ * The file {@code peers}: the storage with which each peer joined, and what this directory knows of
+ * itself: its starts, whether it has joined, and its founding. The Raft core decides by them who
+ * counts (lesson 26).
  *
- * <p>Earlier releases wrote only the ids of the peers, and ignore what follows them. Thread-safe.
+ * <p>Each release has added fields at the end, and ignores those that it does not know.
+ * Thread-safe.
  */
 public final class KnownPeers implements Restorable {
 
@@ -36,27 +40,53 @@ public final class KnownPeers implements Restorable {
   private static final byte PEERS = 12;
   private static final int ROOM_BYTES = 64 << 10;
   private static final int START_BYTES = 3 * Long.BYTES;
+  private static final int FOUNDING_BYTES = 3 * Long.BYTES;
 
   /** The contents of the file. The map is never changed. */
-  private record Contents(SortedMap<NodeId, Sighting> peers, List<Start> starts, boolean joined) {
-    static final Contents NONE = new Contents(new TreeMap<>(), List.of(), true);
+  private record Contents(
+      SortedMap<NodeId, Sighting> peers, List<Start> starts, boolean joined, Founding founding) {
+    static final Contents NONE = new Contents(new TreeMap<>(), List.of(), true, Founding.UNKNOWN);
+
+    Contents with(Map<NodeId, Sighting> seen) {
+      SortedMap<NodeId, Sighting> all = new TreeMap<>(peers);
+      all.putAll(seen);
+      return new Contents(all, starts, joined, founding);
+    }
+
+    Contents with(Storage own, Founding known) {
+      return new Contents(peers, own.starts(), joined, known);
+    }
   }
 
+  /**
+   * The result of a greeting.
+   *
+   * @param met what the core must learn before the peer's first message
+   * @param conflict why the peer belongs to another founding, if it does
+   */
+  public record Meeting(Input.Met met, Optional<String> conflict) {}
+
   private final Disk disk;
+
+  /** The peers that have not joined. They may be set up again, so the file does not have them. */
+  private final SortedMap<NodeId, Sighting> newcomers = new TreeMap<>();
 
   /** Written under the lock, and read without it, so that a slow disk delays no greeting. */
   private volatile Contents contents;
 
-  private volatile long id;
+  /** The storage with the current start, which the file gets when that start is admitted. */
+  private volatile Storage current = Credentials.MEMBER.storage();
 
   private KnownPeers(Disk disk, Contents contents) {
     this.disk = disk;
     this.contents = contents;
   }
 
-  /** Writes the file of a directory that may replace a lost one. Comes before the log. */
-  public static void createUnjoined(Disk disk) throws IOException {
-    MirroredFile.replace(disk, FILE, encode(new Contents(new TreeMap<>(), List.of(), false)));
+  /** Writes the file of a new directory. Comes before the log. */
+  public static void create(Disk disk, Bootstrap bootstrap, Founding founding) throws IOException {
+    boolean joined = bootstrap == Bootstrap.NEW;
+    MirroredFile.replace(
+        disk, FILE, encode(new Contents(new TreeMap<>(), List.of(), joined, founding)));
   }
 
   /** Reads the file. It says nothing if both it and its copy are damaged. */
@@ -69,24 +99,33 @@ public final class KnownPeers implements Restorable {
     }
   }
 
-  /** Durably records a start of the node, before it meets any peer. */
-  public synchronized Credentials start(Origin origin, long nonce, boolean needsAllFounders)
+  /** Begins a start of the node, before it meets any peer. See {@link #admitted}. */
+  public synchronized Credentials start(Origin origin, long nonce, Bootstrap bootstrap)
       throws IOException {
-    id = origin.incarnation();
-    writeIfRoom(new Contents(contents.peers, own().started(nonce).starts(), contents.joined));
-    return new Credentials(own(), contents.joined, needsAllFounders);
+    if (contents.starts.isEmpty()) {
+      // Begins a series, so that a copy from before the first admission can be recognized.
+      writeIfRoom(contents.with(storage(origin).started(~nonce), contents.founding));
+    }
+    current = storage(origin).started(nonce);
+    return new Credentials(current, contents.joined, bootstrap, contents.founding);
   }
 
-  private Storage own() {
-    return new Storage(id, contents.starts);
+  /** Durably records the current start and the founding. Only now do greetings have them. */
+  public synchronized void admitted(Founding founding) throws IOException {
+    writeIfRoom(contents.with(current, founding));
   }
 
-  /** Durably records that this directory counts from now on. */
-  public synchronized void joined() throws IOException {
-    write(new Contents(contents.peers, contents.starts, true));
+  /**
+   * Durably records that this directory counts from now on.
+   *
+   * @param isFounder it votes in the first election, and so relies on the other empty directories
+   */
+  public synchronized void joined(boolean isFounder) throws IOException {
+    Contents known = isFounder ? contents.with(newcomers) : contents;
+    write(new Contents(known.peers, known.starts, true, known.founding));
   }
 
-  /** Returns what a node in this state tells a peer when a connection opens. */
+  /** Returns what a node in this state tells a peer. */
   public Greeting greeting(NodeId peer, RaftStatus raft) {
     LogIndex match =
         raft.followers().stream()
@@ -95,33 +134,60 @@ public final class KnownPeers implements Restorable {
             .findAny()
             .orElse(LogIndex.ZERO);
     Term term = match.equals(LogIndex.ZERO) ? Term.ZERO : raft.term();
+    Contents now = contents;
     return new Greeting(
-        own(),
-        Optional.ofNullable(contents.peers.get(peer))
-            .map(seen -> new Greeting.Testimony(seen, term, match)));
+        new Storage(current.id(), now.starts),
+        Optional.ofNullable(now.peers.get(peer))
+            .map(seen -> new Greeting.Testimony(seen, term, match)),
+        Optional.of(
+            new Greeting.Status(now.joined, current.sighting().start().nonce(), claim(now, raft))));
+  }
+
+  private static Founding.Claim claim(Contents contents, RaftStatus raft) {
+    return Founding.Claim.of(
+        contents.founding, !raft.lastTerm().equals(Term.ZERO), raft.configuration());
   }
 
   /**
-   * Compares a peer's storage with the record, and durably records a new peer or a new start.
+   * Compares a peer's storage with the record, and durably records a peer that has joined this
+   * founding, or a new start of it.
    *
-   * @return what the core must learn before the peer's first message
+   * @param raft the state of this node
    * @throws IOException if the disk has failed
    */
-  public synchronized Input.Met meet(NodeId peer, Greeting greeting) throws IOException {
-    Sighting before = contents.peers.get(peer);
-    Sighting now = greeting.storage().sighting();
-    boolean isStranger = isStranger(peer, greeting.storage());
-    if (!isStranger && !now.equals(before)) {
-      SortedMap<NodeId, Sighting> peers = new TreeMap<>(contents.peers);
-      peers.put(peer, now);
-      Contents next = new Contents(peers, contents.starts, contents.joined);
-      if (before == null) {
-        write(next);
-      } else {
-        writeIfRoom(next);
-      }
+  public synchronized Meeting meet(NodeId peer, Greeting greeting, RaftStatus raft)
+      throws IOException {
+    Storage storage = greeting.storage();
+    Optional<Greeting.Status> status = greeting.status();
+    Optional<String> conflict =
+        status.flatMap(
+            its -> Founding.conflict(raft.self(), claim(contents, raft), peer, its.claim()));
+    boolean continues = !isStranger(peer, storage);
+    newcomers.remove(peer);
+    if (continues && conflict.isEmpty()) {
+      record(peer, storage.sighting(), status.map(Greeting.Status::hasJoined).orElse(true));
     }
-    return new Input.Met(peer, isStranger, greeting.testimony());
+    // A greeting from before the peer's admission may arrive after a later one.
+    boolean isOvertaken =
+        status.filter(its -> !isStranger(peer, storage.started(its.start()))).isPresent();
+    return new Meeting(
+        new Input.Met(peer, !continues && !isOvertaken, greeting.testimony(), status), conflict);
+  }
+
+  private void record(NodeId peer, Sighting now, boolean hasJoined) throws IOException {
+    Sighting before = contents.peers.get(peer);
+    if (before == null && !hasJoined) {
+      newcomers.put(peer, now);
+    } else if (before == null) {
+      write(contents.with(Map.of(peer, now)));
+    } else if (!now.equals(before)) {
+      writeIfRoom(contents.with(Map.of(peer, now)));
+    }
+  }
+
+  /** Returns what this directory knows of the founding of its cluster. */
+  public Founding founding() {
+    return contents.founding;
   }
 
   /** Returns the storage of the directory with this file and this origin. */
@@ -140,7 +206,7 @@ public final class KnownPeers implements Restorable {
     return seen != null && !storage.continues(seen);
   }
 
-  /** Returns true if a peer has connected that became a member after {@code members}. */
+  /** Returns true if a peer has joined that became a member after {@code members}. */
   public boolean hasJoinedAfter(Configuration members) {
     return contents.peers.keySet().stream().anyMatch(peer -> peer.number() > members.lastNumber());
   }
@@ -166,13 +232,15 @@ public final class KnownPeers implements Restorable {
 
   private static ByteBuffer encode(Contents contents) {
     int peerBytes = contents.peers.size() * (4 + 8 + START_BYTES);
-    ByteBuffer frame =
-        Frame.allocate(PEERS, 4 + peerBytes + 1 + 4 + contents.starts.size() * START_BYTES);
+    int startBytes = contents.starts.size() * START_BYTES;
+    ByteBuffer frame = Frame.allocate(PEERS, 4 + peerBytes + 1 + 4 + startBytes + FOUNDING_BYTES);
     frame.putInt(contents.peers.size());
     contents.peers.forEach((node, seen) -> frame.putInt(node.number()).putLong(seen.id()));
     contents.peers.values().forEach(seen -> put(frame, seen.start()));
     frame.put((byte) (contents.joined ? 1 : 0)).putInt(contents.starts.size());
     contents.starts.forEach(start -> put(frame, start));
+    Founding founding = contents.founding;
+    frame.putLong(founding.id()).putLong(founding.data()).putLong(founding.voters());
     return Frame.seal(frame);
   }
 
@@ -186,7 +254,7 @@ public final class KnownPeers implements Restorable {
       peers.put(new NodeId(in.getInt()), new Sighting(in.getLong(), Start.UNKNOWN));
     }
     if (!in.hasRemaining()) {
-      return new Contents(peers, List.of(), true);
+      return new Contents(peers, List.of(), true, Founding.UNKNOWN);
     }
     for (NodeId node : List.copyOf(peers.keySet())) {
       peers.put(node, new Sighting(peers.get(node).id(), takeStart(in)));
@@ -196,7 +264,11 @@ public final class KnownPeers implements Restorable {
     for (int left = in.getInt(); left > 0; left--) {
       starts.add(takeStart(in));
     }
-    return new Contents(peers, starts, joined);
+    Founding founding =
+        in.hasRemaining()
+            ? new Founding(in.getLong(), in.getLong(), in.getLong())
+            : Founding.UNKNOWN;
+    return new Contents(peers, starts, joined, founding);
   }
 
   private static Start takeStart(ByteBuffer in) {

@@ -24,6 +24,7 @@ import io.mq.shared.fault.FaultTable;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
+import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Version;
 import java.io.BufferedReader;
@@ -39,6 +40,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -118,11 +120,14 @@ final class AdminApiTest {
             + "\"peerUrl\":\"http://p3\",\"suffrage\":\"none\"}],"
             + "\"followers\":[{\"node\":\"n2\",\"matchIndex\":8,\"nextIndex\":10,\"active\":true,"
             + "\"repairing\":false}],"
-            + "\"links\":[{\"peer\":\"n2\",\"outgoing\":true,\"incoming\":false},"
-            + "{\"peer\":\"n3\",\"outgoing\":false,\"incoming\":true}],"
+            + "\"links\":[{\"peer\":\"n2\",\"outgoing\":true,\"incoming\":false,"
+            + "\"problem\":null,\"refusal\":null},"
+            + "{\"peer\":\"n3\",\"outgoing\":false,\"incoming\":true,"
+            + "\"problem\":null,\"refusal\":null}],"
             + "\"faults\":0,\"dataDirectory\":\"/data\",\"damage\":null,"
             + "\"damagedFiles\":[],\"repairedDamage\":null,\"divergence\":null,\"tls\":null,"
-            + "\"users\":null,\"openToAll\":false}",
+            + "\"users\":null,\"openToAll\":false,"
+            + "\"founding\":{\"id\":\"f0\",\"bootstrap\":\"ordered\",\"joined\":true}}",
         http.answer("GET", "/admin/state", null, TOKEN));
   }
 
@@ -547,11 +552,37 @@ final class AdminApiTest {
             return peer.equals(N3);
           }
         };
+    FoundingPort founding =
+        new FoundingPort() {
+          @Override
+          public CompletableFuture<AdminOutcome<NodeId>> found() {
+            return CompletableFuture.completedFuture(new AdminOutcome.Done<>(info.node()));
+          }
+
+          @Override
+          public AdminState.Founding founding() {
+            return new AdminState.Founding("f0", "ordered", true);
+          }
+
+          @Override
+          public Optional<String> objection(NodeId peer) {
+            return Optional.empty();
+          }
+        };
     Runnable powerOff = () -> log.add("power off");
     Runnable leave = () -> log.add("left the port");
     var admin =
         new AdminApi(
-            info, book, replica, links, faults, powerOff, leave, events, token.stream().toList());
+            info,
+            book,
+            replica,
+            links,
+            founding,
+            faults,
+            powerOff,
+            leave,
+            events,
+            token.stream().toList());
     ListeningPort any = ListeningPort.bind("127.0.0.1", 0);
     server = HttpServer.start("peer", any, Set.of(), admin.routes(), Limits.ofPeerPort(), log::add);
     http = new HttpCaller(server.port());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.HttpCaller;
+import io.mq.node.raft.Bootstrap;
 import io.mq.shared.config.NodeAddress;
 import java.io.IOException;
 import java.net.http.HttpResponse;

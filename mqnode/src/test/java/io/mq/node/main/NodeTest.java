@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.HttpCaller;
 import io.mq.node.loop.ReplicaPort;
+import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Rules;
 import java.net.InetAddress;
 import java.net.ServerSocket;

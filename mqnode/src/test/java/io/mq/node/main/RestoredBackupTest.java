@@ -9,6 +9,7 @@ import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Result;
+import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
 import io.mq.node.snapshot.SnapshotFiles;
 import io.mq.node.storage.Identity;

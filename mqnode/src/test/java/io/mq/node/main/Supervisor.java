@@ -1,5 +1,6 @@
 package io.mq.node.main;
 
+import io.mq.node.raft.Bootstrap;
 import io.mq.shared.config.NodeAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,7 +47,7 @@ final class Supervisor implements AutoCloseable {
             "--data",
             data(node).toString());
     builder.environment().put(MqNode.SECRET_VARIABLE, "secret");
-    builder.environment().put(Bootstrap.VARIABLE, bootstrap.name());
+    builder.environment().put(MqNode.BOOTSTRAP_VARIABLE, bootstrap.name());
     builder.directory(folder.toFile()).redirectErrorStream(true);
     try {
       enabled.put(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.HttpCaller;
 import io.mq.node.auth.NodeSecrets;
+import io.mq.node.raft.Bootstrap;
 import io.mq.node.tls.TlsSettings;
 import io.mq.shared.config.NodeAddress;
 import io.mq.shared.config.NodeConfig;

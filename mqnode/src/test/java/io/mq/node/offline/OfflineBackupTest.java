@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.raft.Bootstrap;
+import io.mq.node.raft.Founding;
 import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.Origin;
 import io.mq.node.storage.disk.FileDisk;
@@ -144,7 +146,7 @@ final class OfflineBackupTest {
   @Test
   void a_directory_that_has_not_joined_does_not_complete_a_majority() throws IOException {
     try (FileDisk disk = FileDisk.open(n2)) {
-      KnownPeers.createUnjoined(disk);
+      KnownPeers.create(disk, Bootstrap.ORDERED, Founding.UNKNOWN);
     }
 
     assertEquals(5, backUp(n3, n2));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -21,11 +22,13 @@ class StandingTest {
   private static final NodeId N2 = new NodeId(2);
   private static final NodeId N3 = new NodeId(3);
   private static final Storage OWN = new Storage(7, List.of()).started(1);
+  private static final Configuration MEMBERS = Configuration.of(List.of(N1, N2, N3));
+  private static final Founding EMPTY = Founding.of(MEMBERS, Founding.NO_BACKUP);
   private static final Term T5 = new Term(5);
 
   @Test
   void an_empty_directory_gives_no_vote_to_a_candidate_with_a_log_although_no_peer_objects() {
-    RaftCore core = core(false, false);
+    RaftCore core = core(false, Bootstrap.MAJORITY);
 
     assertFalse(votes(core, new Term(4)));
     assertFalse(core.hasJoined());
@@ -33,7 +36,7 @@ class StandingTest {
 
   @Test
   void an_empty_directory_acknowledges_nothing_until_a_leader_has_repaired_it() {
-    RaftCore core = core(false, false);
+    RaftCore core = core(false, Bootstrap.MAJORITY);
     Message append =
         new Message.AppendRequest(T5, LogIndex.ZERO, Term.ZERO, List.of(), LogIndex.ZERO, 0, 0);
 
@@ -47,7 +50,7 @@ class StandingTest {
 
   @Test
   void a_server_votes_in_the_first_election_only_when_all_others_have_recorded_it() {
-    RaftCore core = core(false, true);
+    RaftCore core = core(false, Bootstrap.ALL);
     core.step(met(N1, OWN.sighting(), 0));
     assertFalse(votes(core, Term.ZERO));
     assertEquals(List.of(N3), core.awaitedFounders());
@@ -60,10 +63,10 @@ class StandingTest {
 
   @Test
   void a_stranger_is_ignored_and_not_believed() {
-    RaftCore core = core(true, false);
+    RaftCore core = core(true, Bootstrap.MAJORITY);
     Input.Met accusation = met(N1, new Storage(8, List.of()).sighting(), 0);
 
-    core.step(new Input.Met(N1, true, accusation.testimony()));
+    core.step(new Input.Met(N1, true, accusation.testimony(), Optional.empty()));
 
     assertEquals(
         List.of(), replies(core, N1, new Message.VoteRequest(T5, LogIndex.ZERO, Term.ZERO, false)));
@@ -73,7 +76,7 @@ class StandingTest {
 
   @Test
   void a_node_that_lacks_what_it_has_acknowledged_is_an_old_copy() {
-    RaftCore core = core(true, false);
+    RaftCore core = core(true, Bootstrap.MAJORITY);
 
     core.step(met(N1, OWN.sighting(), 3));
 
@@ -81,17 +84,94 @@ class StandingTest {
     assertFalse(votes(core, Term.ZERO));
   }
 
-  private static RaftCore core(boolean hasJoined, boolean needsAllFounders) {
+  @Test
+  void a_server_votes_only_after_an_order_which_it_takes_only_when_all_others_are_empty() {
+    RaftCore core = core(false, Bootstrap.ORDERED);
+    core.step(greeted(N1, EMPTY, false));
+    core.step(greeted(N3, EMPTY, true));
+    assertInstanceOf(
+        Output.AdminAnswer.Refused.class, core.step(new Input.Found()).admin().orElseThrow());
+    core.step(greeted(N3, EMPTY, false));
+    assertFalse(votes(core, Term.ZERO));
+
+    core.step(new Input.Found());
+
+    assertTrue(votes(core, Term.ZERO));
+  }
+
+  @Test
+  void a_node_that_starts_from_other_data_or_other_members_gets_no_vote() {
+    for (Founding other :
+        List.of(
+            Founding.of(MEMBERS, 0xbac),
+            Founding.of(Configuration.of(List.of(N1, N2)), Founding.NO_BACKUP))) {
+      RaftCore core = core(false, Bootstrap.MAJORITY);
+      core.step(greeted(N1, other, false));
+      assertFalse(votes(core, Term.ZERO));
+
+      core.step(greeted(N1, EMPTY, false));
+
+      assertTrue(votes(core, Term.ZERO));
+    }
+  }
+
+  @Test
+  void the_first_entry_names_the_founding_once_it_is_committed_and_shuts_out_another() {
+    RaftCore core = core(true, Bootstrap.MAJORITY);
+    core.step(greeted(N3, EMPTY.withId(43), true));
+    replies(core, N1, firstEntry(42, LogIndex.ZERO));
+    assertEquals(Optional.of(EMPTY), core.admittedTo());
+
+    replies(core, N1, firstEntry(42, new LogIndex(1)));
+
+    assertEquals(Optional.of(EMPTY.withId(42)), core.admittedTo());
+    replies(core, N3, new Message.VoteRequest(new Term(9), new LogIndex(9), new Term(8), true));
+    assertEquals(T5, core.term());
+  }
+
+  @Test
+  void a_node_of_a_second_founding_stops_when_it_meets_one_that_knew_its_lost_disk() {
     Restored restored =
-        Restored.fresh(Configuration.of(List.of(N1, N2, N3)))
-            .with(new Credentials(OWN, hasJoined, needsAllFounders));
+        new Restored(new HardState(T5, Optional.empty()), SnapshotPoint.initial(MEMBERS), List.of())
+            .with(new Credentials(OWN, true, Bootstrap.ALL, EMPTY.withId(42)));
+    RaftCore core =
+        new RaftCore(N2, RaftSettings.DEFAULT, restored, new SplittableRandom(1), Rules.SOUND);
+    Optional<Greeting.Testimony> accusation =
+        met(N1, new Storage(8, List.of()).sighting(), 0).testimony();
+    core.step(new Input.Met(N1, false, accusation, greeted(N1, EMPTY.withId(42), true).status()));
+    assertEquals(Optional.empty(), core.refusal());
+
+    core.step(new Input.Met(N3, false, accusation, greeted(N3, EMPTY.withId(43), true).status()));
+
+    assertTrue(core.refusal().orElseThrow().contains("second cluster"));
+  }
+
+  private static Message firstEntry(long id, LogIndex commit) {
+    Entry entry =
+        Entry.of(
+            new LogIndex(1), T5, Entry.Kind.NO_OP, 0, ByteBuffer.allocate(8).putLong(id).flip());
+    return new Message.AppendRequest(T5, LogIndex.ZERO, Term.ZERO, List.of(entry), commit, 0, 0);
+  }
+
+  private static Input.Met greeted(NodeId peer, Founding founding, boolean hasData) {
+    Greeting.Status status =
+        new Greeting.Status(hasData, 1, new Founding.Claim(founding, hasData, true));
+    return new Input.Met(peer, false, Optional.empty(), Optional.of(status));
+  }
+
+  private static RaftCore core(boolean hasJoined, Bootstrap bootstrap) {
+    Restored restored =
+        Restored.fresh(MEMBERS).with(new Credentials(OWN, hasJoined, bootstrap, EMPTY));
     return new RaftCore(N2, RaftSettings.DEFAULT, restored, new SplittableRandom(1), Rules.SOUND);
   }
 
   private static Input.Met met(NodeId peer, Storage.Sighting seen, long acknowledged) {
     Term term = acknowledged == 0 ? Term.ZERO : T5;
     return new Input.Met(
-        peer, false, Optional.of(new Greeting.Testimony(seen, term, new LogIndex(acknowledged))));
+        peer,
+        false,
+        Optional.of(new Greeting.Testimony(seen, term, new LogIndex(acknowledged))),
+        Optional.empty());
   }
 
   private static boolean votes(RaftCore core, Term lastTerm) {

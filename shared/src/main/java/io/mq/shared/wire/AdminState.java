@@ -30,6 +30,7 @@ import java.util.Optional;
  * @param tls empty if the node runs in plain text
  * @param users empty if the node has no file of users
  * @param openToAll true if the node has no users, and other machines can reach it
+ * @param founding empty if the node runs an earlier release
  */
 public record AdminState(
     String node,
@@ -70,11 +71,19 @@ public record AdminState(
     String divergence,
     Optional<Tls> tls,
     Optional<Users> users,
-    boolean openToAll) {
+    boolean openToAll,
+    Optional<Founding> founding) {
 
   /** Nodes of earlier releases list no damaged files. */
   public AdminState {
     damagedFiles = damagedFiles == null ? List.of() : damagedFiles;
+  }
+
+  /** Returns true if the node is a first member without data, which founds only on an order. */
+  public boolean awaitsInit() {
+    return lastTerm == 0
+        && "voter".equals(membership)
+        && founding.filter(own -> own.bootstrap().equals("ordered") && !own.joined()).isPresent();
   }
 
   /** Returns the role of a node in this node's configuration: voter, learner or none. */
@@ -126,6 +135,31 @@ public record AdminState(
    */
   public record Users(int count, String error) {}
 
-  /** The state of the connections to and from another node. */
-  public record Link(String peer, boolean outgoing, boolean incoming) {}
+  /**
+   * What a node's data directory knows of the founding of its cluster.
+   *
+   * @param id the same on all members; null before the founding, or if an earlier release founded
+   * @param bootstrap when an empty directory would found a cluster: ordered, all, majority or new
+   * @param joined false while the directory is new, and does not count
+   */
+  public record Founding(String id, String bootstrap, boolean joined) {}
+
+  /**
+   * The state of the connections to and from another node.
+   *
+   * @param problem why the outgoing connection is down
+   * @param refusal why this node has refused the peer
+   */
+  public record Link(
+      String peer,
+      boolean outgoing,
+      boolean incoming,
+      Optional<String> problem,
+      Optional<String> refusal) {
+
+    /** Creates the state of a link without a known problem. */
+    public Link(String peer, boolean outgoing, boolean incoming) {
+      this(peer, outgoing, incoming, Optional.empty(), Optional.empty());
+    }
+  }
 }

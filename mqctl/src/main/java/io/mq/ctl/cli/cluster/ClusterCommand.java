@@ -19,6 +19,7 @@ public final class ClusterCommand extends CommandGroup {
         new ClusterUpCommand(),
         new ClusterDownCommand(),
         new ClusterConfigureCommand(),
+        new ClusterInitCommand(),
         new ClusterAttachCommand(),
         new ClusterDetachCommand(),
         new ClusterListCommand(),

@@ -101,12 +101,16 @@ final class ClusterConfigureCommand extends BaseCommand {
       note("Then copy each folder to its server, and restart one node at a time.");
     } else {
       note("Copy each folder to /etc/mqnode on its server, start the nodes, and run");
+      if (!files.isFounded()) {
+        note("  mqctl cluster init " + folder + "    # only if the cluster is new");
+      }
       note(attach);
     }
     if (written.stream().anyMatch(ServerFiles.Written::joins)) {
       note(
           "A node that joins becomes a member with mqctl cluster add URL, or mqctl node rejoin. If"
-              + " the cluster has never run, write its files into a new folder instead.");
+              + " the cluster has never run, write its files into a new folder instead, and empty"
+              + " the data directories.");
     }
     return ExitCode.OK;
   }

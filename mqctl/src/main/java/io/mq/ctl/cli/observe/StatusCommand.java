@@ -6,6 +6,7 @@ import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AccessFindings;
 import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.FoundingFindings;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.TlsWarnings;
 import io.mq.ctl.cluster.host.Inside;
@@ -44,6 +45,7 @@ public final class StatusCommand extends BaseCommand {
     saved.program().ifPresent(this::noteSidecar);
     health.pendingUpgrade().ifPresent(this::note);
     health.nodes().forEach(node -> node.diskFindings().forEach(this::note));
+    FoundingFindings.of(health).forEach(this::note);
     if (saved.access().tls() != ClusterAccess.Tls.OFF) {
       TlsWarnings.of(saved, cluster.folder().tls(), health, Instant.now())
           .forEach(warning -> warn(warning.text() + "."));

@@ -242,6 +242,11 @@ public final class AdminClient implements AutoCloseable {
     send(node, HttpRequest.of("POST", "/admin/pause"));
   }
 
+  /** Orders a node to take part in the founding of its cluster. */
+  public void init(NodeRecord node) throws IOException {
+    act(node, HttpRequest.of("POST", "/admin/init"));
+  }
+
   /** Makes a node read its file of users now. */
   public void reloadUsers(NodeRecord node) throws IOException {
     String error =

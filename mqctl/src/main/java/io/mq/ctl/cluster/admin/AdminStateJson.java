@@ -5,6 +5,7 @@ import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.AdminState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reads the state of a node as {@link JsonObject#as} would. To call a constructor with so many
@@ -55,7 +56,8 @@ final class AdminStateJson {
         json.text("divergence", null),
         json.optional("tls", AdminState.Tls.class),
         json.optional("users", AdminState.Users.class),
-        json.truth("openToAll", false));
+        json.truth("openToAll", false),
+        json.optional("founding", AdminState.Founding.class));
   }
 
   private static List<AdminState.Member> members(JsonObject json) throws JsonException {
@@ -92,7 +94,9 @@ final class AdminStateJson {
           new AdminState.Link(
               each.text("peer", null),
               each.truth("outgoing", false),
-              each.truth("incoming", false)));
+              each.truth("incoming", false),
+              Optional.ofNullable(each.text("problem", null)),
+              Optional.ofNullable(each.text("refusal", null))));
     }
     return links;
   }

@@ -59,7 +59,9 @@ public interface NodeProgram {
     command.addAll(command(folder, state, node));
     Map<String, String> variables = new LinkedHashMap<>(secrets(state));
     variables.putAll(environment(state, node));
-    if (!node.servesAdminApi()) {
+    if (node.servesAdminApi()) {
+      variables.put("MQ_DATA_MARK", folder.nodeFolder(node.id()).resolve("has-data").toString());
+    } else {
       variables.put(DetachedServer.MARK, DetachedServer.mark(folder, node));
       OtherProgram program = state.program().orElseThrow().program();
       variables.putAll(AssertionFolder.of(folder, program, node.id()).create().variables());
@@ -161,7 +163,7 @@ public interface NodeProgram {
             .variable(name, toolEnvironment)
             .ifPresent(value -> variables.put(name, value));
       }
-      // Every start but the first has --existing, so an empty directory is known to be new.
+      // With --existing or MQ_DATA_MARK, only a node that has never run starts without data.
       variables.put("MQ_BOOTSTRAP", "new");
       variables.putAll(state.jvmVariables(node));
       return variables;

@@ -35,7 +35,7 @@ public final class DataFolder {
   /** The names of all files that mqnode writes, including unfinished and damaged ones. */
   private static final Pattern MQNODE_FILE =
       Pattern.compile(
-          "(damaged-)*(lock|identity|(origin|peers)(-copy)?|log-end|repair|diverged|(segment|kept)-[0-9]{10}\\.log"
+          "(damaged-)*(lock|identity|(origin|peers)(-copy)?|log-end|repair|diverged|refused|(segment|kept)-[0-9]{10}\\.log"
               + "|snapshot-[0-9]{19}\\.snap)((\\.[0-9]+)?\\.tmp)?");
 
   /** The files of mqnode name their cluster within so many bytes. */

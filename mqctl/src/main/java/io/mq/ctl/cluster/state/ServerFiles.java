@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * <pre>
  * secrets.json    the id and the secrets, the first nodes, and the last addresses
  * admin-token     for mqctl cluster attach
+ * founded         written by mqctl cluster init
  * tls/            see {@link TlsFolder}
  * users.yaml      unless the cluster file names another
  * n1/             all that the server of n1 needs in /etc/mqnode:
@@ -65,7 +66,7 @@ public final class ServerFiles {
    * @param isRestored whether the first nodes begin with a backup. This never ends, because a node
    *     that began without it would differ from the others
    */
-  private record Saved(
+  record Saved(
       String clusterId,
       ServerSecrets secrets,
       List<String> firstNodes,
@@ -192,14 +193,19 @@ public final class ServerFiles {
     return moved;
   }
 
+  /** Returns true if {@code mqctl cluster init} has seen the cluster of this folder. */
+  public boolean isFounded() {
+    return Files.exists(folder.resolve(ServerFolder.FOUNDED));
+  }
+
   /** Returns true if the nodes have both the old and the next secrets. */
   public boolean isRotating() {
     return read().orElseThrow().secrets().next().isPresent();
   }
 
   private Optional<Saved> read() {
-    Path saved = folder.resolve("secrets.json");
-    if (!Files.exists(saved)) {
+    Optional<Saved> saved = readSaved(folder);
+    if (saved.isEmpty()) {
       // A new cluster may take over the CA and the users of another, so that its clients need no
       // change.
       String[] others = folder.toFile().list((_, name) -> !Set.of("tls", USERS).contains(name));
@@ -209,6 +215,13 @@ public final class ServerFiles {
                 + " is not an empty folder, and has no secrets.json of an earlier call; choose"
                 + " another.");
       }
+    }
+    return saved;
+  }
+
+  static Optional<Saved> readSaved(Path folder) {
+    Path saved = folder.resolve("secrets.json");
+    if (!Files.exists(saved)) {
       return Optional.empty();
     }
     try {
@@ -347,7 +360,8 @@ public final class ServerFiles {
     boolean isBeside = saved.isRestored() && node.overrides().data().isEmpty();
     variables.put(
         "MQ_DATA", file.servers().get(index).data() + (isBeside ? "-" + saved.clusterId() : ""));
-    variables.put("MQ_BOOTSTRAP", "all");
+    variables.put("MQ_WAIT_FOR_INIT", "true");
+    variables.put("MQ_BOOTSTRAP", "all"); // For release cc8a53cf, which does not wait.
     variables.putAll(state.jvmVariables(node));
     variables.putAll(saved.secrets().variables());
     state.setup().sqsCredentials().ifPresent(pair -> variables.put(NodeSetup.SQS_VARIABLE, pair));

@@ -12,8 +12,8 @@ import static io.mq.node.storage.StorageFixture.utf8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.raft.Greeting;
-import io.mq.node.raft.Storage;
+import io.mq.node.raft.Bootstrap;
+import io.mq.node.raft.Founding;
 import io.mq.node.storage.Damage;
 import io.mq.node.storage.FileNames;
 import io.mq.node.storage.KnownPeers;
@@ -26,13 +26,11 @@ import io.mq.node.storage.disk.DiskFile;
 import io.mq.node.storage.disk.ForwardingDisk;
 import io.mq.node.storage.disk.MemoryDisk;
 import io.mq.node.storage.inspect.LogInspector;
-import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,8 +44,7 @@ final class ScrubberTest {
   private static MemoryDisk directory(int messageBytes) throws IOException {
     MemoryDisk disk = created();
     new Origin(7, point(1, 1).configuration()).create(disk);
-    KnownPeers.open(disk)
-        .meet(new NodeId(2), new Greeting(new Storage(0xa1, List.of()), Optional.empty()));
+    KnownPeers.create(disk, Bootstrap.NEW, new Founding(1, 2, 3));
     SnapshotStore store = SnapshotStore.open(disk, N1, SMALL);
     try (SegmentedLog log = openIntact(disk).log();
         KeptWriter kept = store.beginKept()) {

@@ -1,0 +1,69 @@
+package io.mq.ctl.cluster.admin;
+
+import io.mq.shared.wire.AdminState;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Finds members that cannot talk to each other, that wait for a founding, or could repeat one. */
+public final class FoundingFindings {
+
+  private FoundingFindings() {}
+
+  /** Returns one sentence for each finding. */
+  public static List<String> of(ClusterHealth health) {
+    List<String> findings = new ArrayList<>(brokenLinks(health));
+    String waiting = names(health, AdminState::awaitsInit);
+    if (!waiting.isEmpty()) {
+      findings.add(
+          states(health).stream().allMatch(state -> state.lastTerm() == 0)
+              ? ("The data directory is empty on %s. If the cluster is new, found it with mqctl"
+                      + " cluster init; if not, mount the disks, or start the other nodes.")
+                  .formatted(waiting)
+              : "The data directory is empty on %s, which waits for a leader.".formatted(waiting));
+    }
+    String unsafe =
+        names(
+            health,
+            state -> state.founding().filter(it -> it.bootstrap().equals("all")).isPresent());
+    if (!unsafe.isEmpty()) {
+      findings.add(
+          ("With the files on %s, lost disks can found a second cluster; run mqctl cluster"
+                  + " configure again and copy its files, or set MQ_WAIT_FOR_INIT=true.")
+              .formatted(unsafe));
+    }
+    return findings;
+  }
+
+  /** Leaves out peers that do not answer at all, unless they were refused before they stopped. */
+  public static List<String> brokenLinks(ClusterHealth health) {
+    List<AdminState> states = states(health);
+    List<String> sentences = new ArrayList<>();
+    Set<List<String>> said = new HashSet<>();
+    for (AdminState state : states) {
+      for (AdminState.Link link : state.links()) {
+        boolean answers = states.stream().anyMatch(peer -> peer.node().equals(link.peer()));
+        Optional<String> reason = link.refusal().or(() -> link.problem().filter(_ -> answers));
+        if (reason.isPresent()
+            && !said.contains(List.of(link.peer(), state.node(), reason.get()))) {
+          said.add(List.of(state.node(), link.peer(), reason.get()));
+          sentences.add(
+              "%s cannot talk to %s: %s.".formatted(state.node(), link.peer(), reason.get()));
+        }
+      }
+    }
+    return sentences;
+  }
+
+  private static List<AdminState> states(ClusterHealth health) {
+    return health.nodes().stream().flatMap(node -> node.state().stream()).toList();
+  }
+
+  private static String names(ClusterHealth health, Predicate<AdminState> condition) {
+    return String.join(
+        " ", states(health).stream().filter(condition).map(AdminState::node).toList());
+  }
+}

@@ -1,0 +1,118 @@
+package io.mq.ctl.cluster.state;
+
+import io.mq.ctl.cluster.state.ClusterAccess.Tls;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.client.Credentials;
+import io.mq.shared.config.ConfigException;
+import io.mq.shared.config.NodeAddress;
+import io.mq.shared.config.NodeConfigReader;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** A folder that {@link ServerFiles} has written, as the way to its nodes. */
+public final class ServerFolder {
+
+  /** Exists once the cluster has had a leader. */
+  static final String FOUNDED = "founded";
+
+  private final Path path;
+  private final List<String> firstNodes;
+  private final ClusterState cluster;
+
+  private ServerFolder(Path path, List<String> firstNodes, ClusterState cluster) {
+    this.path = path;
+    this.firstNodes = firstNodes;
+    this.cluster = cluster;
+  }
+
+  /**
+   * Reads a folder.
+   *
+   * @throws ClusterException if it is no such folder, or lacks files
+   */
+  public static ServerFolder read(Path path) {
+    ServerFiles.Saved saved =
+        ServerFiles.readSaved(path)
+            .orElseThrow(
+                () ->
+                    ClusterException.usage(
+                        path
+                            + " has no secrets.json; name the folder that mqctl cluster configure"
+                            + " has written."));
+    Path any = path.resolve(saved.addresses().keySet().iterator().next());
+    try {
+      List<NodeAddress> addresses =
+          new NodeConfigReader(_ -> {}).read(any.resolve("config.json"), 0).addresses();
+      ClusterAccess access =
+          Files.readString(any.resolve("mqnode.env")).contains("--tls-cert")
+              ? new ClusterAccess(
+                  Tls.REQUIRED,
+                  Credentials.NONE.withCa(new TlsFolder(path.resolve("tls")).caFile()))
+              : new ClusterAccess(Tls.OFF, Credentials.NONE);
+      List<NodeRecord> nodes =
+          addresses.stream()
+              .map(
+                  at ->
+                      new NodeRecord(
+                          at.node(), at.ip(), at.port(), at.internalPort(), Optional.empty()))
+              .toList();
+      return new ServerFolder(
+          path,
+          saved.firstNodes(),
+          ClusterState.attached(
+              "servers",
+              saved.clusterId(),
+              saved.secrets().current().adminToken(),
+              nodes,
+              access.with(new Attachment(false, List.of()))));
+    } catch (IOException | ConfigException e) {
+      throw ClusterException.failed(
+          "cannot read the files in %s: %s; run mqctl cluster configure again."
+              .formatted(any, e.getMessage()));
+    }
+  }
+
+  public ClusterState cluster() {
+    return cluster;
+  }
+
+  /** Returns true if a node founds the cluster, and false if it joins later. */
+  public boolean isFirst(NodeId node) {
+    return firstNodes.contains(node.toString());
+  }
+
+  /**
+   * Checks that the nodes of this folder may found a cluster.
+   *
+   * @throws ClusterException if they have done so before, or a founder has left the cluster file
+   */
+  public void requireUnfounded() {
+    if (Files.exists(path.resolve(FOUNDED))) {
+      throw ClusterException.failed(
+          ("cluster %s is already founded. If its disks are lost, write the files of a new cluster"
+                  + " into another folder, with mqctl cluster configure --from BACKUP.")
+              .formatted(cluster.clusterId()));
+    }
+    List<String> present = cluster.nodeIds().stream().map(NodeId::toString).toList();
+    for (String node : firstNodes) {
+      if (!present.contains(node)) {
+        throw ClusterException.failed(
+            ("%s is a founder of cluster %s, but no longer in its file. If the cluster has never"
+                 + " served, write its files into another folder, and empty the data directories.")
+                .formatted(node, cluster.clusterId()));
+      }
+    }
+  }
+
+  /** Makes sure that this folder never founds a cluster again. */
+  public void recordFounding() {
+    if (!Files.exists(path.resolve(FOUNDED))) {
+      ClusterFolder.writePrivately(path.resolve(FOUNDED), Instant.now() + "\n");
+    }
+  }
+}
