@@ -9,6 +9,7 @@ import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.chaos.ChaosCommand;
 import io.mq.ctl.cli.chaos.MaelstromCommand;
 import io.mq.ctl.cli.chaos.SessionCommand;
+import io.mq.ctl.cli.cluster.CleanUpCommand;
 import io.mq.ctl.cli.cluster.ClusterCommand;
 import io.mq.ctl.cli.cluster.SidecarCommand;
 import io.mq.ctl.cli.cluster.TlsCommand;
@@ -86,7 +87,7 @@ public final class CommandTree implements Commands {
                + " logs exec events explain doctor kill pause resume power-loss crash-loop wipe"
                + " elect transfer-leader kill-leader pause-leader isolate-leader isolate partition"
                + " fault heal chaos maelstrom bench playground run repl wait when select help man"
-               + " completion complete values sidecar session version")
+               + " completion complete values sidecar clean-up session version")
               .split(" "));
 
   private final Context context;
@@ -151,6 +152,7 @@ public final class CommandTree implements Commands {
       case "complete" -> new CompleteCommand();
       case "values" -> new ValuesCommand();
       case "sidecar" -> new SidecarCommand();
+      case "clean-up" -> new CleanUpCommand();
       case "session" -> new SessionCommand();
       case "version" -> new VersionCommand();
       case "help" -> new HelpCommand();

@@ -3,11 +3,13 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.host.FolderProcesses;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.Scaling;
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.host.NodeProgram;
+import io.mq.ctl.cluster.host.TemporaryFolder;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -320,8 +322,12 @@ public final class Cluster {
           new NodeProcesses(this, progress).stop(all, isHurried ? 0 : graceMillis);
       host().runner().shutDown(folder, state(), graceMillis, progress);
       if (purge) {
+        if (folder.isTemporary()) {
+          FolderProcesses.kill(folder.path());
+        }
         host().runner().purge(folder, state(), progress);
         folder.delete(progress);
+        TemporaryFolder.forget(folder.path());
       }
       return stopped;
     }

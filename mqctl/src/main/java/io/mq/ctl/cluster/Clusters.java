@@ -4,7 +4,6 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Needs;
 import io.mq.ctl.cluster.host.NodeProgram;
-import io.mq.ctl.cluster.host.Owner;
 import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterAccess.Tls;
 import io.mq.ctl.cluster.state.ClusterFolder;
@@ -67,6 +66,20 @@ public final class Clusters {
       long timeoutMillis,
       Progress progress) {
     ClusterFolder folder = home.folder(name);
+    return file.filter(ClusterFile::isTemporary).isPresent()
+        ? new TemporaryClusters(this)
+            .start(folder, claim -> up(folder, claim, file, backup, timeoutMillis, progress))
+        : up(folder, folder::disown, file, backup, timeoutMillis, progress);
+  }
+
+  private Cluster up(
+      ClusterFolder folder,
+      Runnable setOwner,
+      Optional<ClusterFile> file,
+      Optional<Path> backup,
+      long timeoutMillis,
+      Progress progress) {
+    String name = folder.name();
     try (ClusterLock _ = ClusterLock.take(folder)) {
       Optional<ClusterState> existing = Host.load(folder);
       check(name, existing, file, backup.isPresent());
@@ -79,6 +92,7 @@ public final class Clusters {
       }
       if (existing.isEmpty()) {
         requireNoLeftovers(folder);
+        setOwner.run();
         // Fails before anything is written if the program is missing.
         NodeProgram.find(environment, file.flatMap(ClusterFile::program));
         file.flatMap(ClusterFile::program).ifPresent(Needs::requireModules);
@@ -100,9 +114,6 @@ public final class Clusters {
         ClusterUsers.prepare(folder, state);
         file.ifPresent(folder::writeInitial);
         backup.ifPresent(folder::keepBackup);
-        if (state.isSandboxed()) {
-          Owner.set(folder, settings.isTemporary());
-        }
         folder.write(state);
       }
       Cluster cluster = open(folder);

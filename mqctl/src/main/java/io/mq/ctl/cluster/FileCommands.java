@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.host.ChildProcess;
+import io.mq.ctl.cluster.host.FolderProcesses;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.host.Inside;
@@ -144,6 +145,7 @@ public final class FileCommands {
             .redirectErrorStream(true)
             .redirectOutput(Redirect.appendTo(log.toFile()));
     builder.environment().put(SidecarConfig.CLIENT_VARIABLE, name);
+    builder.environment().putAll(FolderProcesses.mark(folder));
     Process process;
     try {
       process = builder.start();

@@ -1,5 +1,6 @@
 package io.mq.ctl.compose;
 
+import io.mq.ctl.cluster.host.TemporaryFolder;
 import io.mq.ctl.config.Container.Image;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Finds the images of services: with podman, else with Docker, else in their registry. A built
@@ -88,7 +90,12 @@ final class Images {
       throw ClusterException.failed(missing + ", and pull_policy is never; build or pull it.");
     }
     progress.accept("Pulling " + name + ".");
-    Tools.Result pull = tools.run(LONG, List.of(PODMAN, "pull", "--quiet", withRegistry(name)));
+    Tools.Result pull;
+    try (TemporaryFolder folder = tools.newFolder()) {
+      pull = tools.runIn(folder, LONG, List.of(PODMAN, "pull", "--quiet", withRegistry(name)));
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot pull %s: %s.".formatted(name, e.getMessage()));
+    }
     return (pull.isSuccess() ? inspect(PODMAN, withRegistry(name)) : Optional.<Found>empty())
         .orElseThrow(
             () ->
@@ -119,35 +126,29 @@ final class Images {
   /** Docker builds what podman cannot, such as an image whose base only Docker has. */
   private Found build(String service, ConfigValue build) throws ConfigException {
     progress.accept("Building the image of " + service + ".");
-    try {
-      Path folder = Files.createTempDirectory("mqctl-build-");
-      Path id = folder.resolve("id");
-      Path inline = folder.resolve("Dockerfile");
-      try {
-        List<String> options = options(build, id, inline);
-        Tools.Result podman = tools.run(LONG, podmanBuild(), options.toArray(String[]::new));
-        boolean isBuilt =
-            podman.isSuccess()
-                || tools
-                    .run(LONG, List.of(DOCKER, "build"), options.toArray(String[]::new))
-                    .isSuccess();
-        Optional<Found> built =
-            isBuilt
-                ? inspect(podman.isSuccess() ? PODMAN : DOCKER, Files.readString(id).strip())
-                : Optional.empty();
-        return built.orElseThrow(
-            () ->
-                ClusterException.failed(
-                    "podman cannot build the image of " + service + ":" + podman.lastLines()));
-      } finally {
-        for (Path file : List.of(id, inline, folder)) {
-          Files.deleteIfExists(file);
-        }
-      }
+    try (TemporaryFolder folder = tools.newFolder()) {
+      Path id = folder.path().resolve("id");
+      List<String> options = options(build, id, folder.path().resolve("Dockerfile"));
+      Tools.Result podman = tools.runIn(folder, LONG, concat(podmanBuild(), options));
+      boolean isBuilt =
+          podman.isSuccess()
+              || tools.runIn(folder, LONG, concat(List.of(DOCKER, "build"), options)).isSuccess();
+      Optional<Found> built =
+          isBuilt
+              ? inspect(podman.isSuccess() ? PODMAN : DOCKER, Files.readString(id).strip())
+              : Optional.empty();
+      return built.orElseThrow(
+          () ->
+              ClusterException.failed(
+                  "podman cannot build the image of " + service + ":" + podman.lastLines()));
     } catch (IOException e) {
       throw ClusterException.failed(
           "cannot build the image of %s: %s.".formatted(service, e.getMessage()));
     }
+  }
+
+  private static List<String> concat(List<String> command, List<String> options) {
+    return Stream.concat(command.stream(), options.stream()).toList();
   }
 
   private static List<String> podmanBuild() {

@@ -1,5 +1,8 @@
 package io.mq.ctl.compose;
 
+import io.mq.ctl.cluster.host.ChildProcess;
+import io.mq.ctl.cluster.host.TemporaryFolder;
+import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.support.ClusterException;
 import java.io.File;
 import java.io.IOException;
@@ -114,22 +117,75 @@ public final class Tools {
   Result run(Duration limit, List<String> start, String... more) {
     List<String> command = new ArrayList<>(start);
     command.addAll(List.of(more));
-    Optional<Path> program = find(command.getFirst());
+    return run(command, builder -> await(builder.start(), limit));
+  }
+
+  /**
+   * Runs a command that changes the user's store of images, and must not be cut off: it gets no
+   * Ctrl-C, and has no pipe that could break. Closing the folder ends it in order.
+   */
+  Result runIn(TemporaryFolder folder, Duration limit, List<String> command) {
+    return run(
+        command,
+        builder -> {
+          // Without this variable, rootless podman would look for its own state in TMPDIR.
+          if (variable("XDG_RUNTIME_DIR").isPresent()
+              || "root".equals(System.getProperty("user.name"))) {
+            builder.environment().put("TMPDIR", folder.path().toString());
+          }
+          Path log = folder.path().resolve("output");
+          Process process =
+              builder
+                  .command(ChildProcess.inNewSession(builder.command()))
+                  .redirectErrorStream(true)
+                  .redirectOutput(log.toFile())
+                  .start();
+          return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)
+              ? new Result(
+                  process.exitValue() == 0,
+                  String.join("\n", new NodeLog(log).tail(0, 2 * ERROR_LINES)),
+                  "")
+              : timedOut(limit);
+        });
+  }
+
+  /** Returns a folder for {@link #runIn}. The layers of an image may not fit into {@code /tmp}. */
+  TemporaryFolder newFolder() throws IOException {
+    Path parent =
+        Stream.concat(variable("TMPDIR").stream(), Stream.of("/var/tmp"))
+            .map(Path::of)
+            .filter(folder -> folder.isAbsolute() && Files.isWritable(folder))
+            .findFirst()
+            .orElse(Path.of(System.getProperty("java.io.tmpdir")));
+    return TemporaryFolder.create(parent, "mqctl-build-");
+  }
+
+  private interface Execution {
+    Result of(ProcessBuilder builder) throws IOException, InterruptedException;
+  }
+
+  private Result run(List<String> words, Execution execution) {
+    Optional<Path> program = find(words.getFirst());
     if (program.isEmpty()) {
-      return new Result(false, "", command.getFirst() + " is not installed");
+      return new Result(false, "", words.getFirst() + " is not installed");
     }
+    List<String> command = new ArrayList<>(words);
     command.set(0, program.get().toString());
     ProcessBuilder builder = new ProcessBuilder(command).redirectInput(new File("/dev/null"));
     builder.environment().clear();
     builder.environment().putAll(environment);
     try {
-      return await(builder.start(), limit);
+      return execution.of(builder);
     } catch (IOException e) {
       return new Result(false, "", e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw ClusterException.failed("interrupted while " + start.getFirst() + " ran.");
+      throw ClusterException.failed("interrupted while " + words.getFirst() + " ran.");
     }
+  }
+
+  private static Result timedOut(Duration limit) {
+    return new Result(false, "", "timed out after " + limit.toMinutes() + "m");
   }
 
   private static Result await(Process process, Duration limit) throws InterruptedException {
@@ -138,7 +194,7 @@ public final class Tools {
       Tail errors = new Tail(process.getErrorStream());
       return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)
           ? new Result(process.exitValue() == 0, output.text(), errors.text())
-          : new Result(false, "", "timed out after " + limit.toMinutes() + "m");
+          : timedOut(limit);
     } finally {
       process.destroy();
     }

@@ -6,6 +6,6 @@
  * be harmless, or refused by name. Images are found, built or pulled here, outside the sandbox,
  * which has no route to a registry. {@code cluster.host.Containers} runs the result.
  *
- * <p>Import rule: the JDK, {@code shared}, {@code ctl.config} and {@code ctl.support}.
+ * <p>Import rule: the JDK, {@code shared}, {@code cluster.host} and what that uses.
  */
 package io.mq.ctl.compose;

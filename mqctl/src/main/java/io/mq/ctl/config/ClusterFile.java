@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A parsed cluster file: the description of the cluster, and the nodes with which it starts.
@@ -135,9 +136,10 @@ public record ClusterFile(Description description, List<Node> nodes, boolean isT
   }
 
   /** Returns a copy with paths relative to {@code folder}. */
-  ClusterFile at(Path folder) {
+  ClusterFile at(Path folder, Consumer<String> warnings) {
     return new ClusterFile(
-        description.at(folder), nodes.stream().map(node -> node.at(folder)).toList());
+        RelativeWords.resolve(description, folder, warnings).at(folder),
+        nodes.stream().map(node -> node.at(folder)).toList());
   }
 
   /**

@@ -68,7 +68,7 @@ public final class ClusterFileReader {
     boolean json = file.getFileName().toString().endsWith(".json");
     try {
       ConfigValue root = root(ConfigValue.read(file), json);
-      return interpreter.apply(cluster(root).at(file.toAbsolutePath().getParent()), root);
+      return interpreter.apply(cluster(root).at(file.toAbsolutePath().getParent(), warnings), root);
     } catch (NoSuchFileException e) {
       throw new ConfigException("cluster file " + file + " does not exist");
     } catch (IOException e) {
@@ -87,7 +87,7 @@ public final class ClusterFileReader {
 
   /** Parses JSON that stands for a file in {@code folder}. */
   public ClusterFile parse(String json, Path folder) throws ConfigException {
-    return parse(json, true).at(folder);
+    return parse(json, true).at(folder, warnings);
   }
 
   private static ConfigValue root(String text, boolean json) throws ConfigException {
@@ -112,7 +112,31 @@ public final class ClusterFileReader {
           root.place() + "command and log exclude each other: only mqnode can start with a log");
     }
     requireKnownNodes(root, file);
+    requireInData(root, Fields.FILES, file.description().get(Fields.SANDBOX));
+    requireInData(root, Fields.COPIES, false);
     return file;
+  }
+
+  /** Rejects a file that would be written outside a node's own files, and would stay there. */
+  private static void requireInData(ConfigValue root, Field<?> field, boolean mayBeAbsolute)
+      throws ConfigException {
+    Optional<ConfigValue> files = root.field(field.name());
+    if (files.isEmpty()) {
+      return;
+    }
+    for (Map.Entry<String, ConfigValue> file : files.get().fields().entrySet()) {
+      String name = file.getKey();
+      boolean isAbsolute = name.startsWith("/") || name.startsWith("{folder}");
+      boolean leaves = name.contains("{folder}") || name.matches("(?s)(.*/)?\\.\\.(/.*)?");
+      if (isAbsolute ? !mayBeAbsolute : leaves) {
+        throw new ConfigException(
+            "%s%s may lie outside the node's data folder; use a relative name without ..%s"
+                .formatted(
+                    file.getValue().place(),
+                    name,
+                    field.equals(Fields.FILES) ? ", or an absolute one with sandbox: true" : ""));
+      }
+    }
   }
 
   private static void requireKnownNodes(ConfigValue root, ClusterFile file) throws ConfigException {

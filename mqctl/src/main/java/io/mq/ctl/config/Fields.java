@@ -67,6 +67,8 @@ public final class Fields {
       field("keeps_data", PROGRAM, Syntaxes.FLAG, false);
   public static final Field<Map<String, String>> FILES =
       field("files", PROGRAM, Syntaxes.TEXTS, Map.of());
+  public static final Field<Map<String, String>> COPIES =
+      field("copies", PROGRAM, Syntaxes.SOURCES, Map.of());
   public static final Field<Map<String, String>> NEEDS =
       field("needs", PROGRAM, Syntaxes.TEXTS, Map.of());
   public static final Field<DiskSettings.Mode> DISK_FAULTS =
@@ -105,6 +107,8 @@ public final class Fields {
   public static final Field<Integer> PORT = optional("port", Scope.SANDBOX, Syntaxes.PORT);
   public static final Field<String> DATA_PATH =
       optional("data_path", Scope.SANDBOX, Syntaxes.MOUNT_POINT);
+  public static final Field<List<String>> WRITABLE =
+      field("writable", Scope.SANDBOX, Syntaxes.PATHS, List.of());
   public static final Field<List<PublishedPort>> PUBLISH =
       field("publish", Scope.SANDBOX, PublishedPort.SYNTAX, List.of());
   public static final Field<Map<NodeId, NodeExtras>> PER_NODE =

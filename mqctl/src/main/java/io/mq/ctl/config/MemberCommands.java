@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The field {@code members} of a cluster file.
@@ -53,9 +54,11 @@ public record MemberCommands(List<String> remove, List<String> add, boolean star
   }
 
   private MemberCommands at(Path folder) {
-    return new MemberCommands(
-        Syntaxes.COMMAND.resolve(remove, folder),
-        Syntaxes.COMMAND.resolve(add, folder),
-        startsFirst);
+    return map(words -> Syntaxes.COMMAND.resolve(words, folder));
+  }
+
+  /** Returns a copy in which both commands are changed. */
+  MemberCommands map(UnaryOperator<List<String>> change) {
+    return new MemberCommands(change.apply(remove), change.apply(add), startsFirst);
   }
 }

@@ -115,6 +115,13 @@ public record OtherProgram(Description description) {
     return files;
   }
 
+  /** Returns the names of all files that a node finds in its data folder at its first start. */
+  public List<String> givenFiles() {
+    return Stream.concat(
+            filesInData().keySet().stream(), description.get(Fields.COPIES).keySet().stream())
+        .toList();
+  }
+
   /** Returns the files that exist only in a node's sandbox, by their absolute path. */
   public Map<String, String> filesOutsideData() {
     Map<String, String> files = new LinkedHashMap<>(files());
@@ -158,6 +165,7 @@ public record OtherProgram(Description description) {
     List<String> texts = new ArrayList<>(command());
     description.get(Fields.PER_NODE).values().forEach(node -> texts.addAll(node.command()));
     texts.addAll(files().values());
+    texts.addAll(description.get(Fields.COPIES).values());
     system()
         .ifPresent(
             other -> {

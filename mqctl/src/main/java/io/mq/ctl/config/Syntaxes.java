@@ -9,7 +9,6 @@ import io.mq.shared.config.ConfigValue;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
 import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -74,7 +73,17 @@ final class Syntaxes {
   static final Syntax<Map<String, String>> TEXTS =
       resolved((value, _) -> texts(value), Syntaxes::textsAt);
 
-  /** A program and its arguments, as a list or as one line. */
+  /** Paths relative to the file. */
+  static final Syntax<List<String>> PATHS =
+      resolved(
+          listOf(matching("[^\\x00]*[^\\x00/]/*", "expected a path other than /")),
+          Syntaxes::pathsAt);
+
+  /** Paths relative to the file, by name. */
+  static final Syntax<Map<String, String>> SOURCES =
+      resolved((value, _) -> texts(value), Syntaxes::sourcesAt);
+
+  /** A program and its arguments, as a list or as one line. See also {@link RelativeWords}. */
   static final Syntax<List<String>> COMMAND =
       resolved((value, _) -> words(value), Syntaxes::commandAt);
 
@@ -286,19 +295,18 @@ final class Syntaxes {
     return folder.resolve(path).toAbsolutePath().normalize().toString();
   }
 
-  /**
-   * Makes the words that name files in {@code folder} absolute, because nodes run in folders of
-   * their own. The first word is searched on the PATH unless it contains a slash.
-   */
   private static List<String> commandAt(List<String> command, Path folder) {
-    List<String> words = new ArrayList<>();
-    for (String word : command) {
-      boolean isName = words.isEmpty() && !word.contains("/");
-      Path file = Path.of(absolute(word, folder));
-      boolean isFile = !isName && !word.isEmpty() && !word.contains("{") && Files.exists(file);
-      words.add(isFile ? file.toString() : textAt(word, folder));
-    }
-    return List.copyOf(words);
+    return command.stream().map(word -> textAt(word, folder)).toList();
+  }
+
+  private static List<String> pathsAt(List<String> paths, Path folder) {
+    return paths.stream().map(path -> absolute(textAt(path, folder), folder)).toList();
+  }
+
+  private static Map<String, String> sourcesAt(Map<String, String> sources, Path folder) {
+    Map<String, String> resolved = new LinkedHashMap<>(sources);
+    resolved.replaceAll((_, path) -> absolute(textAt(path, folder), folder));
+    return Collections.unmodifiableMap(resolved);
   }
 
   private static Map<String, String> textsAt(Map<String, String> texts, Path folder) {

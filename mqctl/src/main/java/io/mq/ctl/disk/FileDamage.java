@@ -10,6 +10,7 @@ import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -41,8 +42,16 @@ public enum FileDamage {
    */
   public Optional<String> apply(Path dataFolder, String glob, RandomGenerator random)
       throws IOException {
+    return apply(dataFolder, glob, _ -> true, random);
+  }
+
+  /** Does the same in a folder that also holds other files, which a test by real path rules out. */
+  public Optional<String> apply(
+      Path dataFolder, String glob, Predicate<Path> mayDamage, RandomGenerator random)
+      throws IOException {
     Path folder = dataFolder.toRealPath();
     List<Path> files = matching(folder, glob);
+    files.removeIf(name -> !mayDamage.test(folder.resolve(name)));
     while (!files.isEmpty()) {
       Path name = files.remove(random.nextInt(files.size()));
       if (Files.getAttribute(folder.resolve(name), "unix:nlink").equals(1)) {

@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.host.SupervisorClient;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.DataFolder;
 import io.mq.ctl.config.Container;
 import io.mq.ctl.disk.DiskRecord;
 import io.mq.ctl.disk.FileDamage;
@@ -112,7 +113,10 @@ public final class ProgramDisks extends Disks {
       throws IOException {
     Optional<String> what =
         damage.apply(
-            cluster.folder().dataFolder(node), state.disks().damage().orElseThrow(), random);
+            cluster.folder().dataFolder(node),
+            state.disks().damage().orElseThrow(),
+            new DataFolder(cluster.folder(), state, node).madeByCluster(),
+            random);
     if (what.isPresent()) {
       ClusterFolder.writePrivately(mark(node), what.get() + "\n");
     }
@@ -121,7 +125,7 @@ public final class ProgramDisks extends Disks {
 
   @Override
   protected String noFiles() {
-    return "no file with data matches damage: \"%s\"; the pattern is relative to the data folder."
+    return "no file with data matches damage: \"%s\"; the pattern is relative to the data folder, and files that were there before the cluster are spared."
         .formatted(state.disks().damage().orElseThrow());
   }
 }

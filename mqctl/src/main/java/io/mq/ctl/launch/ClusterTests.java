@@ -3,6 +3,7 @@ package io.mq.ctl.launch;
 import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.cluster.host.FolderProcesses;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -28,10 +29,16 @@ record ClusterTests(Cluster cluster) implements TestHost {
   }
 
   @Override
+  public void requireFolder(Path directory) {
+    Inside.requireFolderOfTests(cluster.folder(), cluster.state(), directory);
+  }
+
+  @Override
   public Map<String, String> variables() {
     ClusterState state = cluster.state();
     List<NodeRecord> nodes = Containers.targets(state).stream().map(state::node).toList();
-    Map<String, String> variables = new LinkedHashMap<>();
+    Map<String, String> variables =
+        new LinkedHashMap<>(FolderProcesses.mark(cluster.folder().path()));
     variables.put(SidecarConfig.CLIENT_VARIABLE, "tests");
     variables.put("MQ_CLUSTER", cluster.folder().name());
     variables.put("MQ_NODES", list(nodes, node -> node.id().toString()));

@@ -52,6 +52,8 @@ public final class Testbed implements AutoCloseable {
    */
   public RunResult run(Trial trial, Consumer<String> log) throws IOException {
     Schedule schedule = draw(trial, system.traits());
+    testHost.ifPresent(
+        host -> trial.driver().tests().ifPresent(tests -> host.requireFolder(tests.directory())));
     Site site = new Site(system, testHost, wasUsed || !trial.system().isTemporary());
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, Witness.ALL, log);

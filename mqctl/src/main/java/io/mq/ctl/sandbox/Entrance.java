@@ -41,7 +41,8 @@ public final class Entrance {
       user="--user --preserve-credentials"
       [ /proc/self/ns/user -ef "/proc/$pid/ns/user" ] && user=
       exec nsenter -t "$pid" $user -n -u -i -m "--pid=/proc/$pid/ns/pid_for_children" \\
-        setpriv --pdeathsig KILL %s /bin/sh -c 'cd "$0" 2>/dev/null; exec "$@"' "$(pwd -P)" "$@"
+        setpriv --pdeathsig KILL %s /bin/sh -c \\
+        'cd "${0:-/tmp}" 2>/dev/null || cd /tmp && exec "$@"' "$(pwd -P)" "$@"
       """
           .formatted(NODE, IDLE, ROOT, DROP_CAPABILITIES);
 
@@ -54,13 +55,34 @@ public final class Entrance {
 
   /**
    * Returns the command line that runs a command on a machine, in the current folder if the machine
-   * has that, and otherwise in its root.
+   * has that, and otherwise in its own {@code /tmp}. Ask {@link #has} first if that matters.
    */
   public static List<String> command(Path machine, List<String> command) {
     List<String> words =
         new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, machine.toAbsolutePath().toString()));
     words.addAll(command);
     return words;
+  }
+
+  /**
+   * Returns false if a machine that runs lacks a folder of this one, or has another one there.
+   *
+   * @param isShared whether its changes to the folder reach this machine
+   */
+  public static boolean has(Path machine, Path folder, boolean isShared) {
+    Optional<Path> process = process(machine);
+    if (process.isEmpty()) {
+      return true;
+    }
+    try {
+      Path real = folder.toRealPath();
+      Path inside = Path.of(process.get() + "/root" + real);
+      // A machine has folders such as / and /tmp of its own, with those entries that it needs.
+      boolean isOwn = real.getNameCount() < 2 || real.equals(Path.of("/var/tmp"));
+      return (isShared && !isOwn) ? Files.isSameFile(inside, real) : Files.isDirectory(inside);
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** Returns the folder in {@code /proc} of a process on a machine; empty if it is not running. */

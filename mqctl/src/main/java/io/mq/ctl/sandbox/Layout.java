@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,7 +24,15 @@ final class Layout {
   sealed interface Entry {}
 
   /** A file or folder of this machine. */
-  record Shared(Path source, boolean isWritable) implements Entry {}
+  record Shared(Path source, Writes writes) implements Entry {}
+
+  /** Where the changes to something {@link Shared} go. */
+  enum Writes {
+    NOWHERE,
+    /** To the machine's own files, through an overlay; nowhere if Linux refuses that. */
+    TO_OWN_FILES,
+    THROUGH
+  }
 
   /** A folder that belongs to the machine, and keeps its contents across restarts. */
   record Own() implements Entry {}
@@ -46,6 +55,10 @@ final class Layout {
   private static final List<String> READ_ONLY =
       List.of("/bin", "/boot", "/etc", "/lib", "/lib64", "/sbin", "/usr", "/var");
 
+  /** No overlay can lie on these. Devices can be written to on a read-only mount, too. */
+  private static final Map<String, Writes> KERNEL_OF_NODE =
+      Map.of("/dev", Writes.NOWHERE, "/proc", Writes.THROUGH, "/sys", Writes.THROUGH);
+
   private static final List<String> OPENED = List.of("/opt", "/srv", "/var", "/var/lib");
   private static final List<String> EMPTY = List.of("/tmp", "/var/tmp");
   private static final List<String> IN_MEMORY = List.of("/run", "/dev/shm");
@@ -57,7 +70,12 @@ final class Layout {
   /** Sorted so that a folder comes before what is in it. */
   private final SortedMap<Path, Entry> entries = new TreeMap<>();
 
-  private Layout() {}
+  /** Where the changes to the user's files go. */
+  private final Writes writes;
+
+  private Layout(boolean isNode) {
+    writes = isNode ? Writes.TO_OWN_FILES : Writes.THROUGH;
+  }
 
   /**
    * Returns the entries of a machine, each folder before its contents.
@@ -65,23 +83,26 @@ final class Layout {
    * @param identity the files of this machine that appear in {@code /etc}, such as {@code hosts}
    */
   static SortedMap<Path, Entry> of(MachineSpec spec, List<Path> identity) throws IOException {
-    Layout layout = new Layout();
+    Layout layout = new Layout(spec.isNode());
     layout.addSystem();
     for (String folder : spec.empty()) {
       layout.put(resolved(folder), new Own());
     }
     for (String folder : spec.writable().stream().sorted().toList()) {
-      layout.share(Path.of(folder), true);
+      layout.share(Path.of(folder), layout.writes);
     }
     for (String file : spec.visible().stream().sorted().toList()) {
-      layout.share(Path.of(file), false);
+      layout.share(Path.of(file), Writes.NOWHERE);
     }
     Optional<Path> home = spec.home().map(Path::of).filter(Files::isDirectory);
     if (home.isPresent() && list(home.get()).size() <= MAX_ENTRIES) {
-      layout.open(home.get().toRealPath());
+      layout.openHome(home.get().toRealPath());
+    }
+    for (String path : Stream.concat(spec.run().stream(), spec.named().stream()).toList()) {
+      layout.writeThrough(resolved(path));
     }
     for (Path file : identity) {
-      layout.put(resolved("/etc/" + file.getFileName()), new Shared(file, false));
+      layout.put(resolved("/etc/" + file.getFileName()), new Shared(file, Writes.NOWHERE));
     }
     layout.replace(Entrance.MARK, new Text(""));
     for (MachineSpec.File file : spec.files()) {
@@ -96,7 +117,7 @@ final class Layout {
     }
     if (spec.data().isPresent()) {
       MachineSpec.Mount data = spec.data().get();
-      layout.put(resolved(data.path()), new Shared(Path.of(data.source()), true));
+      layout.put(resolved(data.path()), new Shared(Path.of(data.source()), Writes.THROUGH));
     }
     return layout.entries;
   }
@@ -104,7 +125,14 @@ final class Layout {
   private void addSystem() throws IOException {
     entries.put(ROOT, new Own());
     for (Path entry : list(ROOT)) {
-      entries.put(entry, copyOf(entry, !READ_ONLY.contains(entry.toString())));
+      Writes usual = READ_ONLY.contains(entry.toString()) ? Writes.NOWHERE : writes;
+      entries.put(
+          entry,
+          copyOf(
+              entry,
+              writes == Writes.THROUGH
+                  ? usual
+                  : KERNEL_OF_NODE.getOrDefault(entry.toString(), usual)));
     }
     for (String folder : OPENED) {
       open(resolved(folder));
@@ -118,7 +146,7 @@ final class Layout {
     for (String folder : ONLY_FOLDERS) {
       for (Path entry : list(resolved(folder))) {
         if (Files.isSymbolicLink(entry)) {
-          entries.putIfAbsent(entry, copyOf(entry, false));
+          entries.putIfAbsent(entry, copyOf(entry, Writes.NOWHERE));
         } else if (Files.isDirectory(entry)) {
           entries.putIfAbsent(entry, new Own());
         }
@@ -127,16 +155,43 @@ final class Layout {
   }
 
   /** Shows a path of this machine, unless it is shown already or is one of the private folders. */
-  private void share(Path path, boolean isWritable) throws IOException {
+  private void share(Path path, Writes wanted) throws IOException {
     Path nearest = nearest(path);
     boolean isNeeded =
         switch (entries.get(nearest)) {
-          case Shared shared -> isWritable && !shared.isWritable() && path.getNameCount() > 1;
+          // A folder that needs an overlay gets an entry in case that of its parent fails.
+          case Shared shared ->
+              wanted != Writes.NOWHERE
+                  && shared.writes() != Writes.THROUGH
+                  && path.getNameCount() > 1;
           case Own _, Memory _ -> !nearest.equals(path) || path.getNameCount() > 2;
           case Link _, Text _ -> false;
         };
     if (isNeeded && Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-      entries.put(path, copyOf(path, isWritable));
+      entries.put(path, copyOf(path, wanted));
+    }
+  }
+
+  private void writeThrough(Path path) throws IOException {
+    if (path.equals(ROOT)) {
+      throw new IOException("writable cannot name /; name the folders in which nodes must write");
+    }
+    boolean isDone =
+        entries.get(nearest(path)) instanceof Shared shared && shared.writes() == Writes.THROUGH;
+    if (!isDone && Files.exists(path)) {
+      replace(path, new Shared(path, Writes.THROUGH));
+    }
+  }
+
+  /**
+   * Its entries get overlays. {@code /home} then gets none, because Linux logs a warning if the
+   * changes of one overlay lie among those of another.
+   */
+  private void openHome(Path home) throws IOException {
+    open(home);
+    if (home.getNameCount() > 1
+        && entries.get(ROOT.resolve(home.getName(0))) instanceof Shared top) {
+      entries.put(top.source(), new Shared(top.source(), Writes.NOWHERE));
     }
   }
 
@@ -169,7 +224,7 @@ final class Layout {
     }
     entries.put(folder, new Own());
     for (Path entry : contents) {
-      entries.putIfAbsent(entry, copyOf(entry, shared.isWritable()));
+      entries.putIfAbsent(entry, copyOf(entry, shared.writes()));
     }
   }
 
@@ -178,10 +233,10 @@ final class Layout {
     return entries.containsKey(path) ? path : nearest(path.getParent());
   }
 
-  private static Entry copyOf(Path path, boolean isWritable) throws IOException {
+  private static Entry copyOf(Path path, Writes writes) throws IOException {
     return Files.isSymbolicLink(path)
         ? new Link(Files.readSymbolicLink(path))
-        : new Shared(path, isWritable);
+        : new Shared(path, writes);
   }
 
   /** Returns the entries of a folder; empty if it is missing or closed to this user. */

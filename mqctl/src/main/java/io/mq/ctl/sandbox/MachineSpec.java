@@ -10,7 +10,11 @@ import java.util.Optional;
 /**
  * What one machine of a sandbox sees. mqctl writes it to the machine's folder before each start.
  *
- * @param writable folders that it shares with this machine, wherever they are
+ * @param isNode true if its changes to this machine's files stay its own, except in {@code run} and
+ *     {@code named}. Tests and clients change them as they would outside
+ * @param run the folders of the cluster and of its data
+ * @param named the files and folders that the cluster file lets it change
+ * @param writable further folders in which it can write, wherever they are
  * @param visible files and folders that it may read, even if they lie in a private folder
  * @param empty folders of which it has an empty one of its own
  * @param home a folder whose entries it shares, but in which new entries are its own
@@ -19,6 +23,9 @@ import java.util.Optional;
  */
 public record MachineSpec(
     String hostName,
+    boolean isNode,
+    List<String> run,
+    List<String> named,
     List<String> writable,
     List<String> visible,
     List<String> empty,

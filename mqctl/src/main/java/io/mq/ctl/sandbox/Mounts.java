@@ -12,12 +12,17 @@ import io.mq.ctl.sandbox.Layout.Memory;
 import io.mq.ctl.sandbox.Layout.Own;
 import io.mq.ctl.sandbox.Layout.Shared;
 import io.mq.ctl.sandbox.Layout.Text;
+import io.mq.ctl.sandbox.Layout.Writes;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * Turns a {@link Layout} into the root of the calling thread, which has a mount namespace of its
@@ -50,11 +55,18 @@ final class Mounts {
   /** Where the tree is put together. */
   private final Path stage;
 
+  /** Holds the working folder of each overlay. */
+  private final Path work;
+
+  /** The paths whose changes go to the store. */
+  private final Set<Path> overlaid = new HashSet<>();
+
   private Mounts(SortedMap<Path, Entry> layout, Path folder, Arena arena) throws IOException {
     this.layout = layout;
     this.arena = arena;
     store = Files.createDirectories(folder.resolve(Entrance.ROOT));
     stage = Files.createDirectories(folder.resolve("mnt"));
+    work = folder.resolve("overlays");
   }
 
   /** Builds the tree of the machine that has this folder, and makes it the thread's root. */
@@ -70,6 +82,7 @@ final class Mounts {
     mount(store, stage, MS_BIND);
     // The stage lies in a folder that is mounted in it, and must not be copied along.
     mount(stage, stage, MS_UNBINDABLE);
+    prepareOverlays();
     for (Map.Entry<Path, Entry> entry : layout.entrySet()) {
       if (!entry.getKey().equals(ROOT)) {
         add(entry.getKey(), entry.getValue());
@@ -85,9 +98,70 @@ final class Mounts {
     Linux.require("chdir", name(ROOT));
   }
 
+  /**
+   * An overlay cannot copy a folder of another user, which it must do before anything below can
+   * change. So the way to each folder that is meant to change exists beforehand.
+   */
+  private void prepareOverlays() throws IOException {
+    delete(work); // Linux refuses the working folder of an earlier volatile mount.
+    for (Map.Entry<Path, Entry> entry : layout.entrySet()) {
+      if (entry.getValue() instanceof Shared shared && needsOverlay(shared)) {
+        createFolders(store, entry.getKey());
+      }
+    }
+  }
+
+  private static boolean needsOverlay(Shared shared) {
+    return shared.writes() == Writes.TO_OWN_FILES && Files.isDirectory(shared.source());
+  }
+
+  private static void delete(Path path) throws IOException {
+    if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
+      try (Stream<Path> entries = Files.list(path)) {
+        for (Path entry : entries.toList()) {
+          delete(entry);
+        }
+      }
+    }
+    Files.deleteIfExists(path);
+  }
+
+  /**
+   * Sends the changes in a folder to the store. Returns false if Linux refuses, as it does if
+   * something is mounted below the folder, or if the store lies on an overlay itself.
+   */
+  private boolean overlay(Path path) throws IOException {
+    if (!overlaid.contains(above(path))) {
+      Path own =
+          Files.createDirectories(work.resolve(Integer.toString(layout.headMap(path).size())));
+      if (!mountOverlay(in(stage, path), path, in(store, path), own)) {
+        return false;
+      }
+    }
+    overlaid.add(path);
+    return true;
+  }
+
+  /** Names the folders by descriptors, because commas and colons have a meaning in the options. */
+  private boolean mountOverlay(Path target, Path lower, Path upper, Path own) {
+    List<Integer> folders =
+        Stream.of(lower, upper, own)
+            .map(folder -> Linux.call("open", name(folder), Linux.O_PATH | Linux.O_CLOEXEC))
+            .toList();
+    // Without volatile, a killed node would live on until Linux has synced the whole disk.
+    String options =
+        "lowerdir=/proc/self/fd/%d,upperdir=/proc/self/fd/%d,workdir=/proc/self/fd/%d,userxattr,volatile"
+            .formatted(folders.get(0), folders.get(1), folders.get(2));
+    long type = arena.allocateFrom("overlay").address();
+    int result =
+        Linux.call("mount", type, name(target), type, 0, arena.allocateFrom(options).address());
+    folders.stream().filter(folder -> folder >= 0).forEach(folder -> Linux.call("close", folder));
+    return result == 0;
+  }
+
   private void add(Path path, Entry entry) throws IOException {
     Path target = in(stage, path);
-    boolean isInOwnFolder = !(enclosing(path) instanceof Shared);
+    boolean isInOwnFolder = !(layout.get(above(path)) instanceof Shared);
     if (isInOwnFolder) {
       createFolders(stage, path.getParent());
     }
@@ -122,12 +196,15 @@ final class Mounts {
       Files.deleteIfExists(target);
       Files.createFile(target);
     }
+    if (needsOverlay(shared) && overlay(path)) {
+      return;
+    }
     int result = Linux.call("mount", name(shared.source()), name(target), 0, MS_BIND | MS_REC, 0);
     if (result < 0 && shared.source().equals(path) && !Files.exists(path)) {
       return; // It was deleted since the layout was made, or is closed to this user.
     }
     require("mount " + path, result);
-    if (!shared.isWritable()) {
+    if (shared.writes() != Writes.THROUGH) {
       long change = arena.allocateFrom(JAVA_LONG, MOUNT_ATTR_RDONLY, 0, 0, 0).address();
       result =
           Linux.call(
@@ -143,9 +220,9 @@ final class Mounts {
     }
   }
 
-  private Entry enclosing(Path path) {
-    Entry entry = layout.get(path.getParent());
-    return entry != null ? entry : enclosing(path.getParent());
+  /** Returns the nearest folder above a path that has an entry. */
+  private Path above(Path path) {
+    return layout.containsKey(path.getParent()) ? path.getParent() : above(path.getParent());
   }
 
   /** Follows no link: one that the node has left in its files could lead out of them. */

@@ -75,9 +75,7 @@ public record SharedPaths(List<String> writable, List<String> visible, Optional<
         visible.add(entry);
       }
     }
-    // Commands that work in the home folder expect to find there what others have written.
-    Optional<String> unused = home.filter(path -> !needed.contains(Path.of(path)));
-    return new SharedPaths(List.copyOf(writable), List.copyOf(visible), unused);
+    return new SharedPaths(List.copyOf(writable), List.copyOf(visible), home);
   }
 
   /** Returns the entries of temporary folders that a text may name. Names may contain spaces. */

@@ -35,6 +35,7 @@ public final class ClientProgram implements AutoCloseable {
   private final List<String> command;
   private final Map<String, Object> addresses;
   private final Consumer<String> errors;
+  private final Map<String, String> variables = new LinkedHashMap<>();
   private volatile Process process;
   private long lastId;
 
@@ -65,6 +66,11 @@ public final class ClientProgram implements AutoCloseable {
     return new ClientProgram(name, command, addresses, errors);
   }
 
+  /** Adds variables to the environment of the program. */
+  public synchronized void addVariables(Map<String, String> more) {
+    variables.putAll(more);
+  }
+
   /**
    * Starts the program unless it runs, and waits until it is ready.
    *
@@ -76,6 +82,7 @@ public final class ClientProgram implements AutoCloseable {
     }
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put(SidecarConfig.CLIENT_VARIABLE, name);
+    builder.environment().putAll(variables);
     Process started = builder.start();
     process = started;
     read(started.getInputStream(), this::receive, () -> ended(started));

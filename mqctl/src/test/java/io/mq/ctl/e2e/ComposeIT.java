@@ -254,6 +254,49 @@ class ComposeIT {
     assertEquals(List.of(), clusters(home.resolve("state")));
   }
 
+  @Test
+  void a_build_leaves_nothing_after_sigkill() throws Exception {
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.writeString(
+        folder.resolve("compose.yaml"),
+        "services: {app: {build: {context: bin, dockerfile_inline: \"FROM redis:7\\n"
+            + "RUN sleep 600\"}}}");
+    String script =
+        """
+        "$MQ/mqctl/src/test/resources/io/mq/ctl/e2e/image.sh" %s
+        mkdir tmp
+        TMPDIR=$PWD/tmp "$MQ/mqctl/bin/mqctl" chaos run -f ../compose.yaml -- true &
+        until [ -e ../building ]; do kill -0 $!; sleep 0.1; done
+        kill -9 $!
+        until [ -z "$(ls tmp)" ]; do sleep 0.1; done
+        test -z "$(podman ps --all --external --quiet)"
+        """
+            .formatted(IMAGE);
+    Path output = folder.resolve("output");
+    Process run =
+        builder(RESOURCES.resolve("without-root.sh").toString(), Tool.root().toString(), script)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      waitFor("the step of the build")
+          .until(() -> !run.isAlive() || run.descendants().anyMatch(ComposeIT::isLongSleep));
+      List<ProcessHandle> started = run.descendants().toList();
+      Files.createFile(folder.resolve("building"));
+
+      waitFor("the end of the script").until(() -> !run.isAlive());
+      assertEquals(0, run.exitValue(), Files.readString(output));
+      waitFor("the end of all processes")
+          .until(() -> started.stream().noneMatch(ProcessHandle::isAlive));
+    } finally {
+      run.destroyForcibly();
+      endPauseProcess(folder.resolve("home"));
+    }
+  }
+
+  private static boolean isLongSleep(ProcessHandle process) {
+    return process.info().commandLine().orElse("").endsWith("sleep 600");
+  }
+
   private static boolean isRedis(ProcessHandle process) {
     try {
       return Files.readString(Path.of("/proc/" + process.pid() + "/comm")).equals("redis-server\n");

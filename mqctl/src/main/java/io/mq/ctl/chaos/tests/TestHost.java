@@ -14,6 +14,9 @@ public interface TestHost {
    */
   List<String> commandLine(List<String> command);
 
+  /** Rejects a folder of this machine in which commands cannot run, because the host lacks it. */
+  default void requireFolder(Path directory) {}
+
   /** Returns the variables in which commands find the current nodes. */
   Map<String, String> variables();
 

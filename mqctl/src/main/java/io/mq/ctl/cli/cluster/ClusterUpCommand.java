@@ -102,7 +102,7 @@ final class ClusterUpCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() throws ConfigException {
-    Optional<ClusterFile> settings = settings().map(read -> temporary ? read.temporary() : read);
+    Optional<ClusterFile> settings = settings();
     String cluster = chooseName(settings);
     Optional<HelmRelease> release = kube.release(context().clusters().home().folder(cluster));
     if (release.isPresent()) {
@@ -112,6 +112,10 @@ final class ClusterUpCommand extends BaseCommand {
       settings = Optional.of(settings.orElseGet(() -> ClusterFile.ofSize(size(cluster))).withTls());
     }
     settings = withUsers(cluster, settings);
+    if (temporary) {
+      settings =
+          Optional.of(settings.orElseGet(() -> ClusterFile.ofSize(size(cluster))).temporary());
+    }
     Optional<Path> from = Optional.ofNullable(backup);
     Optional<BackupSummary> restored = from.map(Backup::verify);
     if (dryRun) {

@@ -2,7 +2,6 @@ package io.mq.ctl.cli.cluster;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
-import io.mq.ctl.cluster.host.Owner;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.proxy.ProxyNetwork;
@@ -10,7 +9,6 @@ import io.mq.ctl.sandbox.Sandbox;
 import io.mq.ctl.sidecar.Hosts;
 import io.mq.ctl.sidecar.Sidecar;
 import io.mq.ctl.sidecar.SidecarConfig;
-import io.mq.ctl.support.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,9 +55,8 @@ public final class SidecarCommand extends BaseCommand {
       // The processes inside would end anyway, but only a moment after this one.
       Runtime.getRuntime().addShutdownHook(new Thread(() -> close(sandbox), "close sandbox"));
       log("a sandbox with " + plan.nodes().size() + " nodes, control port " + plan.controlPort());
-      Owner.awaitEnd(folder);
+      new CountDownLatch(1).await();
     }
-    folder.delete(Progress.NONE);
     return ExitCode.OK;
   }
 

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExitCodeGenerator;
@@ -65,6 +66,10 @@ public final class ExecCommand extends BaseCommand implements IExitCodeGenerator
     if (!Inside.isUp(cluster.folder(), host)) {
       throw ClusterException.unreachable(
           "the sandbox of " + host + " is not running; mqctl cluster up starts it.");
+    }
+    Path current = Path.of("").toAbsolutePath();
+    if (Inside.lacks(cluster.folder(), state, host, current)) {
+      warn("%s does not have the folder %s; running in its own /tmp.".formatted(host, current));
     }
     ProcessBuilder builder =
         new ProcessBuilder(Inside.onNode(cluster.folder(), state, host, command));

@@ -13,7 +13,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Copies what a compose file would bind-mount, so that a container cannot change the original. */
+/** Copies a file or folder of the user, so that a node cannot change the original. */
 final class FileCopy extends SimpleFileVisitor<Path> {
 
   private static final long MAX_BYTES = 2L << 30;

@@ -9,6 +9,7 @@ import io.mq.ctl.sidecar.Sockets;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,6 +54,28 @@ public final class Inside {
         ? Entrance.command(
             folder.nodeFolder(node), new Containers(folder, state).enter(node, command))
         : command;
+  }
+
+  /** Returns true if the commands on a host would not run in this folder, although they should. */
+  public static boolean lacks(
+      ClusterFolder folder, ClusterState state, NodeId host, Path directory) {
+    return state.isSandboxed()
+        && Containers.of(state, host).isEmpty()
+        && !Entrance.has(folder.nodeFolder(host), directory, host.equals(NodeId.CLIENT));
+  }
+
+  /**
+   * Checks that tests can run in their folder. Elsewhere, they would fail for want of their files.
+   *
+   * @throws ClusterException if the sandbox lacks it
+   */
+  public static void requireFolderOfTests(
+      ClusterFolder folder, ClusterState state, Path directory) {
+    if (lacks(folder, state, Containers.ofTests(state).orElse(NodeId.CLIENT), directory)) {
+      throw ClusterException.usage(
+          "the sandbox does not have the folder %s, in which the tests run; start the cluster from there."
+              .formatted(directory));
+    }
   }
 
   /** Returns true if commands can run on a node, or on {@link NodeId#CLIENT}, of a sandbox. */

@@ -59,6 +59,7 @@ public interface NodeProgram {
     command.addAll(command(folder, state, node));
     Map<String, String> variables = new LinkedHashMap<>(secrets(state));
     variables.putAll(environment(state, node));
+    variables.putAll(FolderProcesses.mark(folder.path()));
     if (node.servesAdminApi()) {
       variables.put("MQ_DATA_MARK", folder.nodeFolder(node.id()).resolve("has-data").toString());
     } else {
@@ -267,10 +268,8 @@ public interface NodeProgram {
       }
       Path data = folder.dataFolder(node.id());
       Map<String, String> values = values(folder, state, node);
-      program
-          .filesInData()
-          .forEach((name, text) -> writeOnce(data.resolve(name), OtherProgram.fill(text, values)));
-      NodeUser.of(program).ifPresent(user -> user.own(data, program.files().keySet()));
+      GivenFiles.write(program, data, values);
+      NodeUser.of(program).ifPresent(user -> user.own(data, program.givenFiles()));
       if (state.isSandboxed()) {
         new SandboxFiles(folder, state).writeNode(node, values);
       }
@@ -278,12 +277,6 @@ public interface NodeProgram {
         new Containers(folder, state).prepare(node.id());
       }
       return NodeProgram.super.start(folder, state, node);
-    }
-
-    private static void writeOnce(Path file, String text) {
-      if (!Files.exists(file)) {
-        ClusterFolder.writePrivately(file, text);
-      }
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,9 +102,26 @@ final class SandboxFiles {
             .toList());
   }
 
+  /** Returns the paths of the field {@code writable}. One that is missing becomes a folder. */
+  private List<String> namedPaths() {
+    List<String> paths = program.description().get(Fields.WRITABLE);
+    for (String path : paths) {
+      try {
+        if (!Files.exists(Path.of(path))) {
+          Files.createDirectories(Path.of(path));
+        }
+      } catch (IOException e) {
+        throw ClusterException.failed(
+            "cannot create " + path + " of writable; create it, or name another folder.");
+      }
+    }
+    return paths;
+  }
+
   private void write(NodeId id, Optional<Mount> data, List<File> files) {
-    List<Path> needed = new ArrayList<>(List.of(folder.path()));
-    state.nodeIds().forEach(node -> needed.add(NodeUser.realPath(folder.dataFolder(node))));
+    List<Path> run = new ArrayList<>(List.of(folder.path().toAbsolutePath()));
+    state.nodeIds().forEach(node -> run.add(NodeUser.realPath(folder.dataFolder(node))));
+    List<Path> needed = new ArrayList<>(run);
     program.cwd().map(Path::of).ifPresent(needed::add);
     List<String> texts = new ArrayList<>(program.texts());
     texts.addAll(program.env().values());
@@ -117,6 +135,9 @@ final class SandboxFiles {
     MachineSpec spec =
         new MachineSpec(
             program.names(id).getFirst(),
+            !id.equals(NodeId.CLIENT),
+            run.stream().map(Path::toString).toList(),
+            namedPaths(),
             shared.writable(),
             shared.visible(),
             SharedPaths.stateOfServices(),

@@ -19,6 +19,7 @@ import io.mq.ctl.sidecar.Sockets;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,13 +76,11 @@ public final class SidecarProcess {
       new SandboxFiles(folder, state).writeShared();
       command = SandboxHost.userNamespace(state.program().get().program()).command(command);
     }
+    Map<String, String> variables = new HashMap<>(FolderProcesses.mark(folder.path()));
+    variables.put("MQ_JAVA_OPTS", JVM_FLAGS + heapMib() + "m");
     LocalProcess process =
         DetachedProcess.start(
-            "the sidecar",
-            command,
-            Map.of("MQ_JAVA_OPTS", JVM_FLAGS + heapMib() + "m"),
-            folder.path(),
-            folder.sidecarLogFile());
+            "the sidecar", command, variables, folder.path(), folder.sidecarLogFile());
     folder.save(state.withSidecar(Optional.of(process.identity())));
     progress.note("Starting the sidecar, pid " + process.pid() + ".");
     int port = state.program().get().controlPort();

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * pid              their pid
  * setup.log        output of the setup command; setup.done exists once that has succeeded
  * sandbox.json     the published ports of a sandbox; hosts is its /etc/hosts
- * owner.json       the mqctl with which the sandbox of a temporary cluster ends
+ * mqctl-owner      the mqctl with which a temporary cluster ends; other clusters lack the file
  * client/          the clients' machine in a sandbox, with files like those of a node
  * tls/             {@link TlsFolder}, if the cluster has TLS
  * n1/              working directory of node n1
@@ -43,6 +43,7 @@ import java.util.stream.Stream;
  * n1/initial.json  the log with which it starts for the first time, if the cluster file has one
  * n1/data/         its data directory, or a link to it; other programs run there
  * n1/data-origin   whether the target of that link was created, empty or shared
+ * n1/data-before   the files that a shared target held
  * n1/log           its output, of all starts
  * n1/pid           its pid, written by the shell that starts it
  * n1/machine.json  what its machine in a sandbox sees
@@ -95,6 +96,24 @@ public final class ClusterFolder {
 
   private Path stateFile() {
     return folder.resolve("cluster.json");
+  }
+
+  /** Returns the file that names the owner of a temporary folder. */
+  public Path ownerFile() {
+    return folder.resolve("mqctl-owner");
+  }
+
+  public boolean isTemporary() {
+    return Files.exists(ownerFile());
+  }
+
+  /** Keeps a new cluster from being removed as the rest of a temporary one of the same name. */
+  public void disown() {
+    try {
+      Files.deleteIfExists(ownerFile());
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
+    }
   }
 
   public Path lockFile() {
@@ -174,6 +193,9 @@ public final class ClusterFolder {
 
   /** Writes the state and the configuration of all nodes, and creates their directories. */
   public void write(ClusterState state) {
+    if (isTemporary() && !exists()) {
+      save(state); // Its removal needs the state to find data folders that lie elsewhere.
+    }
     if (state.attachment().isEmpty()) {
       prepare(state);
       writeConfig(state);
@@ -289,6 +311,13 @@ public final class ClusterFolder {
   /** Deletes the cluster, once its data is gone. */
   public void delete(Progress progress) {
     try {
+      String[] names = folder.toFile().list();
+      for (String name : names == null || !isTemporary() ? new String[0] : names) {
+        // The owner's file goes last, so that another mqctl completes a deletion that was cut off.
+        if (!ownerFile().endsWith(name)) {
+          DataFolder.deleteTree(folder.resolve(name));
+        }
+      }
       DataFolder.deleteTree(folder);
     } catch (IOException e) {
       throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
@@ -311,6 +340,10 @@ public final class ClusterFolder {
 
   public static void createPrivately(Path file) throws IOException {
     Files.createFile(file, PosixFilePermissions.asFileAttribute(PRIVATE_FILE));
+  }
+
+  public static void createPrivateFolder(Path path) throws IOException {
+    Files.createDirectory(path, PosixFilePermissions.asFileAttribute(PRIVATE_FOLDER));
   }
 
   /** Restricts the permissions of files that earlier versions created. */

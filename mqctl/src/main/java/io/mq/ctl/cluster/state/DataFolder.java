@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,12 +52,14 @@ public final class DataFolder {
 
   private final Path path;
   private final Path originFile;
+  private final Path earlierFiles;
   private final ClusterState state;
   private final NodeRecord node;
 
   public DataFolder(ClusterFolder cluster, ClusterState state, NodeId node) {
     this.path = cluster.dataFolder(node);
     this.originFile = path.resolveSibling("data-origin");
+    this.earlierFiles = path.resolveSibling("data-before");
     this.state = state;
     this.node = state.node(node);
   }
@@ -87,6 +90,9 @@ public final class DataFolder {
   }
 
   private void link(Path target, Origin origin) throws IOException {
+    if (origin == Origin.SHARED && !runsMqnode()) {
+      EarlierFiles.record(target.toRealPath(), earlierFiles);
+    }
     ClusterFolder.writePrivately(originFile, origin + " " + target.toRealPath());
     Files.createSymbolicLink(path, target);
   }
@@ -190,6 +196,7 @@ public final class DataFolder {
     deleteTree(path);
     deleteSandboxFiles();
     Files.deleteIfExists(originFile);
+    Files.deleteIfExists(earlierFiles);
   }
 
   /** In a sandbox, a node may also keep data in its own {@code /var/lib} or {@code /tmp}. */
@@ -209,8 +216,7 @@ public final class DataFolder {
       Path folder = ownFolder();
       List<Path> given =
           Stream.concat(
-                  Stream.of(CONFIG),
-                  state.program().orElseThrow().program().filesInData().keySet().stream())
+                  Stream.of(CONFIG), state.program().orElseThrow().program().givenFiles().stream())
               .map(name -> folder.resolve(name).normalize())
               .toList();
       if (!holdsOtherFiles(folder, given)) {
@@ -247,6 +253,32 @@ public final class DataFolder {
     }
   }
 
+  /**
+   * Returns a test, by real path, for the files that the cluster has made. No fault may damage any
+   * other.
+   *
+   * @throws ClusterException if they cannot be told from those of the user
+   */
+  public Predicate<Path> madeByCluster() throws IOException {
+    Optional<Path> elsewhere = elsewhere();
+    if (elsewhere.isEmpty() || origin(elsewhere.get()) != Origin.SHARED) {
+      return _ -> true;
+    }
+    Path folder = elsewhere.get();
+    boolean isRecorded = savedOrigin().equals(Origin.SHARED + " " + folder);
+    return EarlierFiles.later(folder, earlierFiles)
+        .filter(_ -> isRecorded)
+        .orElseThrow(
+            () ->
+                ClusterException.usage(
+                    "cannot damage the data of %s: %s may hold files that are not the node's; set data to an empty folder."
+                        .formatted(node.id(), folder)));
+  }
+
+  private String savedOrigin() throws IOException {
+    return Files.exists(originFile) ? Files.readString(originFile) : "";
+  }
+
   private Path ownFolder() throws IOException {
     Optional<Path> elsewhere = elsewhere();
     if (elsewhere.isPresent() && origin(elsewhere.get()) == Origin.SHARED) {
@@ -279,7 +311,7 @@ public final class DataFolder {
 
   /** The record holds the folder, because the link may have been changed since. */
   private Origin origin(Path folder) throws IOException {
-    String saved = Files.exists(originFile) ? Files.readString(originFile) : "";
+    String saved = savedOrigin();
     return Stream.of(Origin.values())
         .filter(origin -> saved.equals(origin + " " + folder))
         .findFirst()

@@ -12,6 +12,7 @@ import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.host.DetachedServer;
+import io.mq.ctl.cluster.host.FolderProcesses;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.PauseGuard;
@@ -115,6 +116,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
             Inside.onClients(cluster.folder(), cluster.state(), command),
             addresses,
             clientLogs.of(name));
+    program.addVariables(FolderProcesses.mark(cluster.folder().path()));
     try {
       program.start();
     } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.mq.ctl.systems.maelstrom;
 
 import io.mq.ctl.chaos.system.SystemUnderTest.Injection;
 import io.mq.ctl.clock.ClockRecord;
+import io.mq.ctl.cluster.host.FolderProcesses;
 import io.mq.ctl.disk.DiskRecord;
 import io.mq.ctl.disk.FileDamage;
 import io.mq.ctl.disk.PowerLoss;
@@ -61,6 +62,7 @@ final class MaelstromDisks extends Disks implements AutoCloseable {
 
   Process start(NodeId node, ProcessBuilder builder) throws IOException {
     builder.environment().put(FOLDER_VARIABLE, folder(node).toString());
+    builder.environment().putAll(FolderProcesses.mark(root));
     return supervisors.containsKey(node) ? supervisors.get(node).start(builder) : builder.start();
   }
 

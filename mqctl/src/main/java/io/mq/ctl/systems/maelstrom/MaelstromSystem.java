@@ -20,6 +20,7 @@ import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.host.Needs;
 import io.mq.ctl.cluster.host.PauseGuard;
+import io.mq.ctl.cluster.host.TemporaryFolder;
 import io.mq.ctl.disk.Supervisor.Job;
 import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
@@ -37,7 +38,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -56,7 +56,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Nodes that were written for Maelstrom. Their messages pass through a {@link MaelstromNetwork}.
@@ -82,6 +81,7 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   private final Workload workload;
 
+  private final TemporaryFolder temporary;
   private final Path folder;
   private final Map<NodeId, MaelstromNode> nodes = new TreeMap<>();
   private final MaelstromNetwork network;
@@ -105,7 +105,9 @@ public final class MaelstromSystem implements SystemUnderTest {
       throws IOException {
     this.workload = workload;
 
-    this.folder = Files.createTempDirectory("mqctl-maelstrom-");
+    this.temporary =
+        TemporaryFolder.create(Path.of(System.getProperty("java.io.tmpdir")), "mqctl-maelstrom-");
+    this.folder = temporary.path();
     for (int i = 0; i < size; i++) {
       NodeId id = new NodeId(i);
       nodes.put(
@@ -506,13 +508,10 @@ public final class MaelstromSystem implements SystemUnderTest {
     try {
       network.close();
       disks.close();
-      try (Stream<Path> files = Files.walk(folder)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
     } catch (IOException e) {
       throw ClusterException.failed("cannot remove " + folder + ": " + e.getMessage() + ".");
+    } finally {
+      temporary.close();
     }
   }
 }
