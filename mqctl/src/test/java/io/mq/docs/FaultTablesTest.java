@@ -15,8 +15,12 @@ import io.mq.shared.fault.MessageType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +64,36 @@ class FaultTablesTest {
     Stream.of(List.of(Effect.Type.values()), List.of(Shape.values()), MessageType.OF_MQNODE)
         .flatMap(List::stream)
         .forEach(word -> assertTrue(text.contains("`" + word + "`"), word.toString()));
+  }
+
+  @Test
+  void the_page_names_every_default_that_differs_between_fault_add_and_a_schedule()
+      throws IOException {
+    Map<String, List<String>> differing = new LinkedHashMap<>();
+    for (FaultKind kind : FaultCatalog.all()) {
+      for (Setting<?> setting : kind.settings()) {
+        String inSchedule = setting.defaultValue().map(Object::toString).orElse("required");
+        setting
+            .option()
+            .map(option -> Objects.requireNonNullElse(option.defaultValue(), "required"))
+            .filter(byHand -> !byHand.replace("ms", "").replace("100%", "1.0").equals(inSchedule))
+            .ifPresent(
+                byHand -> {
+                  assertEquals("rate 1.0", setting.name() + " " + inSchedule, kind.name());
+                  differing.computeIfAbsent(byHand, _ -> new ArrayList<>()).add(kind.name());
+                });
+      }
+    }
+
+    String expected =
+        differing.entrySet().stream()
+            .map(
+                each ->
+                    each.getKey()
+                        + " for "
+                        + code(each.getValue().stream()).replaceFirst(", ([^,]*)$", " and $1"))
+            .collect(joining(", and to ", "`--rate` defaults to ", "."));
+    assertTrue(Files.readString(PAGE).replace('\n', ' ').contains(expected), expected);
   }
 
   private static Stream<String> options(FaultKind kind) {

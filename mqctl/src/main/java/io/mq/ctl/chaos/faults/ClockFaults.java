@@ -16,10 +16,10 @@ final class ClockFaults {
 
   private static final Setting<Double> SPEED =
       Setting.decimal("speed")
-          .withOption("--speed", Unit.RATE, null, "200% is twice as fast, 50% is half");
+          .withOption("--speed", Unit.RATE, "200% is twice as fast, 50% is half");
   private static final Setting<Long> DISTANCE =
       Setting.number("jumpMillis")
-          .withOption("--by", Unit.TIME, null, "Distance, such as 2s or -2s; at most 1m");
+          .withOption("--by", Unit.TIME, "Distance, such as 2s or -2s; at most 1m");
 
   private static final List<Double> SPEEDS = List.of(0.25, 0.5, 2.0, 4.0);
   private static final List<Long> DISTANCES = List.of(-2_000L, 500L, 2_000L, 10_000L);

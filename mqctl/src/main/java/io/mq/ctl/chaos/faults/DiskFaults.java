@@ -27,7 +27,7 @@ final class DiskFaults {
   private static final Setting<Long> AT_FSYNC =
       Setting.number("atFsync")
           .orElse(0L)
-          .withOption("--at-fsync", Unit.N, "0", "Cut it at the Nth fsync instead, if not 0");
+          .withOption("--at-fsync", Unit.N, "Cut it at the Nth fsync instead, if not 0");
 
   static final FaultKind POWER_LOSS =
       FaultKind.named("power-loss", "Kill nodes and discard the data they had not fsynced")

@@ -22,12 +22,12 @@ import java.util.function.Supplier;
 final class Effects {
 
   static final Setting<Long> DELAY =
-      Setting.number("delayMillis").withOption("--delay", Unit.TIME, null, "Delay, such as 200ms");
+      Setting.number("delayMillis").withOption("--delay", Unit.TIME, "Delay, such as 200ms");
 
   static final Setting<Long> JITTER =
       Setting.number("jitterMillis")
           .orElse(0L)
-          .withOption("--jitter", Unit.TIME, "0ms", "Maximum deviation from the delay");
+          .withOption("--jitter", Unit.TIME, "Maximum deviation from the delay");
 
   static final Setting<Double> RATE = Setting.decimal("rate").orElse(1.0);
 
@@ -51,9 +51,13 @@ final class Effects {
 
   private Effects() {}
 
-  /** Returns {@link #RATE} with the default and the help that one fault has for it. */
+  /**
+   * Returns {@link #RATE} with the default and the help that {@code fault add} has for one fault.
+   * This is the only setting with two defaults: releases have used 100% in schedules and a lower
+   * rate by hand, and scripts and saved schedules rely on both.
+   */
   static Setting<Double> rate(String byDefault, String description) {
-    return RATE.withOption("--rate", Unit.RATE, byDefault, description);
+    return RATE.withDivergingOption("--rate", Unit.RATE, byDefault, description);
   }
 
   /** Throws an {@link IllegalArgumentException} for unknown settings and values out of range. */

@@ -18,10 +18,10 @@ final class LinkFaults {
   private static final Setting<Long> REORDER_MILLIS =
       Setting.number("delayMillis")
           .orElse(Reorder.DEFAULT_DELAY_MILLIS)
-          .withOption("--delay", Unit.TIME, Reorder.DEFAULT_DELAY_MILLIS + "ms", "Delay");
+          .withOption("--delay", Unit.TIME, "Delay");
   private static final Setting<Long> BYTES_PER_SECOND =
       Setting.number("bytesPerSecond")
-          .withOption("--bytes-per-second", Unit.BYTES, null, "Limit of each link");
+          .withOption("--bytes-per-second", Unit.BYTES, "Limit of each link");
 
   static final FaultKind BLOCK =
       FaultKind.named(Effect.Type.BLOCK, "Drop every message, like a cut cable")

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * @param name the field in a schedule
  * @param expected describes the valid values, such as {@code a whole number}
  * @param parser throws an {@link IllegalArgumentException} for other values
- * @param defaultValue the value in a schedule that omits it; empty if it is required
+ * @param defaultValue the value if a schedule or a command omits it; empty if it is required
  * @param option how {@code mqctl fault add} sets it
  */
 public record Setting<T>(
@@ -92,13 +92,20 @@ public record Setting<T>(
     return of(name, expected, parser).orElse(List.of());
   }
 
-  /** Returns the same setting with a default for schedules. */
+  /** Returns the same setting with a default. */
   public Setting<T> orElse(T value) {
     return new Setting<>(name, expected, parser, Optional.of(value), option);
   }
 
-  /** Returns the same setting with an {@link Option}. */
-  public Setting<T> withOption(String flag, Unit unit, String byDefault, String description) {
+  /** Returns the same setting with an {@link Option}, which has the default that it has so far. */
+  public Setting<T> withOption(String flag, Unit unit, String description) {
+    String byDefault =
+        defaultValue.map(value -> value + (unit == Unit.TIME ? "ms" : "")).orElse(null);
+    return withDivergingOption(flag, unit, byDefault, description);
+  }
+
+  /** Returns the same setting with an option whose default differs; see {@link Effects#rate}. */
+  Setting<T> withDivergingOption(String flag, Unit unit, String byDefault, String description) {
     Option own = new Option(flag, unit, byDefault, description);
     return new Setting<>(name, expected, parser, defaultValue, Optional.of(own));
   }

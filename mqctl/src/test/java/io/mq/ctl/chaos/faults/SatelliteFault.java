@@ -9,9 +9,7 @@ public final class SatelliteFault {
   private static final long HOP_MILLIS = 40;
 
   private static final Setting<Integer> HOPS =
-      Setting.number("hops", 1, 4)
-          .orElse(1)
-          .withOption("--hops", Unit.N, "1", "Number of satellites");
+      Setting.number("hops", 1, 4).orElse(1).withOption("--hops", Unit.N, "Number of satellites");
 
   private static final FaultKind SATELLITE =
       FaultKind.named("satellite", "Send 100% of the messages through space")
