@@ -251,8 +251,8 @@ final class CallDecoder {
     }
   }
 
-  // A fault takes the place of a sync, and so never sees its result. That is why syncs that the
-  // kernel would refuse are left out here already.
+  // Decodes a sync, unless the kernel would refuse it. That must be known before the call runs,
+  // because a fault that replaces the call never sees the kernel's answer.
 
   private void sync() throws IOException {
     Optional<Target> file = caller.file(arg(0));
@@ -261,7 +261,10 @@ final class CallDecoder {
     }
   }
 
-  /** One file system can have several device numbers, so only its type can rule it out. */
+  /**
+   * Decodes {@code syncfs}. A file system such as Btrfs has several device numbers, so the call
+   * counts as a sync of the data folder unless the two file systems differ in type.
+   */
   private void syncFileSystem() throws IOException {
     long type = Linux.fileSystemType(caller.descriptor(arg(0)));
     if ((type == OVERLAYFS || type == Linux.fileSystemType(folder.path()))

@@ -75,7 +75,8 @@ final class DataFolder {
         below = key;
       }
     } catch (IOException e) {
-      return false; // The directories of the folder exist, and the supervisor may search them.
+      // Directories in the data folder exist and can be searched, so this one is elsewhere.
+      return false;
     }
   }
 

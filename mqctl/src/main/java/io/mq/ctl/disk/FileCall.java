@@ -16,7 +16,10 @@ sealed interface FileCall {
   enum Extent {
     /** The call names an offset, and returns the number of bytes that it wrote. */
     AT_OFFSET,
-    /** The same at the file's position or end, which another write can move before this runs. */
+    /**
+     * The call writes at the file's position or end, which another thread's write can move first.
+     * It returns the number of bytes.
+     */
     AT_POSITION,
     /** The call names a range, and changes all of it or fails. */
     WHOLE_RANGE

@@ -72,12 +72,16 @@ final class PageCache {
 
     long mappedTo;
 
-    /** Where the last write began, and whether an earlier one began after its successor. */
+    /** The offset at which the last write began. */
     long lastFrom;
 
+    /** Whether a write ever began before the previous one, so that the file is probably no log. */
     boolean hasGoneBack;
 
-    /** When the file had last been changed at the end of the program, in case that is known. */
+    /**
+     * The file's change time when the program ended, or null. A different one shows that another
+     * process has changed the file since.
+     */
     Object changeTime;
 
     Entry(PinnedFile pin) throws IOException {
@@ -202,7 +206,10 @@ final class PageCache {
     return entries.values().stream().anyMatch(entry -> entry.isMapped);
   }
 
-  /** Only then does {@code mprotect} matter, which allocators and compilers call all the time. */
+  /**
+   * Returns true if a file has a read-only mapping that {@code mprotect} could make writable.
+   * Otherwise the supervisor can skip that call, which allocators and compilers make all the time.
+   */
   boolean hasReadOnlyMappings() {
     return entries.values().stream().anyMatch(entry -> entry.isMappedReadOnly);
   }
@@ -231,7 +238,8 @@ final class PageCache {
   }
 
   /**
-   * Stores to memory cannot be seen, so a mapped part counts as about to be written at all times.
+   * Saves the old contents of a mapped range at once: the program can change it at any time by
+   * storing to memory, which the supervisor cannot see.
    */
   private void mappedWritable(Entry entry, long from, long to) throws IOException {
     if (from < entry.mappedFrom || to > entry.mappedTo) {
@@ -306,7 +314,10 @@ final class PageCache {
     }
   }
 
-  /** Gives up an entry: one that holds nothing, else one outside the folder, else the oldest. */
+  /**
+   * Stops following one file to make room. Prefers a file without unsynced changes, then one
+   * outside the data folder, then the oldest.
+   */
   private void evictOne(Predicate<Entry> helps) {
     Map.Entry<Object, Entry> chosen =
         entries.entrySet().stream()
@@ -314,7 +325,7 @@ final class PageCache {
             .min(Comparator.comparingInt(each -> worth(each.getValue())))
             .orElseThrow();
     if (chosen.getValue().isMapped && chosen.getValue().isInside) {
-      unmodelled.accept(TOO_MUCH); // Stores continue after any later sync.
+      unmodelled.accept(TOO_MUCH); // Unseen stores to the mapping go on, even after a sync.
     }
     evict(chosen.getKey());
   }
@@ -340,7 +351,10 @@ final class PageCache {
     allSyncedNanos = System.nanoTime();
   }
 
-  /** Begins the program's sync of {@code [from, to)} of a file, which a failure takes back. */
+  /**
+   * Begins the program's sync of {@code [from, to)} of a file. If the call then fails, the range
+   * counts as unsynced again.
+   */
   Completion beginSync(Object key, long from, long to) throws IOException {
     Completion completion = startSync(key, from, to);
     return result -> {

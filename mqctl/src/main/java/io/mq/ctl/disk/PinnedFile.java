@@ -93,7 +93,10 @@ final class PinnedFile implements Contents, AutoCloseable {
     }
   }
 
-  /** A disk ignores permissions, so a file that denies access allows it while it is opened. */
+  /**
+   * Opens the file, and lifts its permissions for that moment if they deny access: a power loss
+   * also affects read-only files.
+   */
   private FileChannel open(OpenOption access) throws IOException {
     try {
       return FileChannel.open(path, access);

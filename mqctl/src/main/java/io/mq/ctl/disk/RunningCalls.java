@@ -87,7 +87,7 @@ final class RunningCalls {
   private final Optional<UnsyncedNames> names;
   private final Map<Integer, Running> running = new HashMap<>();
 
-  /** Follows names only if it gets a model for them. */
+  /** Creates the calls of one node. Without {@code names}, changes of directories are ignored. */
   RunningCalls(PageCache cache, Optional<UnsyncedNames> names) {
     this.cache = cache;
     this.names = names;

@@ -72,7 +72,10 @@ public final class Supervisor implements AutoCloseable {
     CLOCK
   }
 
-  /** A descriptor that has yet to learn that an fsync of its file failed. */
+  /**
+   * A descriptor whose next fsync must fail. Linux reports a failed write-back once to each
+   * descriptor that was open at the time.
+   */
   private record Unreported(long process, Path descriptor, Object file) {}
 
   private final DataFolder folder;
@@ -267,7 +270,7 @@ public final class Supervisor implements AutoCloseable {
 
   private synchronized Answer enter(Tracer launch, Held held, boolean mayDelay) {
     if (launch.isKilled()) {
-      return RUN; // It has got SIGKILL, so the call does not run.
+      return RUN; // SIGKILL is pending, so the thread ends before the call can run.
     }
     try {
       List<FileCall> calls = CallDecoder.decode(held, folder, cache);
@@ -409,7 +412,8 @@ public final class Supervisor implements AutoCloseable {
         }
       }
       running.settle(file);
-      // Once a page may be gone, nothing must keep the call from failing.
+      // The program must learn that pages were dropped, so the fsync has to fail even if
+      // dropping them throws halfway.
       tidy(
           () -> {
             List<PowerLoss.File> lost =

@@ -27,8 +27,8 @@ public record SidecarConfig(
   public static final String NODE_VARIABLE = "MQ_NODE";
 
   /**
-   * The environment variable by which proxies recognize a node's connections. Its name would not
-   * do, because other clusters on the machine have an n1, too.
+   * The environment variable by which proxies recognize a node's connections. The node's name would
+   * not do, because other clusters on the machine have an n1, too.
    */
   public static final String NODE_URL_VARIABLE = "MQ_NODE_URL";
 

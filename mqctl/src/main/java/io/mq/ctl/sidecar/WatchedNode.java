@@ -60,7 +60,7 @@ final class WatchedNode implements AutoCloseable {
   private final Thread thread;
   private final Deque<NodeEvent> events = new ArrayDeque<>();
 
-  /** Higher than the ids of an earlier process. */
+  /** Event ids start from the time, so that they keep growing after a restart of the sidecar. */
   private long lastId = System.currentTimeMillis() * 1_000;
 
   private volatile Optional<Polled> polled = Optional.empty();
@@ -165,7 +165,7 @@ final class WatchedNode implements AutoCloseable {
         Optional<ProcessHandle> process = probesByCommand() ? process() : Optional.empty();
         Optional<Status> status = Optional.empty();
         try {
-          // A new position is no event.
+          // Leaves out how far the node has caught up, or each write would be a change of status.
           status =
               Optional.of(probe.ask())
                   .map(now -> new Status(now.role(), now.term(), Optional.empty()));

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Calls a thread out of {@code waitpid}, with a signal that does nothing else. Only the tracing
- * thread may make ptrace requests, and that is where it spends its time.
+ * Wakes the tracing thread from {@code waitpid}, with a signal that does nothing else. Only that
+ * thread may make ptrace requests, so other threads have to wake it when they need one.
  */
 final class Doorbell implements AutoCloseable {
 

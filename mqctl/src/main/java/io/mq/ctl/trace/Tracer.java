@@ -157,7 +157,10 @@ public final class Tracer {
     }
   }
 
-  /** Has the waits for a time of day start again, so that they get new deadlines. Thread-safe. */
+  /**
+   * Restarts the calls that wait for a time of day, so that their deadlines follow the moved clock.
+   * Thread-safe.
+   */
   public void clockMoved() {
     doorbell.ring();
   }
