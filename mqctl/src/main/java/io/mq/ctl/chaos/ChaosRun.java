@@ -125,6 +125,7 @@ public final class ChaosRun {
         system.keepLogs(folder.logs());
       }
       system.ownFailure().ifPresent(why -> evidence.add(new Course.OwnFailure(clock.nanos(), why)));
+      system.distortion().ifPresent(how -> evidence.add(new Course.Distortion(clock.nanos(), how)));
       evidence.add(new Course.End(clock.nanos(), comparisons));
     }
     return folder;

@@ -72,11 +72,11 @@ final class Mounts {
   /** Builds the tree of the machine that has this folder, and makes it the thread's root. */
   static void enter(SortedMap<Path, Entry> layout, Path folder) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      new Mounts(layout, folder, arena).build();
+      new Mounts(layout, folder, arena).build(folder);
     }
   }
 
-  private void build() throws IOException {
+  private void build(Path folder) throws IOException {
     mount(ROOT, ROOT, MS_REC | MS_PRIVATE);
     setMode(store, FOLDER_MODE);
     mount(store, stage, MS_BIND);
@@ -88,6 +88,10 @@ final class Mounts {
         add(entry.getKey(), entry.getValue());
       }
     }
+    new Overlays(
+            overlaid.stream().map(Path::toString).toList(),
+            layout.keySet().stream().map(Path::toString).toList())
+        .write(folder);
     showOwnInterfaces();
     mount(stage, stage, MS_PRIVATE);
     // With "." for both, the old root ends up on top of the new one, and needs no folder.

@@ -237,7 +237,7 @@ class SandboxIT {
 
     assertEquals(5, run.waitFor());
     String said = Files.readString(mqctl.state().resolve("begun-stdout"));
-    assertTrue(said.contains("the sandbox ended during the run"), said);
+    assertTrue(said.contains("sidecar ended during the run"), said);
   }
 
   @Test

@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,6 +107,33 @@ class UsersFilesIT {
     assertTrue(exec.err().contains("n1 does not have the folder"), exec.toString());
     assertEquals(2, run.status(), run.toString());
     assertTrue(run.err().contains("does not have the folder"), run.toString());
+  }
+
+  @Test
+  void a_run_records_that_nodes_may_have_meant_to_share_a_file() throws IOException {
+    String nodes =
+        """
+        nodes: 2
+        sandbox: true
+        command: [sh, -c, 'cd {folder}; echo {node} | tee -a store/all a.log >{data}/up; exec sleep 600']
+        ready: test -s {data}/up
+        files: {"{folder}/conf/given": text}
+        """;
+    Path all = write("store/all", "");
+    String run =
+        "chaos run --faults none --duration 1s --runs %1$s/runs -f %1$s/cluster.yaml -- true"
+            .formatted(project);
+    Path evidence = new RunFolder(project.resolve("runs/latest")).evidence();
+
+    write("cluster.yaml", nodes);
+    assertEquals(5, mqctl.run(run).status(), "no fault was injected");
+    assertTrue(Files.readString(evidence).contains("a copy of their own of " + all));
+    assertEquals(List.of(), Files.readAllLines(all));
+
+    write("cluster.yaml", nodes + "writable: [store]");
+    assertEquals(5, mqctl.run(run).status(), "no fault was injected");
+    assertFalse(Files.readString(evidence).contains("distortion"), "logs and given files");
+    assertEquals(2, Files.readAllLines(all).size());
   }
 
   @Test

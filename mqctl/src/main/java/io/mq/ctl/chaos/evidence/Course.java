@@ -51,6 +51,9 @@ public final class Course {
   /** A part of mqctl itself has failed. */
   public record OwnFailure(long time, String reason) implements Observation {}
 
+  /** mqctl has changed the system in a way that could cause a violation. */
+  public record Distortion(long time, String reason) implements Observation {}
+
   /**
    * The evidence is complete.
    *

@@ -120,6 +120,11 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
     return Optional.empty();
   }
 
+  /** Returns how mqctl has changed the system in a way that could itself cause a violation. */
+  default Optional<String> distortion() {
+    return Optional.empty();
+  }
+
   /** Resumes those nodes that are paused. */
   void resume(List<NodeId> nodes);
 

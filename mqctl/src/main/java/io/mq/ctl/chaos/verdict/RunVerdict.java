@@ -66,6 +66,12 @@ public record RunVerdict(
     if (answers.isEmpty()) {
       return ok(facts);
     }
+    if (answers.stream().anyMatch(answer -> answer.weight() == Answer.Weight.VIOLATION)) {
+      facts
+          .evidence()
+          .last(Course.Distortion.class)
+          .ifPresent(distortion -> answers.add(Answer.voided(distortion.reason())));
+    }
     List<Breach> breaches = answers.stream().flatMap(each -> each.breaches().stream()).toList();
     Answer worst = Collections.max(answers, Comparator.comparing(Answer::weight));
     boolean isViolation = worst.weight() == Answer.Weight.VIOLATION;

@@ -4,14 +4,17 @@ import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.sandbox.Entrance;
+import io.mq.ctl.sandbox.Overlays;
 import io.mq.ctl.sandbox.SandboxConfig;
 import io.mq.ctl.sidecar.Sockets;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -75,6 +78,30 @@ public final class Inside {
       throw ClusterException.usage(
           "the sandbox does not have the folder %s, in which the tests run; start the cluster from there."
               .formatted(directory));
+    }
+  }
+
+  /**
+   * Returns a sentence about a file of this machine that several nodes have written, if there is
+   * one. Each has changed a copy of its own, although the system may rely on their sharing it.
+   */
+  public static Optional<String> unsharedFile(ClusterFolder folder, ClusterState state) {
+    Map<Path, NodeId> writers = new HashMap<>();
+    try {
+      for (NodeId node : state.nodeIds()) {
+        for (Path file : Overlays.changedFiles(folder.nodeFolder(node))) {
+          NodeId other = writers.putIfAbsent(file, node);
+          if (other != null) {
+            return Optional.of(
+                "%s and %s each wrote a copy of their own of %s; if they must share it, add its folder to writable, and otherwise move it to {data}"
+                    .formatted(other, node, file));
+          }
+        }
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      throw ClusterException.failed(
+          "cannot read the files of the sandbox: " + e.getMessage() + ".");
     }
   }
 

@@ -47,6 +47,7 @@ import java.util.stream.Stream;
  * n1/log           its output, of all starts
  * n1/pid           its pid, written by the shell that starts it
  * n1/machine.json  what its machine in a sandbox sees
+ * n1/overlays.json the folders of this machine whose changes go to n1/root
  * n1/root/         the files that only this machine has, such as root/var/log
  * </pre>
  */

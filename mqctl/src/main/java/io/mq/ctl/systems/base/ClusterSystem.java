@@ -198,6 +198,11 @@ public abstract class ClusterSystem implements SystemUnderTest {
   }
 
   @Override
+  public final Optional<String> distortion() {
+    return Inside.unsharedFile(cluster.folder(), cluster.state());
+  }
+
+  @Override
   public final Optional<String> version() {
     return FileCommands.version(cluster);
   }

@@ -261,6 +261,15 @@ class RunVerdictTest {
     assertStatusInBothOrders(Status.UNDECIDED);
   }
 
+  @Test
+  void a_distortion_of_the_system_casts_doubt_only_on_a_violation() throws IOException {
+    add(new Course.Distortion(900, "the nodes did not share a file"));
+    assertEquals(Status.OK, judge().status());
+    history("a1", "ghost");
+    assertEquals(Status.UNDECIDED, judge().status());
+    assertEquals("the nodes did not share a file", judge().reason());
+  }
+
   private void assertStatusInBothOrders(Status expected) throws IOException {
     assertEquals(expected, judge().status());
     assertEquals(expected, RunVerdict.judge(folder, Rules.ALL.reversed()).status());
