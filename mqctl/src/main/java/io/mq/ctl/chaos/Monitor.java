@@ -121,6 +121,7 @@ final class Monitor implements AutoCloseable {
       invariants.leader(node, state.term(), nanos);
     }
     invariants.state(node, state.appliedIndex(), state.hash(), nanos);
+    state.divergence().ifPresent(finding -> invariants.diverged(finding, nanos));
   }
 
   private void checkpoint(Checkpoint checkpoint) {

@@ -27,6 +27,8 @@ class DivergenceIT {
       mqctl.run("cluster up -f " + cluster("common", "common", "odd-one-out")).done();
       awaitStatus(mqctl, "n3 has diverged: the queues of n3 at entry");
       mqctl.run("put t later").done();
+      Tool.Ended rolling = mqctl.run("cluster restart --rolling");
+      assertTrue(rolling.err().contains("while n3 is diverged"), rolling.toString());
 
       // With the others down, only its own file can tell the node.
       mqctl.run("cluster down").done();
@@ -56,6 +58,7 @@ class DivergenceIT {
       mqctl.run("cluster up -f " + cluster("right", "the-wrong-one")).done();
       awaitStatus(mqctl, "n1 has diverged");
       awaitStatus(mqctl, "n2 has diverged");
+      assertEquals(3, mqctl.run("status").status());
       Tool.Ended explained = mqctl.run("explain");
       assertTrue(explained.out().contains("those of n1 n2 differ"), explained.toString());
 

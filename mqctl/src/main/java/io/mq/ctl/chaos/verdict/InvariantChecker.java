@@ -79,6 +79,11 @@ public final class InvariantChecker {
     }
   }
 
+  /** Takes a node's own finding, after which it applies too few entries to be compared here. */
+  public void diverged(String finding, long nanos) {
+    add(Kind.STATE_DIVERGED, finding, nanos);
+  }
+
   /** Takes the hashes of a range of committed entries and of the state after them. */
   public void checkpoint(Checkpoint checkpoint, long nanos) {
     String node = checkpoint.node();

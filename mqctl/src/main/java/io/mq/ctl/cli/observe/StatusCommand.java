@@ -31,7 +31,7 @@ import picocli.CommandLine.Command;
     description = {
       "Show each node's process, role, term and log positions",
       "",
-      "Exit code 3 if there is no leader."
+      "Exit code 3 if there is no leader that serves."
     },
     footer = {"  mqctl status", "  mqctl status -o json", "  mqctl cluster status"})
 public final class StatusCommand extends BaseCommand {
@@ -55,7 +55,7 @@ public final class StatusCommand extends BaseCommand {
       note("There is no leader.");
       return ExitCode.UNREACHABLE;
     }
-    return ExitCode.OK;
+    return health.leader().get().hasDiverged() ? ExitCode.UNREACHABLE : ExitCode.OK;
   }
 
   private void noteSidecar(ProgramState program) {

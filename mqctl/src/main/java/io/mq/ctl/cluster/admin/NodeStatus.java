@@ -18,13 +18,14 @@ public record NodeStatus(NodeId id, Condition condition, Optional<State> state) 
    *
    * @param role such as {@code LEADER}; empty if it is unknown
    * @param hash of the state at {@code appliedIndex}, or null
+   * @param divergence what the node has found, if its state differs from that of others
    */
   public record State(
-      String role, long term, long lastIndex, long commitIndex, long appliedIndex, String hash) {
+      String role, long term, long lastIndex, long commitIndex, long appliedIndex, String hash, Optional<String> divergence) {
 
     /** Creates the state of a node that tells nothing about its log. */
     public State(String role, long term) {
-      this(role, term, -1, -1, -1, null);
+      this(role, term, -1, -1, -1, null, Optional.empty());
     }
 
     static State of(AdminState state) {
@@ -34,12 +35,13 @@ public record NodeStatus(NodeId id, Condition condition, Optional<State> state) 
           state.lastIndex(),
           state.commitIndex(),
           state.appliedIndex(),
-          state.stateHash());
+          state.stateHash(),
+ Optional.ofNullable(state.divergence()));
     }
 
     static State of(ProgramStatus status) {
       return new State(
-          status.role(), status.term(), -1, -1, status.appliedIndex().orElse(-1L), null);
+          status.role(), status.term(), -1, -1, status.appliedIndex().orElse(-1L), null, Optional.empty());
     }
   }
 

@@ -163,6 +163,9 @@ public final class RollingRestart {
       if (other.condition() != Condition.UP) {
         throw ClusterException.failed(error + other.condition().word() + "; start it first.");
       }
+      if (other.hasDiverged()) {
+        throw ClusterException.failed(error + "diverged; see mqctl explain.");
+      }
       if (other.isRepairing()) {
         throw ClusterException.failed(error + "repairing its disk; wait until it is done.");
       }
