@@ -1,10 +1,5 @@
 package io.mq.node.replica;
 
-import io.mq.node.codec.DigestReport;
-import io.mq.node.codec.MessageCodec;
-import io.mq.node.codec.MessageEncoder;
-import io.mq.node.codec.SnapshotCodec;
-import io.mq.node.codec.StopMessage;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.CommandCodec;
@@ -13,10 +8,8 @@ import io.mq.node.queue.command.Result;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Input;
-import io.mq.node.raft.Message;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.Output.Envelope;
-import io.mq.node.raft.Output.Proposal;
 import io.mq.node.raft.Output.ReadAnswer;
 import io.mq.node.raft.OutputHandler;
 import io.mq.node.raft.RaftCore;
@@ -28,14 +21,11 @@ import io.mq.node.snapshot.Backup;
 import io.mq.node.snapshot.LogExcerpt;
 import io.mq.node.snapshot.SnapshotEvent;
 import io.mq.node.storage.Divergence;
-import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.id.Term;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Formats;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -73,7 +63,8 @@ public final class Replica {
   private final CatchUp catchUp;
   private final StopChecks stopChecks;
   private final StateComparison comparison;
-  private final List<Request> batch = new ArrayList<>();
+  private final CommandBatch batch;
+  private final PeerMessages messages;
   private final Checkpoints checkpoints = new Checkpoints();
   private LogIndex appliedIndex = LogIndex.ZERO;
   private long appliedTimeMillis;
@@ -81,9 +72,6 @@ public final class Replica {
   private long forcedSequence;
   private boolean delaysAcks;
   private boolean isDamaged;
-  private boolean isWithdrawn;
-
-  private record Request(ByteBuffer payload, Consumer<Answer> client) {}
 
   /**
    * Creates a replica.
@@ -125,10 +113,11 @@ public final class Replica {
         new Snapshots(core, environment, compaction, disk, this::step, this::isLogFull);
     this.members = new MemberChanges(core, environment::observe);
     this.upgrade = new FormatUpgrade(self, settings.build(), core);
-    this.isWithdrawn = comparison.isOutvoted();
     this.standing = new StandingEvents(core, environment::observe);
     this.catchUp = new CatchUp(core, electionTicks);
     this.stopChecks = new StopChecks(environment, this::status);
+    this.batch = new CommandBatch(core, proposals, routing, this::carryOut);
+    this.messages = new PeerMessages(core, environment, comparison, routing, stopChecks, catchUp, this::step, () -> transfer(Optional.empty(), _ -> {}));
   }
 
   /** Advances the clock by one tick. */
@@ -162,8 +151,8 @@ public final class Replica {
     admission.tick(queues);
     catchUp.tick(tick);
     comparison.tick(tick, appliedIndex, queues);
-    if (hasDiverged()) {
-      withdrawIfOutvoted();
+    if (comparison.hasDiverged()) {
+      messages.withdrawIfOutvoted();
       return;
     }
     snapshots.compactLog();
@@ -172,66 +161,13 @@ public final class Replica {
       admission
           .dueRemoval(queues, tick, core.logTimeMillis())
           .or(() -> upgrade.due(queues.format(), tick))
-          .ifPresent(command -> addToBatch(command, _ -> {}));
+          .ifPresent(command -> batch.add(command, _ -> {}));
     }
-  }
-
-  /**
-   * Returns true while the queues differ from those of other nodes. They may be the only copy of
-   * some messages, so no snapshot is taken or accepted, which would replace files, and none is
-   * sent.
-   */
-  private boolean hasDiverged() {
-    return comparison.divergence().isPresent();
-  }
-
-  /**
-   * Cuts an outvoted replica off from Raft. A leader first tries to hand over, and otherwise steps
-   * down as in a partition. A disputed replica stays, so that the members can be changed.
-   */
-  private void withdrawIfOutvoted() {
-    if (comparison.isOutvoted() && !isWithdrawn) {
-      if (core.role() == RoleName.LEADER) {
-        transfer(Optional.empty(), _ -> {});
-      }
-      isWithdrawn = true;
-    }
-  }
-
-  private void addToBatch(Command command, Consumer<Answer> client) {
-    batch.add(new Request(CommandCodec.encode(command), client));
   }
 
   /** Handles a message from a peer whose identity the link has verified. */
   public void received(NodeId from, ByteBuffer bytes) {
-    if (isWithdrawn) {
-      MessageCodec.typeOf(bytes)
-          .filter(type -> type.equals(MessageType.APPEND) && core.hears(from))
-          .ifPresent(_ -> routing.overheard(from));
-      return;
-    }
-    if (SnapshotCodec.isSnapshotMessage(bytes)) {
-      if (!hasDiverged()) {
-        environment.snapshots().received(from, bytes);
-      }
-      return;
-    }
-    try {
-      if (DigestReport.isReport(bytes)) {
-        comparison.received(from, DigestReport.decode(bytes), tick);
-        withdrawIfOutvoted();
-        return;
-      }
-      if (StopMessage.isStopMessage(bytes)) {
-        stopChecks.received(from, bytes);
-        return;
-      }
-      Message message = MessageCodec.decode(bytes);
-      catchUp.received(message);
-      step(new Input.Receive(from, message));
-    } catch (MessageCodec.UnreadableException e) {
-      environment.observe(new ReplicaEvent.MessageUnreadable(from, e.getMessage()));
-    }
+    messages.received(from, bytes, tick);
   }
 
   /** Reports the greeting of a peer, before any message on its connection. */
@@ -366,22 +302,17 @@ public final class Replica {
 
   /** See {@link ReplicaPort#transfer}. */
   public void transfer(Optional<NodeId> target, Consumer<AdminOutcome<NodeId>> operator) {
-    proposeAll(); // Earlier requests still go into this leader's log.
+    batch.propose(); // Earlier requests still go into this leader's log.
     roles.transfer(target, operator).ifPresent(this::carryOut);
   }
 
   /** See {@link ReplicaPort#startElection}. */
   public void startElection(Consumer<AdminOutcome<NodeId>> operator) {
-    if (isWithdrawn) {
-      refuse(operator);
+    if (comparison.isOutvoted()) {
+      operator.accept(comparison.refusal());
     } else {
       carryOut(roles.startElection(operator));
     }
-  }
-
-  private <T> void refuse(Consumer<AdminOutcome<T>> operator) {
-    String reason = comparison.divergence().orElseThrow().text();
-    operator.accept(AdminOutcome.failed(ErrorCode.CHANGE_REFUSED, reason));
   }
 
   /** See {@link ReplicaPort#log}. */
@@ -391,7 +322,7 @@ public final class Replica {
 
   /** Finds out whether this node may stop. Never calls {@code operator} if a message is lost. */
   public void checkStop(Consumer<StopVerdict> operator) {
-    if (isWithdrawn) {
+    if (comparison.isOutvoted()) {
       operator.accept(new StopVerdict.Safe());
     } else {
       stopChecks.check(operator);
@@ -405,7 +336,7 @@ public final class Replica {
 
   /** See {@link ReplicaPort#changeMembers}. */
   public void changeMembers(MemberChange change, Consumer<AdminOutcome<Configuration>> operator) {
-    proposeAll(); // Earlier requests come first in the log.
+    batch.propose(); // Earlier requests come first in the log.
     members.begin(change, queues.format(), operator).ifPresent(this::carryOut);
   }
 
@@ -417,17 +348,17 @@ public final class Replica {
     // Commands wait while more than they are being replicated, so that under load few large batches
     // share messages and fsyncs.
     if (core.role() != RoleName.LEADER || batch.size() >= proposals.size()) {
-      proposeAll();
+      batch.propose();
     }
-    if (!hasDiverged()) {
+    if (!comparison.hasDiverged()) {
       snapshots.takeIfDue(queues, appliedIndex, tick);
     }
   }
 
   /** Takes a snapshot, or waits for the one being taken. */
   public void takeSnapshot(Consumer<AdminOutcome<LogIndex>> operator) {
-    if (hasDiverged()) {
-      refuse(operator);
+    if (comparison.hasDiverged()) {
+      operator.accept(comparison.refusal());
     } else {
       compaction.want(appliedIndex, operator);
     }
@@ -438,40 +369,6 @@ public final class Replica {
     snapshots.handle(event, tick);
   }
 
-  private void proposeAll() {
-    while (!batch.isEmpty()) {
-      proposeBatch();
-    }
-  }
-
-  private void proposeBatch() {
-    List<Request> requests = List.copyOf(batch);
-    batch.clear();
-    List<ByteBuffer> payloads = new ArrayList<>(requests.size());
-    for (Request request : requests) {
-      payloads.add(request.payload());
-    }
-    Output output = core.step(new Input.Propose(payloads));
-    switch (output.proposal().orElseThrow()) {
-      case Proposal.Appended(LogIndex first, Term term) -> {
-        for (int i = 0; i < requests.size(); i++) {
-          proposals.add(first.plus(i), term, requests.get(i).client());
-        }
-      }
-      case Proposal.NotLeader(Optional<NodeId> leader) ->
-          answerAll(requests, Answer.notLeader(leader));
-      case Proposal.Busy() when core.handingOver().isPresent() -> requests.forEach(this::resubmit);
-      case Proposal.Busy() -> answerAll(requests, Answer.failed(ErrorCode.BUSY));
-    }
-    carryOut(output);
-  }
-
-  private void resubmit(Request request) {
-    if (routing.admit(() -> resubmit(request), request.client())) {
-      batch.add(request);
-    }
-  }
-
   /** Fails all pending requests. The replica must not be used afterwards. */
   public void close() {
     proposals.failAll(ErrorCode.OUTCOME_UNKNOWN);
@@ -480,8 +377,7 @@ public final class Replica {
     reads.failAll(ErrorCode.STOPPING);
     deliveries.close();
     compaction.close();
-    answerAll(batch, Answer.failed(ErrorCode.STOPPING));
-    batch.clear();
+    batch.close();
   }
 
   /** Returns true if no request is pending. */
@@ -539,7 +435,7 @@ public final class Replica {
 
   private void propose(Command command, AnswerMemory memory, Consumer<Answer> client) {
     // The first commands of a new cluster may come before its leader's next tick.
-    upgrade.due(queues.format(), tick).ifPresent(change -> addToBatch(change, _ -> {}));
+    upgrade.due(queues.format(), tick).ifPresent(change -> batch.add(change, _ -> {}));
     Optional<Answer> rejection =
         upgrade.rejection(command, queues.format()).or(() -> disk.rejection(command, queues));
     if (rejection.isPresent()) {
@@ -550,7 +446,7 @@ public final class Replica {
   }
 
   private void addAdmitted(Command command, Consumer<Answer> client) {
-    addToBatch(command, waiting.proposed(command, queues, client));
+    batch.add(command, waiting.proposed(command, queues, client));
   }
 
   private void read(Runnable whenReady, Consumer<Answer> client) {
@@ -571,8 +467,6 @@ public final class Replica {
   }
 
   private final class Effects implements OutputHandler.Effects {
-
-    private final MessageEncoder encoder = new MessageEncoder();
 
     @Override
     public void restore(SnapshotPoint point) {
@@ -601,9 +495,7 @@ public final class Replica {
 
     @Override
     public void send(Envelope envelope) {
-      if (!isWithdrawn) {
-        environment.send(envelope.to(), encoder.encode(envelope.message()));
-      }
+      messages.send(envelope);
     }
 
     @Override
@@ -634,9 +526,5 @@ public final class Replica {
     public void answer(ReadAnswer answer) {
       reads.answered(answer);
     }
-  }
-
-  private static void answerAll(List<Request> requests, Answer answer) {
-    requests.forEach(request -> request.client().accept(answer));
   }
 }

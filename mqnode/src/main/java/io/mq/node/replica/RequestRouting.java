@@ -53,7 +53,7 @@ final class RequestRouting {
   boolean serves() {
     return core.role() == RoleName.LEADER
         && core.handingOver().isEmpty()
-        && comparison.divergence().isEmpty();
+        && !comparison.hasDiverged();
   }
 
   /** Notes the sender of entries that an outvoted replica ignores, to redirect clients there. */
@@ -92,7 +92,7 @@ final class RequestRouting {
     Optional<NodeId> leader = leaderElsewhere();
     if (leader.isPresent()) {
       client.accept(Answer.notLeader(leader));
-    } else if (comparison.divergence().isPresent()) {
+    } else if (comparison.hasDiverged()) {
       client.accept(refusal().orElseThrow());
     } else {
       held.add(tick + electionTicks, retry, client);

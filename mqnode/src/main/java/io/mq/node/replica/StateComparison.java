@@ -7,6 +7,7 @@ import io.mq.node.raft.RaftCore;
 import io.mq.node.storage.Divergence;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,6 +76,19 @@ final class StateComparison {
   /** Returns why this replica must not serve, if so. */
   Optional<Divergence> divergence() {
     return divergence;
+  }
+
+  /**
+   * Returns true while the queues differ from those of other nodes. They may be the only copy of
+   * some messages, so no snapshot is taken or accepted, which would replace files, and none is sent.
+   */
+  boolean hasDiverged() {
+    return divergence.isPresent();
+  }
+
+  /** Returns the answer to an operator's request that a diverged replica does not carry out. */
+  <T> AdminOutcome<T> refusal() {
+    return AdminOutcome.failed(ErrorCode.CHANGE_REFUSED, divergence.orElseThrow().text());
   }
 
   boolean isOutvoted() {
