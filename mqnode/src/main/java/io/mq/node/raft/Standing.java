@@ -241,7 +241,10 @@ final class Standing {
                 + " (save its messages with mqnode backup),");
       }
       // An established member stays: the peer may have met only a replacement of this directory.
-      return Optional.of("has a different data directory than before").filter(_ -> startedNew);
+      // So does one that has joined since its start, if the peer's disk is from another founding.
+      boolean isPeerOutdated = hasJoined && bootstrap != Bootstrap.NEW && isForeign(peer);
+      return Optional.of("has a different data directory than before")
+          .filter(_ -> startedNew && !isPeerOutdated);
     }
     boolean lacksEntries =
         !state.repair.isUnderWay()

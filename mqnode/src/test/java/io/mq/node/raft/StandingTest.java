@@ -146,6 +146,19 @@ class StandingTest {
     assertTrue(core.refusal().orElseThrow().contains("second cluster"));
   }
 
+  @Test
+  void a_founder_stays_when_a_disk_from_before_the_restore_remembers_another_directory() {
+    RaftCore core = core(true, Bootstrap.ORDERED);
+    Optional<Greeting.Testimony> accusation =
+        met(N1, new Storage(8, List.of()).sighting(), 0).testimony();
+    Founding earlier = Founding.of(MEMBERS, 0xbac).withId(43);
+
+    core.step(new Input.Met(N1, false, accusation, greeted(N1, earlier, true).status()));
+
+    assertEquals(Optional.empty(), core.refusal());
+    assertFalse(core.hears(N1));
+  }
+
   private static Message firstEntry(long id, LogIndex commit) {
     Entry entry =
         Entry.of(
