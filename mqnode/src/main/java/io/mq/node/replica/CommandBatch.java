@@ -27,7 +27,11 @@ final class CommandBatch {
   private final Consumer<Output> carryOut;
   private final List<Request> batch = new ArrayList<>();
 
-  CommandBatch(RaftCore core, PendingProposals proposals, RequestRouting routing, Consumer<Output> carryOut) {
+  CommandBatch(
+      RaftCore core,
+      PendingProposals proposals,
+      RequestRouting routing,
+      Consumer<Output> carryOut) {
     this.core = core;
     this.proposals = proposals;
     this.routing = routing;

@@ -35,7 +35,15 @@ final class PeerMessages {
   private final MessageEncoder encoder = new MessageEncoder();
   private boolean isWithdrawn;
 
-  PeerMessages(RaftCore core, ReplicaEnvironment environment, StateComparison comparison, RequestRouting routing, StopChecks stopChecks, CatchUp catchUp, Consumer<Input> step, Runnable handOver) {
+  PeerMessages(
+      RaftCore core,
+      ReplicaEnvironment environment,
+      StateComparison comparison,
+      RequestRouting routing,
+      StopChecks stopChecks,
+      CatchUp catchUp,
+      Consumer<Input> step,
+      Runnable handOver) {
     this.core = core;
     this.environment = environment;
     this.comparison = comparison;

@@ -117,7 +117,16 @@ public final class Replica {
     this.catchUp = new CatchUp(core, electionTicks);
     this.stopChecks = new StopChecks(environment, this::status);
     this.batch = new CommandBatch(core, proposals, routing, this::carryOut);
-    this.messages = new PeerMessages(core, environment, comparison, routing, stopChecks, catchUp, this::step, () -> transfer(Optional.empty(), _ -> {}));
+    this.messages =
+        new PeerMessages(
+            core,
+            environment,
+            comparison,
+            routing,
+            stopChecks,
+            catchUp,
+            this::step,
+            () -> transfer(Optional.empty(), _ -> {}));
   }
 
   /** Advances the clock by one tick. */

@@ -80,7 +80,8 @@ final class StateComparison {
 
   /**
    * Returns true while the queues differ from those of other nodes. They may be the only copy of
-   * some messages, so no snapshot is taken or accepted, which would replace files, and none is sent.
+   * some messages, so no snapshot is taken or accepted, which would replace files, and none is
+   * sent.
    */
   boolean hasDiverged() {
     return divergence.isPresent();

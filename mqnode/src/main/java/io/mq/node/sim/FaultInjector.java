@@ -70,7 +70,7 @@ final class FaultInjector {
   private long meanNanos(FaultKind kind) {
     long mean = sim.options.meanFaultNanos();
     return switch (kind) {
-      case LOSS, DUPLICATION, REORDERING, SLOW_DISK, CLOCK_DRIFT, CLIENT_LOSS -> 0;
+      case LOSS, DUPLICATION, REORDERING, SLOW_DISK, CLOCK_DRIFT, CLIENT_LOSS, OPERATOR -> 0;
       case PARTITION, ONE_WAY_CUT, LINK_RESET, KILL, POWER_LOSS, CRASH_IN_DISK_OPERATION -> mean;
       case TRANSFER, LOST_DISK, OTHER_DISK -> mean;
       case MEMBER_CHANGE, OLD_COPY -> mean / 2;
@@ -141,7 +141,8 @@ final class FaultInjector {
             victim.freezeUntil(sim.scheduler.nowNanos() + nanos);
             yield victim.isUp();
           }
-          case LOSS, DUPLICATION, REORDERING, SLOW_DISK, CLOCK_DRIFT, CLIENT_LOSS -> false;
+          case LOSS, DUPLICATION, REORDERING, SLOW_DISK, CLOCK_DRIFT, CLIENT_LOSS, OPERATOR ->
+              false;
         };
     if (injected) {
       record(kind, victim, nanos);

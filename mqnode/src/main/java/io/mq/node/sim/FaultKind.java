@@ -57,7 +57,9 @@ public enum FaultKind {
   /** A node starts on an old copy of its disk. */
   OLD_COPY,
   /** A node starts on a copy of another node's disk. */
-  OTHER_DISK;
+  OTHER_DISK,
+  /** A careless operator founds and runs clusters on servers, after the rest of the run. */
+  OPERATOR;
 
   /** Returns true if a node starts on a disk that is not its own. */
   boolean swapsDisk() {

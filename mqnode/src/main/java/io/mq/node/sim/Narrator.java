@@ -1,5 +1,6 @@
 package io.mq.node.sim;
 
+import io.mq.node.codec.DigestReport;
 import io.mq.node.codec.MessageCodec;
 import io.mq.node.codec.SnapshotCodec;
 import io.mq.node.queue.command.Result;
@@ -37,6 +38,9 @@ final class Narrator {
 
   /** Returns the short form of a message for traces. */
   static String describe(ByteBuffer message) {
+    if (DigestReport.isReport(message)) {
+      return "digests";
+    }
     try {
       return SnapshotCodec.isSnapshotMessage(message)
           ? SnapshotCodec.decode(message).describe()
@@ -406,7 +410,8 @@ final class Narrator {
               RESTART_SEVERAL,
               SLOW_DISK,
               CLOCK_DRIFT,
-              CLIENT_LOSS ->
+              CLIENT_LOSS,
+              OPERATOR ->
               "";
         };
     return new Sentence(says, "");

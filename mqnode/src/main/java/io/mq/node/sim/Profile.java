@@ -50,6 +50,8 @@ public enum Profile {
   CHURN(0.6),
   /** Nodes that start on the wrong disk, during partitions and crashes. */
   SWAP(0.7),
+  /** Only the careless operator. */
+  OPERATOR(1),
   /** No faults and a single client, to be watched. */
   DEMO(0);
 
@@ -70,6 +72,7 @@ public enum Profile {
     return switch (this) {
       case DEFAULT -> EnumSet.allOf(FaultKind.class);
       case CALM, DEMO -> EnumSet.noneOf(FaultKind.class);
+      case OPERATOR -> EnumSet.of(FaultKind.OPERATOR);
       case NETWORK ->
           EnumSet.of(
               DELAY,

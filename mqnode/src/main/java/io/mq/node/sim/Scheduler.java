@@ -88,6 +88,12 @@ final class Scheduler {
     heap[hole] = event;
   }
 
+  /** Drops all pending events. */
+  void clear() {
+    Arrays.fill(heap, null);
+    size = 0;
+  }
+
   /** Runs all events up to {@code untilNanos} and advances the time to it. */
   void runUntil(long untilNanos) {
     while (size > 0 && heap[0].atNanos <= untilNanos) {

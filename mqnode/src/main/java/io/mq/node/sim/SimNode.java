@@ -28,8 +28,6 @@ import java.util.Optional;
 /** A machine with a disk and a clock that runs one {@link SimProcess} after another. */
 final class SimNode implements SimLinks.Receiver {
 
-  private static final LogSettings LOG = new LogSettings(16 << 10, 2 << 10, 8 << 10);
-
   /** After this time, the supervisor starts a node again that has refused to start. */
   private static final long RESTART_NANOS = 2 * Scheduler.SECONDS;
 
@@ -191,7 +189,7 @@ final class SimNode implements SimLinks.Receiver {
   }
 
   private LogSettings settings() {
-    return LOG.withFormatsUpTo(build.newestFormat());
+    return ServerFiles.LOG.withFormatsUpTo(build.newestFormat());
   }
 
   SimProcess process() {

@@ -110,7 +110,7 @@ final class SimOperator {
     return new TreeSet<>(List.of(nodes.first()));
   }
 
-  private static MemberAddress address(int number) {
+  static MemberAddress address(int number) {
     String host = "http://n" + number;
     return new MemberAddress(host + ":1", host + ":2");
   }

@@ -190,16 +190,14 @@ public final class Simulation {
   private Result run() {
     Optional<InvariantViolation> broken = Optional.empty();
     try {
-      runSafety();
-      runLiveness();
-      drain();
-      Invariants.checkHistory(history.operations());
-      features.drainAndCheck();
-      checkStates();
-      cutHalf();
-      idle();
-      if (!knownTopics.isEmpty()) {
-        WaitingClient.check(this, knownTopics.first());
+      if (options.profile() != Profile.OPERATOR) {
+        runCluster();
+      }
+      // The playground cannot draw servers, so its search for a broken rule leaves them out.
+      if (options.has(FaultKind.OPERATOR)
+          && (options.profile() == Profile.OPERATOR || assembly.equals(Assembly.SOUND))) {
+        scheduler.clear();
+        OperatorRun.run(options, assembly, scheduler, recorder, counters);
       }
     } catch (InvariantViolation e) {
       broken = Optional.of(e);
@@ -210,8 +208,22 @@ public final class Simulation {
     counters.seeds = 1;
     counters.steps = scheduler.steps();
     counters.simulatedNanos = scheduler.nowNanos();
-    counters.operations = history.ended() + features.operations();
+    counters.operations += history.ended() + features.operations();
     return new Result(options, broken, scheduler.nowNanos(), scheduler.steps(), counters);
+  }
+
+  private void runCluster() {
+    runSafety();
+    runLiveness();
+    drain();
+    Invariants.checkHistory(history.operations());
+    features.drainAndCheck();
+    checkStates();
+    cutHalf();
+    idle();
+    if (!knownTopics.isEmpty()) {
+      WaitingClient.check(this, knownTopics.first());
+    }
   }
 
   private void runSafety() {

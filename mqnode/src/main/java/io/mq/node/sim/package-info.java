@@ -21,6 +21,8 @@
  *   <li>Load: the {@code *Client} classes, and the {@code *Work} that they do.
  *   <li>Checks: the {@code *Invariants} after each step, and the {@code *Checker} classes at the
  *       end.
+ *   <li>The careless operator: {@code OperatorRun} and the {@code Server*} classes, which share
+ *       only the scheduler, the disks and the trace with the rest.
  *   <li>Explanation: {@code Recorder}, {@code Narrator} and {@code Shrinker}.
  * </ul>
  *
@@ -33,6 +35,7 @@
  *       acknowledged message once, and expired leases must return their messages.
  *   <li>In runs with one-way cuts, the last leader can send but not receive, and must step down.
  *   <li>Commands without effect must not grow the log.
+ *   <li>In runs with the operator, other clusters are founded and mistreated on servers.
  * </ol>
  */
 package io.mq.node.sim;

@@ -21,7 +21,13 @@ public record NodeStatus(NodeId id, Condition condition, Optional<State> state) 
    * @param divergence what the node has found, if its state differs from that of others
    */
   public record State(
-      String role, long term, long lastIndex, long commitIndex, long appliedIndex, String hash, Optional<String> divergence) {
+      String role,
+      long term,
+      long lastIndex,
+      long commitIndex,
+      long appliedIndex,
+      String hash,
+      Optional<String> divergence) {
 
     /** Creates the state of a node that tells nothing about its log. */
     public State(String role, long term) {
@@ -36,12 +42,18 @@ public record NodeStatus(NodeId id, Condition condition, Optional<State> state) 
           state.commitIndex(),
           state.appliedIndex(),
           state.stateHash(),
- Optional.ofNullable(state.divergence()));
+          Optional.ofNullable(state.divergence()));
     }
 
     static State of(ProgramStatus status) {
       return new State(
-          status.role(), status.term(), -1, -1, status.appliedIndex().orElse(-1L), null, Optional.empty());
+          status.role(),
+          status.term(),
+          -1,
+          -1,
+          status.appliedIndex().orElse(-1L),
+          null,
+          Optional.empty());
     }
   }
 

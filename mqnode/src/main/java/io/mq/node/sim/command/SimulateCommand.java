@@ -141,8 +141,8 @@ public final class SimulateCommand implements Callable<Integer> {
       paramLabel = "NAME",
       converter = ProfileConverter.class,
       description =
-          "Kinds of faults: default, calm, network, disk, crash, clock, churn, swap, or demo for a"
-              + " single client without faults (default: default; demo with --with).")
+          "Kinds of faults: default, calm, network, disk, crash, clock, churn, swap, operator, or"
+              + " demo for a single client without faults (default: default; demo with --with).")
   private Profile profile;
 
   @Option(

@@ -1,0 +1,103 @@
+package io.mq.node.sim;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.node.raft.Bootstrap;
+import io.mq.node.raft.Founding;
+import io.mq.node.raft.Greeting;
+import io.mq.node.raft.Rules;
+import io.mq.node.raft.Storage;
+import io.mq.shared.id.LogIndex;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.id.Term;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Each promise of {@link OperatorInvariants} is broken by a planted bug, and the simulated operator
+ * finds it. {@link SimulationTest} runs the operator without one.
+ */
+class OperatorTest {
+
+  private static final int SEEDS = 400;
+
+  @Test
+  void an_empty_disk_that_founds_without_an_order_makes_a_second_cluster() {
+    assertBreaks(
+        OperatorInvariants.ONE_CLUSTER,
+        new Rules() {
+          @Override
+          public boolean awaitsOrder(Bootstrap bootstrap) {
+            return false;
+          }
+        });
+  }
+
+  @Test
+  void nodes_that_ignore_what_the_others_start_from_differ() {
+    assertBreaks(
+        OperatorInvariants.AGREEMENT,
+        new Rules() {
+          @Override
+          public Optional<String> conflict(
+              NodeId self, Founding.Claim own, NodeId peer, Founding.Claim ofPeer) {
+            return Optional.empty();
+          }
+        });
+  }
+
+  @Test
+  void a_wrong_disk_that_votes_like_the_right_one_loses_messages() {
+    assertBreaks(
+        OperatorInvariants.NOTHING_LOST,
+        new Rules() {
+          @Override
+          public boolean hears(boolean isStranger) {
+            return true;
+          }
+
+          @Override
+          public boolean isOldCopy(Storage own, Storage.Sighting seen) {
+            return false;
+          }
+
+          @Override
+          public boolean lacksAcknowledged(Greeting.Testimony said, Term term, LogIndex last) {
+            return false;
+          }
+        });
+  }
+
+  @Test
+  void a_node_that_takes_its_own_disk_for_an_old_copy_does_not_come_back() {
+    assertBreaks(
+        OperatorInvariants.SERVES,
+        new Rules() {
+          @Override
+          public boolean isOldCopy(Storage own, Storage.Sighting seen) {
+            return own.starts().size() > 3;
+          }
+        });
+  }
+
+  private static void assertBreaks(String promise, Rules rules) {
+    Assembly planted =
+        new Assembly() {
+          @Override
+          public Rules rules() {
+            return rules;
+          }
+        };
+    TreeSet<String> broken = new TreeSet<>();
+    int seed = 0;
+    while (seed < SEEDS && !broken.contains(promise)) {
+      seed++;
+      Simulation.run(SimOptions.draw(seed, Profile.OPERATOR, 0, 15 * Scheduler.SECONDS), planted)
+          .violation()
+          .ifPresent(violation -> broken.add(violation.invariant()));
+    }
+    assertTrue(broken.contains(promise), "only these were broken: " + broken);
+    System.out.println("seed " + seed + " breaks: " + promise);
+  }
+}
