@@ -60,10 +60,22 @@ class DeletionIT {
 
     mqctl.run("cluster up --name real").done();
     assertEquals("precious", mqctl.run("get t").done());
+    Files.writeString(mine.resolve("refused"), "as a refused node leaves it");
     Ended purged = mqctl.run("cluster down --purge");
     assertEquals(List.of("after.log", "link"), names(mine));
     assertTrue(purged.err().contains("Removed from " + mine + ": "), purged.toString());
     assertTrue(purged.err().contains("Kept in " + mine + ": after.log"), purged.toString());
+  }
+
+  @Test
+  void a_wiped_node_does_not_start_as_new_although_its_first_start_timed_out() {
+    assertEquals(3, mqctl.run("cluster up -n 1 --timeout 1ms").status());
+    mqctl.run("wait leader 2m").done();
+    mqctl.run("wipe n1").done();
+
+    Ended started = mqctl.run("start n1");
+
+    assertTrue(started.err().contains("must not start without it"), started.toString());
   }
 
   @Test

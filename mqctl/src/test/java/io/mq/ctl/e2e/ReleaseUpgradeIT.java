@@ -43,7 +43,9 @@ class ReleaseUpgradeIT {
   private static Path mqctlOf(String release) {
     String folder = System.getenv("MQ_RELEASES");
     assumeTrue(folder != null, "MQ_RELEASES is not set");
-    return Path.of(folder, "mq-release-" + release, "mqctl/bin/mqctl").toAbsolutePath();
+    Path mqctl = Path.of(folder, "mq-release-" + release, "mqctl/bin/mqctl").toAbsolutePath();
+    assumeTrue(Files.exists(mqctl), mqctl + " does not exist");
+    return mqctl;
   }
 
   private static String run(Tool mqctl, Path old, String words) throws Exception {
@@ -51,7 +53,7 @@ class ReleaseUpgradeIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"60fc8571, 8", "712cce9b, 9"})
+  @CsvSource({"60fc8571, 8", "712cce9b, 9", "cc8a53cf, 9"})
   void a_cluster_of_a_release_is_upgraded_under_load_and_its_mqctl_keeps_working(
       String release, int format) throws Exception {
     Path old = mqctlOf(release);

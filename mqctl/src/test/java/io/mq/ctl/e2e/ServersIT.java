@@ -2,6 +2,7 @@ package io.mq.ctl.e2e;
 
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -110,6 +111,52 @@ class ServersIT {
 
     assertEquals("n1\nn2\nn1\nn2", mqctl.run("consume orders -n 4").done());
     assertTrue(Files.exists(mqctl.state().resolve("data $x/n1/identity")), "the old data is kept");
+  }
+
+  @Test
+  void the_files_of_cc8a53cf_keep_working_and_once_rewritten_found_no_second_cluster()
+      throws Exception {
+    Path servers = Fixture.unpackFiles("cc8a53cf", mqctl).resolve("servers");
+    for (Path file : List.of(servers.resolve("prod.yaml"), servers.resolve("prod/n1/mqnode.env"))) {
+      Files.writeString(
+          file, Files.readString(file).replace("FOLDER", servers.getParent().toString()));
+    }
+    Path prod = servers.resolve("prod");
+    Path disk = servers.resolve("disks/n1");
+    folder = prod.toString();
+    start("n1");
+    String url = "http://" + Files.readString(prod.resolve("n1/server")).strip() + ":24031";
+    attach("mqctl cluster attach prod %s --token-file %s/admin-token".formatted(url, prod));
+    assertTrue(mqctl.run("status").err().contains("run mqctl cluster configure again"));
+    assertTrue(mqctl.run("cluster init " + prod).err().contains("n1 has its data"));
+
+    mqctl.run("cluster configure " + servers.resolve("prod.yaml") + " " + prod).done();
+    kill("n1");
+    Path unmounted = Files.move(disk, servers.resolve("unmounted"));
+    start("n1");
+
+    waitFor("the reason").until(() -> mqctl.run("explain").out().contains("mount the disks"));
+    assertTrue(mqctl.run("explain").out().contains("No leader is possible"));
+    assertFalse(mqctl.run("status").err().contains("configure"));
+    assertTrue(mqctl.run("cluster init " + prod).err().contains("is already founded"));
+    kill("n1");
+    Files.move(disk, servers.resolve("mount point"));
+    Files.move(unmounted, disk);
+    start("n1");
+    assertEquals("hello", mqctl.run("get orders --timeout 60s").done());
+  }
+
+  @Test
+  void init_says_what_it_waits_for_and_refuses_a_folder_that_has_lost_a_founder() throws Exception {
+    Files.writeString(mqctl.state().resolve("users.yaml"), "users: []\n");
+    String init = "cluster init --timeout 1ms " + mqctl.state().resolve(folder);
+    assertTrue(mqctl.run(init).err().contains("has no secrets.json"));
+    configure(node("n1", "127.0.0.1", 0));
+    assertTrue(mqctl.run(init).err().contains("n1 does not answer at https://127.0.0.1:"));
+
+    configure(node("n2", "127.0.0.1", 0));
+
+    assertTrue(mqctl.run(init).err().contains("n1 is a founder"));
   }
 
   private void restartAndPut(String... nodes) throws Exception {

@@ -35,6 +35,7 @@ class DiagnosisTest {
   private String refuses;
   private List<String> damagedFiles = List.of();
   private String repairedDamage;
+  private List<AdminState.Link> broken = List.of();
 
   DiagnosisTest() {
     for (int number = 1; number <= NODES; number++) {
@@ -53,7 +54,12 @@ class DiagnosisTest {
     for (int i = 1; i <= NODES; i++) {
       members.add(new AdminState.Member("n" + i, null, null, "voter"));
       if (i != number) {
-        links.add(new AdminState.Link("n" + i, true, true));
+        String peer = "n" + i;
+        links.add(
+            broken.stream()
+                .filter(link -> link.peer().equals(peer))
+                .findAny()
+                .orElse(new AdminState.Link(peer, true, true)));
         if (role.equals("LEADER")) {
           followers.add(new AdminState.Follower("n" + i, i == 5 ? 100 : lastIndex, 0, true, false));
         }
@@ -121,6 +127,28 @@ class DiagnosisTest {
 
   private Diagnosis diagnose() {
     return Diagnosis.of(new ClusterHealth(List.copyOf(nodes.values())), faults);
+  }
+
+  @Test
+  void members_that_cannot_talk_are_named_once_with_the_reason() {
+    Optional<String> secret = Optional.of("the proof of the cluster secret is missing or wrong");
+    Optional<String> none = Optional.empty();
+    broken = List.of(new AdminState.Link("n1", false, false, secret, none));
+    up(2, "FOLLOWER", 4, 100);
+    broken =
+        List.of(
+            new AdminState.Link("n2", false, false, secret, none),
+            new AdminState.Link("n4", false, false, Optional.of("no answer"), none),
+            new AdminState.Link("n5", false, false, none, Optional.of("n5 is an old copy")));
+    up(1, "FOLLOWER", 4, 100);
+    put(4, Condition.DOWN, Optional.empty(), "not running");
+    put(5, Condition.DOWN, Optional.empty(), "not running");
+
+    assertEquals(
+        List.of(
+            "n1 cannot talk to n2: " + secret.get() + ".",
+            "n1 cannot talk to n5: n5 is an old copy."),
+        diagnose().reasons().stream().filter(reason -> reason.contains("cannot talk")).toList());
   }
 
   @Test

@@ -552,23 +552,6 @@ final class AdminApiTest {
             return peer.equals(N3);
           }
         };
-    FoundingPort founding =
-        new FoundingPort() {
-          @Override
-          public CompletableFuture<AdminOutcome<NodeId>> found() {
-            return CompletableFuture.completedFuture(new AdminOutcome.Done<>(info.node()));
-          }
-
-          @Override
-          public AdminState.Founding founding() {
-            return new AdminState.Founding("f0", "ordered", true);
-          }
-
-          @Override
-          public Optional<String> objection(NodeId peer) {
-            return Optional.empty();
-          }
-        };
     Runnable powerOff = () -> log.add("power off");
     Runnable leave = () -> log.add("left the port");
     var admin =
@@ -577,7 +560,7 @@ final class AdminApiTest {
             book,
             replica,
             links,
-            founding,
+            new Founded(),
             faults,
             powerOff,
             leave,
@@ -586,5 +569,23 @@ final class AdminApiTest {
     ListeningPort any = ListeningPort.bind("127.0.0.1", 0);
     server = HttpServer.start("peer", any, Set.of(), admin.routes(), Limits.ofPeerPort(), log::add);
     http = new HttpCaller(server.port());
+  }
+
+  private static final class Founded implements FoundingPort {
+    @Override
+    public CompletableFuture<AdminOutcome<NodeId>> found() {
+      return CompletableFuture.completedFuture(
+          AdminOutcome.failed(ErrorCode.CHANGE_REFUSED, "already founded"));
+    }
+
+    @Override
+    public AdminState.Founding founding() {
+      return new AdminState.Founding("f0", "ordered", true);
+    }
+
+    @Override
+    public Optional<String> objection(NodeId peer) {
+      return Optional.empty();
+    }
   }
 }

@@ -63,6 +63,9 @@ final class TestCluster implements AutoCloseable {
 
   NodeParts parts = NodeParts.SOUND;
 
+  /** For the first members that start from now on. */
+  Bootstrap bootstrap = Bootstrap.NEW;
+
   /** Calls the nodes that have TLS. */
   Supplier<SSLContext> ssl;
 
@@ -150,7 +153,7 @@ final class TestCluster implements AutoCloseable {
         Optional.ofNullable(tls.get(number)),
         monitor,
         users,
-        Bootstrap.NEW);
+        bootstrap);
   }
 
   Path data(int number) {
