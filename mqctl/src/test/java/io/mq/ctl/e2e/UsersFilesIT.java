@@ -115,7 +115,7 @@ class UsersFilesIT {
         """
         nodes: 2
         sandbox: true
-        command: [sh, -c, 'cd {folder}; echo {node} | tee -a store/all a.log >{data}/up; exec sleep 600']
+        command: [sh, -c, 'cd {folder}; [ {node} = n1 ] || echo {node} >>store/all; echo {node} | tee -a a.log >{data}/up; exec sleep 600']
         ready: test -s {data}/up
         files: {"{folder}/conf/given": text}
         """;
@@ -127,13 +127,13 @@ class UsersFilesIT {
 
     write("cluster.yaml", nodes);
     assertEquals(5, mqctl.run(run).status(), "no fault was injected");
-    assertTrue(Files.readString(evidence).contains("a copy of their own of " + all));
+    assertTrue(Files.readString(evidence).contains("n2 wrote its own copy of " + all));
     assertEquals(List.of(), Files.readAllLines(all));
 
     write("cluster.yaml", nodes + "writable: [store]");
     assertEquals(5, mqctl.run(run).status(), "no fault was injected");
     assertFalse(Files.readString(evidence).contains("distortion"), "logs and given files");
-    assertEquals(2, Files.readAllLines(all).size());
+    assertEquals(List.of("n2"), Files.readAllLines(all));
   }
 
   @Test

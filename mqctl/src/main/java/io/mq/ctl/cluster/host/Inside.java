@@ -11,10 +11,10 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
@@ -82,20 +82,20 @@ public final class Inside {
   }
 
   /**
-   * Returns a sentence about a file of this machine that several nodes have written, if there is
-   * one. Each has changed a copy of its own, although the system may rely on their sharing it.
+   * Returns a sentence about a file of this machine that a node has written, if the cluster has
+   * other nodes. They did not see the change, although the system may rely on their reading it.
    */
   public static Optional<String> unsharedFile(ClusterFolder folder, ClusterState state) {
-    Map<Path, NodeId> writers = new HashMap<>();
+    if (state.nodeIds().size() < 2) {
+      return Optional.empty();
+    }
     try {
       for (NodeId node : state.nodeIds()) {
-        for (Path file : Overlays.changedFiles(folder.nodeFolder(node))) {
-          NodeId other = writers.putIfAbsent(file, node);
-          if (other != null) {
-            return Optional.of(
-                "%s and %s each wrote a copy of their own of %s; if they must share it, add its folder to writable, and otherwise move it to {data}"
-                    .formatted(other, node, file));
-          }
+        SortedSet<Path> files = Overlays.changedFiles(folder.nodeFolder(node));
+        if (!files.isEmpty()) {
+          return Optional.of(
+              "%s wrote its own copy of %s, which the other nodes did not see; if they must share it, add its folder to writable, and otherwise move it to {data}"
+                  .formatted(node, files.first()));
         }
       }
       return Optional.empty();
