@@ -8,7 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.HttpCaller;
 import io.mq.node.raft.Bootstrap;
+import io.mq.node.storage.KnownPeers;
+import io.mq.node.storage.Origin;
+import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.config.NodeAddress;
+import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -135,10 +139,8 @@ final class LostDisksTest {
     }
     start(holder);
     await(
-        "its links",
-        () ->
-            isReady(holder)
-                && nodes.log(holder).contains("link to n" + node(Role.LAGGARD) + " up"));
+        "its start to be known",
+        () -> isReady(holder) && knowsAsOld(node(Role.LAGGARD), holder, copy));
     nodes.kill(node(Role.LAGGARD));
     await("a put", () -> ask("POST", "/v1/topics/t/messages", "precious") != null);
     nodes.kill(node(Role.LEADER));
@@ -152,6 +154,15 @@ final class LostDisksTest {
     awaitRefusal(holder, "runs on an old copy");
     start(node(Role.LEADER));
     assertMessageSurvives();
+  }
+
+  private boolean knowsAsOld(int witness, int node, Path copy) throws IOException {
+    try (FileDisk own = FileDisk.openReadOnly(nodes.data(witness));
+        FileDisk old = FileDisk.openReadOnly(copy)) {
+      return KnownPeers.open(own)
+          .isStranger(
+              new NodeId(node), KnownPeers.open(old).storage(Origin.read(old).orElseThrow()));
+    }
   }
 
   private void found(Bootstrap bootstrap) throws Exception {
