@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.tests.TestRun;
 import io.mq.ctl.chaos.trial.Driver;
+import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
@@ -56,6 +57,7 @@ public final class CommandDriver implements Driver {
 
   private final Context run;
   private final TestRun tests;
+  private long clearedMillis;
 
   private CommandDriver(Context run, TestRun tests) {
     this.run = run;
@@ -64,7 +66,7 @@ public final class CommandDriver implements Driver {
 
   @Override
   public boolean prepare() throws InterruptedException {
-    return tests.prepare(PREPARE_MILLIS);
+    return tests.prepare(Math.max(PREPARE_MILLIS, backWithinMillis().orElse(0L)));
   }
 
   @Override
@@ -77,6 +79,7 @@ public final class CommandDriver implements Driver {
   /** Commands cannot be aimed at one node, so the final test shows whether the system serves. */
   @Override
   public IntPredicate probe() throws InterruptedException {
+    clearedMillis = run.clock().millis();
     tests.await();
     return _ -> true;
   }
@@ -84,10 +87,24 @@ public final class CommandDriver implements Driver {
   @Override
   public void finish(Recovery recovery) throws InterruptedException {
     if (recovery.succeeded()) {
-      tests.finish(run.convergeMillis());
+      tests.finish(
+          backWithinMillis()
+              .map(limit -> clearedMillis + limit - run.clock().millis())
+              .orElseGet(run::convergeMillis));
     }
     run.evidence()
         .add(new Course.Drain(run.clock().nanos(), 0, "")); // Tests leave nothing to read.
+  }
+
+  private Optional<Long> backWithinMillis() {
+    return Optional.of(run.trial().limits().patience().recoveryMillis())
+        .filter(
+            _ ->
+                run.trial()
+                    .driver()
+                    .workload()
+                    .optionsByName()
+                    .containsKey(TestsWorkload.BACK_WITHIN));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.tests.Template.Command;
 import io.mq.ctl.chaos.tests.Template.Kind;
 import io.mq.ctl.chaos.workload.Availability;
 import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
 import io.mq.shared.history.HistoryRecorder;
 import java.io.IOException;
@@ -43,6 +44,10 @@ public final class TestRun implements AutoCloseable {
   private final TestRecorder recorder;
   private final TestRunner runner;
   private final boolean mustAllPass;
+
+  /** Whether any failure may be that of an outage; see {@link TestsWorkload#BACK_WITHIN}. */
+  private final boolean awaitsReturn;
+
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("test-", 1).factory());
 
@@ -70,6 +75,7 @@ public final class TestRun implements AutoCloseable {
     this.clock = clock;
     this.recorder = new TestRecorder(history, clock);
     this.runner = new TestRunner(plan, options, host, recorder, seed);
+    this.awaitsReturn = options.containsKey(TestsWorkload.BACK_WITHIN);
     this.mustAllPass =
         Availability.parse(options.getOrDefault(Availability.OPTION, "0"))
             .filter(share -> share.compareTo(BigDecimal.ONE) == 0)
@@ -129,11 +135,15 @@ public final class TestRun implements AutoCloseable {
     while (true) {
       boolean isLast = plan.template().isPresent() || clock.millis() >= endMillis;
       TestEnd end = runner.run("c1", command, phase);
-      if (isLast || !end.isUnavailable() || end == TestEnd.HUNG) {
+      if (isLast || !mayBeOutage(end) || end == TestEnd.HUNG || recorder.hasFailedAssertion()) {
         return end;
       }
       Thread.sleep(RETRY_MILLIS);
     }
+  }
+
+  private boolean mayBeOutage(TestEnd end) {
+    return end.isUnavailable() || (awaitsReturn && end == TestEnd.FAILED);
   }
 
   /** Starts the drivers and the {@code anytime_} commands. */
@@ -184,9 +194,9 @@ public final class TestRun implements AutoCloseable {
 
   private void run(String client, Command command) throws InterruptedException {
     TestEnd end = runner.run(client, command, Phase.DURING);
-    if (end == TestEnd.FAILED
+    if (end == (awaitsReturn ? TestEnd.HUNG : TestEnd.FAILED)
         || end == TestEnd.UNSTARTABLE
-        || (mustAllPass && end.isUnavailable())) {
+        || (mustAllPass && mayBeOutage(end))) {
       isDecided = true;
     }
     if (command.kind() == Kind.SINGLETON_DRIVER) {

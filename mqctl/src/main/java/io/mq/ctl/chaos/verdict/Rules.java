@@ -20,6 +20,7 @@ public final class Rules {
           BreachRules::stalled,
           BreachRules::unrecoverable,
           BreachRules::brokenInvariant,
+          ComebackRule::notBack,
           RunRules::interrupted,
           FaultRules::escapedServer,
           TestVerdict::endedBeforeFaults,

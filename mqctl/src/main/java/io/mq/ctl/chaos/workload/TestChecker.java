@@ -43,6 +43,7 @@ final class TestChecker {
   private final Findings findings;
   private final List<Operation> tests;
   private final Optional<BigDecimal> availability;
+  private final Optional<String> backWithin;
   private final List<Violation> violations = new ArrayList<>();
   private final List<Doubt> doubts = new ArrayList<>();
 
@@ -53,6 +54,8 @@ final class TestChecker {
     this.availability =
         Optional.ofNullable(history.header().options().get(Availability.OPTION))
             .flatMap(Availability::parse);
+    this.backWithin =
+        Optional.ofNullable(history.header().options().get(TestsWorkload.BACK_WITHIN));
   }
 
   void check() {
@@ -61,13 +64,15 @@ final class TestChecker {
     List<Operation> during = tests.stream().filter(Phase.DURING::has).toList();
     during.stream()
         .sorted(Comparator.comparingLong(Operation::returnIndex))
-        .forEach(this::checkDuring);
+        .forEach(backWithin.isPresent() ? this::checkOutage : this::checkDuring);
     availability.ifPresent(share -> requireShare(during, share));
     last(Phase.AFTER).ifPresent(this::checkAfter);
     history.operations().stream()
         .filter(TestsWorkload.DOUBT::is)
         .forEach(doubt -> doubt(doubt.topic()));
-    requireCoverage(during);
+    if (backWithin.isEmpty()) {
+      requireCoverage(during);
+    }
     report();
   }
 
@@ -122,6 +127,20 @@ final class TestChecker {
     }
   }
 
+  /** Until the system is back, a test may fail in any way, but it must end. */
+  private void checkOutage(Operation test) {
+    if (TestEnd.of(test) == TestEnd.UNSTARTABLE) {
+      doubt(test, "");
+    } else if (TestEnd.of(test) == TestEnd.HUNG) {
+      violation(test, "");
+    }
+  }
+
+  private boolean isMissed(Operation test) {
+    TestEnd end = TestEnd.of(test);
+    return end.isUnavailable() || (backWithin.isPresent() && end == TestEnd.FAILED);
+  }
+
   private String activeFaults(Operation test) {
     List<String> faults =
         history.faultsDuring(test).stream()
@@ -131,7 +150,12 @@ final class TestChecker {
   }
 
   private void checkAfter(Operation test) {
-    String when = " after all faults were cleared";
+    String when =
+        backWithin.map(limit -> " for " + limit).orElse("") + " after all faults were cleared";
+    if (backWithin.isPresent() && TestEnd.of(test) == TestEnd.TOLERATED) {
+      violation(test, when);
+      return;
+    }
     switch (TestEnd.of(test)) {
       case PASSED -> {}
       case FAILED, UNREACHABLE -> violation(test, when);
@@ -149,8 +173,7 @@ final class TestChecker {
   }
 
   private void requireShare(List<Operation> during, BigDecimal share) {
-    List<Operation> missed =
-        during.stream().filter(test -> TestEnd.of(test).isUnavailable()).toList();
+    List<Operation> missed = during.stream().filter(this::isMissed).toList();
     long passed = passed(during).count();
     long all = passed + missed.size();
     if (BigDecimal.valueOf(passed).compareTo(share.multiply(BigDecimal.valueOf(all))) < 0

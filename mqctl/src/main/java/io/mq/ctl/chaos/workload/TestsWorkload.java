@@ -28,6 +28,12 @@ public final class TestsWorkload implements Workload {
   /** Names in its key a command of a template that this seed did not run. */
   public static final Call SKIP = Call.named("skip");
 
+  /**
+   * The option with the time in which a system must be back after its faults. With it, tests may
+   * fail in any way until then, as ordinary suites do while their database is away.
+   */
+  public static final String BACK_WITHIN = "back-within";
+
   /** The field of a verdict with the output of the test that decided it, in lines. */
   public static final String OUTPUT = "test_output";
 

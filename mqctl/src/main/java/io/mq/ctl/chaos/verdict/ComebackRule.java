@@ -1,0 +1,38 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
+import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
+import io.mq.ctl.chaos.workload.TestsWorkload;
+import java.util.List;
+import java.util.Optional;
+
+/** The rule that all nodes must be ready again in time, for runs that set a limit for that. */
+final class ComebackRule {
+
+  private ComebackRule() {}
+
+  /**
+   * Other runs only doubt such a system, because their user has not said how long it may take. A
+   * node is not blamed for a power loss that could not be simulated faithfully.
+   */
+  static Optional<Answer> notBack(Facts facts) {
+    boolean isFair =
+        facts.history().history().header().options().containsKey(TestsWorkload.BACK_WITHIN)
+            && facts.faults().stream().anyMatch(FaultOutcome::hasActed)
+            && !facts.hasEscape()
+            && (facts.disks().refusing().isEmpty() || facts.disks().doubt().isEmpty())
+            && facts.evidence().all(MissingNode.class).stream()
+                .noneMatch(MissingNode::isUnreachable);
+    return facts
+        .recovery()
+        .filter(recovery -> isFair && !recovery.succeeded() && !recovery.isExcused())
+        .map(
+            recovery ->
+                Answer.violation(
+                    "The system " + recovery.describe(),
+                    new Summary("The system did not come back.", recovery.problem()),
+                    List.of(),
+                    List.of()));
+  }
+}
