@@ -54,12 +54,7 @@ class DiagnosisTest {
     for (int i = 1; i <= NODES; i++) {
       members.add(new AdminState.Member("n" + i, null, null, "voter"));
       if (i != number) {
-        String peer = "n" + i;
-        links.add(
-            broken.stream()
-                .filter(link -> link.peer().equals(peer))
-                .findAny()
-                .orElse(new AdminState.Link(peer, true, true)));
+        links.add(linkTo("n" + i));
         if (role.equals("LEADER")) {
           followers.add(new AdminState.Follower("n" + i, i == 5 ? 100 : lastIndex, 0, true, false));
         }
@@ -108,6 +103,13 @@ class DiagnosisTest {
             false,
             Optional.empty());
     put(number, Condition.UP, Optional.of(state), "");
+  }
+
+  private AdminState.Link linkTo(String peer) {
+    return broken.stream()
+        .filter(link -> link.peer().equals(peer))
+        .findAny()
+        .orElse(new AdminState.Link(peer, true, true));
   }
 
   private void put(int number, Condition condition, Optional<AdminState> state, String trouble) {
