@@ -2,12 +2,11 @@ package io.mq.ctl.e2e;
 
 import static io.mq.ctl.Waits.waitFor;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.mq.ctl.cluster.host.FreePorts;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.FaultJson;
 import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.json.Json;
 import io.mq.shared.wire.AdminState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,9 +42,6 @@ public final class RealCluster implements AutoCloseable {
       "\"timing\":{\"electionMinMillis\":3000,\"electionMaxMillis\":4000}";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-  private static final JsonMapper JSON =
-      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
   private final Path folder;
   private final List<RealNode> nodes = new ArrayList<>();
@@ -209,7 +205,7 @@ public final class RealCluster implements AutoCloseable {
       throw new AssertionError(node.id() + " /admin/state answered " + response.statusCode());
     }
     try {
-      return Optional.of(JSON.readValue(response.body(), AdminState.class));
+      return Optional.of(Json.parse(response.body()).as(AdminState.class));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
