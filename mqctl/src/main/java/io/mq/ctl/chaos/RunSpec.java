@@ -5,12 +5,12 @@ import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.config.ClusterSource;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +30,7 @@ import java.util.Optional;
  */
 public record RunSpec(
     Optional<Integer> nodes,
-    Optional<Path> file,
+    Optional<ClusterSource> file,
     Optional<String> maelstrom,
     WorkloadPlan workload,
     Optional<TestPlan> tests,
@@ -59,7 +59,7 @@ public record RunSpec(
           case Subject.Maelstrom program -> program.nodes();
           case Subject.FromFile _, Subject.Selected _, Subject.OfJunit _ -> Optional.empty();
         },
-        system instanceof Subject.FromFile from ? Optional.of(from.path()) : Optional.empty(),
+        system instanceof Subject.FromFile from ? Optional.of(from.source()) : Optional.empty(),
         system instanceof Subject.Maelstrom program
             ? Optional.of(program.command())
             : Optional.empty(),
@@ -79,7 +79,8 @@ public record RunSpec(
     environment.forEach(variable -> command.append(variable.assignment()).append(' '));
     command.append("mqctl chaos run");
     nodes.ifPresent(number -> command.append(" -n ").append(number));
-    file.ifPresent(path -> command.append(" -f ").append(quoted(path.toString())));
+    file.ifPresent(
+        source -> source.words().forEach(word -> command.append(' ').append(quoted(word))));
     maelstrom.ifPresent(node -> command.append(" --maelstrom ").append(quoted(node)));
     WorkloadPlan defaults = WorkloadPlan.DEFAULT;
     if (tests.isEmpty() && !workload.kind().equals(defaults.kind())) {
@@ -124,7 +125,7 @@ public record RunSpec(
   public Map<String, Object> asMap(String schedule) {
     Map<String, Object> map = new LinkedHashMap<>();
     nodes.ifPresent(number -> map.put("nodes", number));
-    file.ifPresent(path -> map.put("file", path.toAbsolutePath().toString()));
+    file.ifPresent(source -> map.putAll(source.asMap()));
     maelstrom.ifPresent(node -> map.put("maelstrom", node));
     tests.ifPresent(plan -> map.put("tests", plan.asMap()));
     if (isOfJunit) {
@@ -168,7 +169,7 @@ public record RunSpec(
     }
     return new RunSpec(
         run.has("nodes") ? Optional.of((int) run.number("nodes")) : Optional.empty(),
-        run.has("file") ? Optional.of(Path.of(run.text("file"))) : Optional.empty(),
+        ClusterSource.read(run),
         Optional.ofNullable(run.text("maelstrom", null)),
         workload(run),
         run.has("tests") ? Optional.of(TestPlan.read(run.object("tests"))) : Optional.empty(),

@@ -37,6 +37,7 @@ record Extension(
           "setup",
           "workload",
           "converge",
+          "start_timeout",
           "version",
           "needs",
           "disk_faults",

@@ -2,11 +2,15 @@ package io.mq.ctl.compose;
 
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -61,37 +65,62 @@ final class Keys {
   private final List<String> escaping = new ArrayList<>();
   private final List<String> unsupported = new ArrayList<>();
   private final List<String> limits = new ArrayList<>();
+  private final List<String> ignored = new ArrayList<>();
+  private final Set<String> emptied = new TreeSet<>();
+  private final ConfigValue project;
 
-  private Keys() {}
+  private Keys(ConfigValue project) {
+    this.project = project;
+  }
 
   private static Set<String> words(String text) {
     return Set.of(text.split("\\s+"));
   }
 
-  /** Refuses a project with all of its keys that cannot be honoured, so that one edit is enough. */
-  static void check(ConfigValue project, Consumer<String> warnings) throws ConfigException {
-    Keys keys = new Keys();
+  /** Refuses a project with all of its keys that cannot be honoured, so that one step is enough. */
+  static void check(ConfigValue project, List<Service> services, Consumer<String> warnings)
+      throws ConfigException {
+    Keys keys = new Keys(project);
     keys.allow(project, "configs name networks secrets services version volumes");
-    for (ConfigValue service : Values.object(project, "services").fields().values()) {
-      keys.service(service);
+    boolean isOfServices = keys.unsupported.isEmpty();
+    List<String> refused = new ArrayList<>();
+    for (Service service : services) {
+      int before = keys.escaping.size() + keys.unsupported.size();
+      keys.service(service.keys());
+      if (keys.escaping.size() + keys.unsupported.size() > before) {
+        refused.add(service.name());
+      }
     }
-    keys.allowInEach(project, "volumes", "driver labels name");
-    keys.allowInEach(project, "configs", "content environment file labels name");
-    keys.allowInEach(project, "secrets", "environment file labels name");
     List<String> problems = new ArrayList<>();
     if (!keys.escaping.isEmpty()) {
-      problems.add(String.join(", ", keys.escaping) + " would reach outside the sandbox");
+      problems.add(joined(keys.escaping) + " would reach outside the sandbox");
     }
     if (!keys.unsupported.isEmpty()) {
-      problems.add("mqctl does not support " + String.join(", ", keys.unsupported));
+      problems.add("mqctl does not support " + joined(keys.unsupported));
     }
     if (!problems.isEmpty()) {
-      throw new ConfigException(String.join(", and ", problems) + "; remove that from the file");
+      throw new ConfigException(
+          String.join(", and ", problems)
+              + (isOfServices && refused.size() < services.size()
+                  ? "; to run the other services, add --without " + String.join(",", refused)
+                  : "; remove that from the file"));
     }
-    if (!keys.limits.isEmpty()) {
-      warnings.accept(
-          "limits do not apply in the sandbox: " + String.join(", ", keys.limits) + ".");
+    warn(warnings, "limits do not apply in the sandbox: %s.", keys.limits);
+    warn(warnings, "these have no effect in the sandbox: %s.", keys.ignored);
+    warn(
+        warnings,
+        "these volumes are empty ones of the cluster, and yours stay untouched: %s.",
+        keys.emptied);
+  }
+
+  private static void warn(Consumer<String> warnings, String sentence, Collection<String> keys) {
+    if (!keys.isEmpty()) {
+      warnings.accept(sentence.formatted(joined(keys)));
     }
+  }
+
+  private static String joined(Collection<String> keys) {
+    return String.join(", ", new LinkedHashSet<>(keys));
   }
 
   private void service(ConfigValue service) throws ConfigException {
@@ -112,6 +141,10 @@ final class Keys {
       }
     }
     nested(service);
+    volumes(service);
+    files(service, "configs");
+    files(service, "secrets");
+    network(service);
     escapesUnless(
         service,
         "cap_add",
@@ -143,13 +176,67 @@ final class Keys {
       limits.add(resources.path());
       resources.field("devices").ifPresent(devices -> escaping.add(devices.path()));
     }
+    ignore(Values.object(deploy, "restart_policy"), "delay", "window");
+  }
+
+  private void network(ConfigValue service) throws ConfigException {
     // A node's address is that of the sandbox, so a fixed one cannot be honoured.
     allowInEach(service, "networks", "aliases gw_priority priority");
-    for (ConfigValue volume : Values.list(service, "volumes")) {
-      allow(Values.object(volume, "volume"), "labels");
-      if (!Set.of("bind", "tmpfs", "volume").contains(Values.text(volume, "type", ""))) {
-        unsupported.add(volume.path() + " (" + Values.text(volume, "type", "") + ")");
+    for (ConfigValue port : Values.list(service, "ports")) {
+      String protocol = Values.text(port, "protocol", "tcp");
+      if (!protocol.equals("tcp")) {
+        ignored.add("%s (%s)".formatted(port.path(), protocol));
       }
+    }
+    for (ConfigValue host : Values.list(service, "extra_hosts")) {
+      if (host.scalar().endsWith("host-gateway")) {
+        ignored.add(host.path() + " (host-gateway)");
+      }
+    }
+  }
+
+  private void volumes(ConfigValue service) throws ConfigException {
+    for (ConfigValue volume : Values.list(service, "volumes")) {
+      String source = Values.text(volume, "source", "");
+      allow(Values.object(volume, "volume"), "labels");
+      switch (Values.text(volume, "type", "")) {
+        case "tmpfs" -> {}
+        case "bind" -> requireCopyable(volume, source);
+        case "volume" -> {
+          ConfigValue declared = Values.object(Values.object(project, "volumes"), source);
+          allow(declared, "driver driver_opts external labels name");
+          if (Values.isTrue(declared, "external")
+              || declared.field("driver_opts").isPresent()
+              || !Values.text(declared, "driver", "local").equals("local")) {
+            emptied.add(source);
+          }
+        }
+        case String other -> unsupported.add(volume.path() + " (" + other + ")");
+      }
+    }
+  }
+
+  private void files(ConfigValue service, String kind) throws ConfigException {
+    for (ConfigValue use : Values.list(service, kind)) {
+      ConfigValue declared =
+          Values.object(Values.object(project, kind), Values.text(use, "source", ""));
+      allow(declared, "content environment file labels name");
+      for (String file : Values.texts(declared, "file")) {
+        requireCopyable(declared, file);
+        ignore(use, "uid", "gid", "mode"); // Docker Compose, too, mounts a file as it is.
+      }
+    }
+  }
+
+  private void requireCopyable(ConfigValue place, String source) {
+    if (!Mounts.isCopyable(Path.of(source))) {
+      escaping.add("%s (%s)".formatted(place.path(), source));
+    }
+  }
+
+  private void ignore(ConfigValue object, String... keys) throws ConfigException {
+    for (String key : keys) {
+      object.field(key).ifPresent(value -> ignored.add(value.path()));
     }
   }
 

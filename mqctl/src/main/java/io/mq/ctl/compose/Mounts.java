@@ -1,5 +1,6 @@
 package io.mq.ctl.compose;
 
+import io.mq.ctl.config.Container.Access;
 import io.mq.ctl.config.Container.Data;
 import io.mq.ctl.config.Container.Mount;
 import io.mq.ctl.config.Container.Mount.Kind;
@@ -20,6 +21,9 @@ import java.util.stream.Stream;
 /** Translates volumes, bind mounts, configs and secrets, and finds where a service has its data. */
 final class Mounts {
 
+  private static final int TEXT_MODE = Integer.parseInt("444", 8);
+  private static final int MAX_ID = 65_535;
+
   private final ConfigValue project;
   private final Tools tools;
 
@@ -33,9 +37,6 @@ final class Mounts {
       List<String> sources = new ArrayList<>();
       for (ConfigValue volume : Values.list(service.keys(), "volumes")) {
         sources.add(Values.text(volume, "source", ""));
-        if (Values.text(volume, "type", "").equals("bind")) {
-          requireCopyable(volume, Path.of(sources.getLast()));
-        }
       }
       int replicas = service.replicas();
       sources.stream().distinct().forEach(source -> users.merge(source, replicas, Integer::sum));
@@ -52,7 +53,7 @@ final class Mounts {
   }
 
   /** A copy of a socket, a device or a file of the kernel would not be what the service wants. */
-  private static void requireCopyable(ConfigValue place, Path source) throws ConfigException {
+  static boolean isCopyable(Path source) {
     Path real;
     try {
       real = source.toRealPath();
@@ -61,10 +62,7 @@ final class Mounts {
     }
     boolean isSpecial =
         Files.exists(real) && !Files.isDirectory(real) && !Files.isRegularFile(real);
-    if (isSpecial || real.toString().matches("/|/(var/)?run|/dev|/(proc|sys)(/.*)?|.*\\.sock")) {
-      throw new ConfigException(
-          "%s%s would reach outside the sandbox; remove it".formatted(place.place(), source));
-    }
+    return !isSpecial && !real.toString().matches("/|/(var/)?run|/dev|/(proc|sys)(/.*)?|.*\\.sock");
   }
 
   /** Returns the mounts of a service, with a volume for each folder of its image or of x-mq. */
@@ -108,8 +106,12 @@ final class Mounts {
     List<String> folders = new ArrayList<>(Values.texts(service.keys(), "tmpfs"));
     for (ConfigValue volume : Values.list(service.keys(), "volumes")) {
       if (Values.text(volume, "type", "").equals("tmpfs")) {
-        String size = Values.text(Values.object(volume, "tmpfs"), "size", "");
-        folders.add(Values.text(volume, "target", "") + (size.isEmpty() ? "" : ":size=" + size));
+        ConfigValue given = Values.object(volume, "tmpfs");
+        List<String> options =
+            new ArrayList<>(List.of(Values.isTrue(volume, "read_only") ? "ro" : "rw"));
+        Values.texts(given, "size").forEach(size -> options.add("size=" + size));
+        mode(given).ifPresent(mode -> options.add("mode=" + Integer.toOctalString(mode)));
+        folders.add(Values.text(volume, "target", "") + ":" + String.join(",", options));
       }
     }
     return folders;
@@ -143,7 +145,6 @@ final class Mounts {
     ConfigValue source = Values.object(Values.object(project, kind), name);
     String file = Values.text(source, "file", "");
     if (!file.isEmpty()) {
-      requireCopyable(source, Path.of(file));
       if (!Files.exists(Path.of(file))) {
         throw new ConfigException(source.place() + file + " does not exist");
       }
@@ -157,7 +158,31 @@ final class Mounts {
     if (text.isEmpty()) {
       throw new ConfigException(source.place() + "set the environment variable " + variable);
     }
-    return new Mount(Kind.TEXT, text.get(), target, true, false);
+    return new Mount(Kind.TEXT, text.get(), target, true, false, access(use));
+  }
+
+  private static Optional<Access> access(ConfigValue use) throws ConfigException {
+    if (Stream.of("uid", "gid", "mode").noneMatch(use.fields()::containsKey)) {
+      return Optional.empty();
+    }
+    return Optional.of(new Access(id(use, "uid"), id(use, "gid"), mode(use).orElse(TEXT_MODE)));
+  }
+
+  private static int id(ConfigValue use, String key) throws ConfigException {
+    String id = Values.text(use, key, "0");
+    if (!id.matches("[0-9]{1,5}") || Integer.parseInt(id) > MAX_ID) {
+      throw use.field(key).orElseThrow().wrong("expected a number from 0 to " + MAX_ID);
+    }
+    return Integer.parseInt(id);
+  }
+
+  /** Depending on its version, Docker Compose prints a mode as 0555 or as 365. */
+  private static Optional<Integer> mode(ConfigValue parent) throws ConfigException {
+    Optional<ConfigValue> mode = parent.field("mode");
+    if (mode.isPresent() && !mode.get().scalar().matches("0[0-7]{0,4}|[1-9][0-9]{0,3}")) {
+      throw mode.get().wrong("expected a mode such as 0440");
+    }
+    return mode.isEmpty() ? Optional.empty() : Optional.of(Integer.decode(mode.get().scalar()));
   }
 
   /** Returns the innermost mount that holds a folder. */

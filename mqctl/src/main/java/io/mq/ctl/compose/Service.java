@@ -32,7 +32,6 @@ record Service(String name, ConfigValue keys) {
           List.of("group_add", "--group-add"),
           List.of("init", "--init"),
           List.of("read_only", "--read-only"),
-          List.of("shm_size", "--shm-size"),
           List.of("stdin_open", "--interactive"),
           List.of("tty", "--tty"));
 
@@ -42,13 +41,40 @@ record Service(String name, ConfigValue keys) {
     return count.isPresent() ? count.get().number(0, ClusterFile.MAX_NODES) : 1;
   }
 
-  /** Returns the names of a replica, which are counted from 1. Its host name is the first. */
+  /**
+   * Returns the names of a replica, which are counted from 1. Its host name is the first. A name
+   * that the file does not spell out yields to one that it does.
+   */
   List<String> names(String project, int replica, List<Service> all) throws ConfigException {
+    List<String> taken = new ArrayList<>();
+    for (Service other : all) {
+      taken.addAll(other.equals(this) ? List.of() : other.givenNames(all));
+    }
+    List<String> given = givenNames(all);
     List<String> names = new ArrayList<>(Values.texts(keys, "hostname"));
-    names.add(replicas() == 1 ? name : name + "-" + replica);
-    names.add(name);
+    if (!names.stream().allMatch(Service::isHostName)) {
+      throw keys.field("hostname")
+          .orElseThrow()
+          .wrong("expected a host name of at most 64 characters");
+    }
+    String numbered = name + "-" + replica;
+    if (replicas() > 1 && !taken.contains(numbered)) {
+      names.add(numbered);
+    }
+    names.addAll(given);
+    if (!taken.contains(project + "-" + numbered)) {
+      names.add(project + "-" + numbered);
+    }
+    if (!isHostName(names.getFirst())) {
+      // Like Docker's, this host name is twelve hexadecimal digits.
+      names.addFirst("%012x".formatted(Integer.toUnsignedLong(numbered.hashCode())));
+    }
+    return names.stream().distinct().toList();
+  }
+
+  private List<String> givenNames(List<Service> all) throws ConfigException {
+    List<String> names = new ArrayList<>(List.of(name));
     names.addAll(Values.texts(keys, "container_name"));
-    names.add(project + "-" + name + "-" + replica);
     ConfigValue networks = Values.object(keys, "networks");
     for (String network : networks.fields().keySet()) {
       names.addAll(Values.texts(Values.object(networks, network), "aliases"));
@@ -59,11 +85,26 @@ record Service(String name, ConfigValue keys) {
           .forEach(link -> names.add(link.substring(name.length() + 1)));
     }
     for (String each : names) {
-      if (!each.matches("\\w[\\w.-]{0,63}")) {
+      if (!each.matches("[^\\s#]+")) {
         throw new ConfigException(keys.place() + "\"" + each + "\" cannot be a host name");
       }
     }
-    return names.stream().distinct().toList();
+    return names;
+  }
+
+  /** Returns true for a name that Linux takes as that of a machine. */
+  static boolean isHostName(String name) {
+    return name.matches("\\w[\\w.-]{0,63}");
+  }
+
+  /** Returns true if it is a name server itself, which leaves no port 53 for another one. */
+  boolean servesDns(Images.Found image) throws ConfigException {
+    List<String> ports = new ArrayList<>(Values.texts(keys, "expose"));
+    for (ConfigValue port : Values.list(keys, "ports")) {
+      ports.addAll(Values.texts(port, "target"));
+    }
+    ports.addAll(Values.object(image.config(), "ExposedPorts").fields().keySet());
+    return ports.stream().anyMatch(port -> port.matches("53(/.*)?"));
   }
 
   /** Returns {@code extra_hosts} as lines of a hosts file. */
@@ -189,7 +230,21 @@ record Service(String name, ConfigValue keys) {
     for (List<String> option : OPTIONS) {
       Values.texts(keys, option.getFirst()).forEach(v -> options.add(option.getLast() + "=" + v));
     }
-    Mounts.tmpfs(this).forEach(folder -> options.add("--tmpfs=" + folder));
+    List<String> inMemory = Mounts.tmpfs(this);
+    String shared = Values.text(keys, "shm_size", "64m");
+    if (Values.isTrue(keys, "read_only")) {
+      // Podman would keep /tmp and /run writable. Told not to, some versions also lock /dev/shm.
+      options.add("--read-only-tmpfs=false");
+      if (inMemory.stream().noneMatch(folder -> folder.matches("/dev/shm(:.*)?"))) {
+        inMemory.add("/dev/shm:size=" + shared);
+      }
+    } else if (keys.field("shm_size").isPresent()) {
+      options.add("--shm-size=" + shared);
+    }
+    // Podman would fill a tmpfs from the image.
+    inMemory.forEach(
+        folder ->
+            options.add("--tmpfs=" + folder + (folder.contains(":") ? "," : ":") + "notmpcopyup"));
     if (Values.texts(keys, "security_opt").stream()
         .anyMatch(option -> option.matches("no-new-privileges([:=]true)?"))) {
       options.add("--security-opt=no-new-privileges");
@@ -214,18 +269,21 @@ record Service(String name, ConfigValue keys) {
             test.getFirst().equals("CMD-SHELL")
                 ? List.of("/bin/sh", "-c", String.join(" ", words))
                 : List.copyOf(words),
-            millis(Values.millis(own, "interval"), inherited.field("Interval")),
-            millis(Values.millis(own, "timeout"), inherited.field("Timeout")),
-            count == 0 ? DEFAULT_RETRIES : count));
+            millis(
+                Values.millis(own, "interval"), inherited.field("Interval"), DEFAULT_HEALTH_MILLIS),
+            millis(
+                Values.millis(own, "timeout"), inherited.field("Timeout"), DEFAULT_HEALTH_MILLIS),
+            count == 0 ? DEFAULT_RETRIES : count,
+            millis(Values.millis(own, "start_period"), inherited.field("StartPeriod"), 0)));
   }
 
-  private static long millis(long own, Optional<ConfigValue> inheritedNanos) {
+  private static long millis(long own, Optional<ConfigValue> inheritedNanos, long otherwise) {
     return own > 0
         ? own
         : inheritedNanos
             .flatMap(ConfigValue::wholeNumber)
             .map(TimeUnit.NANOSECONDS::toMillis)
             .filter(millis -> millis > 0)
-            .orElse(DEFAULT_HEALTH_MILLIS);
+            .orElse(otherwise);
   }
 }

@@ -14,6 +14,7 @@ import io.mq.shared.config.ConfigValue;
 import io.mq.shared.json.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +28,11 @@ import java.util.stream.Stream;
 
 /** Turns a resolved compose file into a cluster file with one node for each container. */
 final class Translation {
+
+  /** For the containers to start, before any health check. */
+  private static final long START_MILLIS = 60_000;
+
+  private static final long MAX_START_MILLIS = 3_600_000;
 
   private final ConfigValue project;
   private final Tools tools;
@@ -43,21 +49,36 @@ final class Translation {
   private final List<String> published = new ArrayList<>();
 
   Translation(
-      ConfigValue project, Tools tools, Consumer<String> warnings, Consumer<String> progress)
+      ConfigValue project,
+      List<String> without,
+      Tools tools,
+      Consumer<String> warnings,
+      Consumer<String> progress)
       throws ConfigException {
     this.project = project;
     this.tools = tools;
     this.warnings = warnings;
     this.progress = progress;
     Map<String, ConfigValue> all = Values.object(project, "services").fields();
-    Keys.check(project, warnings);
+    for (String name : without) {
+      if (!all.containsKey(name)) {
+        throw new ConfigException(
+            "--without: expected one of the services %s; got \"%s\""
+                .formatted(String.join(", ", all.keySet()), name));
+      }
+    }
     extension = Extension.read(project, all.keySet());
     for (Map.Entry<String, ConfigValue> each : all.entrySet()) {
       Service service = new Service(each.getKey(), each.getValue());
-      if (service.replicas() > 0) {
+      if (service.replicas() > 0 && !without.contains(service.name())) {
         services.add(service);
         roles.put(service.name(), Role.TARGET);
       }
+    }
+    Keys.check(project, services, warnings);
+    if (extension.tests().filter(without::contains).isPresent()) {
+      throw new ConfigException(
+          "--without: the tests run in " + extension.tests().get() + "; keep it");
     }
   }
 
@@ -65,9 +86,9 @@ final class Translation {
   ClusterFile cluster(Path folder) throws ConfigException {
     assignRoles();
     services.sort(
-        Comparator.comparing((Service each) -> roles.get(each.name()) != Role.TARGET)
-            .thenComparing(Service::name));
+        Comparator.comparing((Service each) -> !isTarget(each)).thenComparing(Service::name));
     requireSize();
+    placeNamesakes();
     Mounts mounts = new Mounts(project, services, tools);
     var _ = description(folder, _ -> {});
     tools.requirePodman();
@@ -77,6 +98,7 @@ final class Translation {
     }
     requireHealthChecks();
     requireDistinctPorts();
+    warnOfNamesakes();
     Description description = description(folder, warnings);
     Optional<String> refusal = Container.diskRefusal(containers);
     if (refusal.isPresent() && description.get(Fields.DISK_FAULTS) != DiskSettings.Mode.OFF) {
@@ -169,14 +191,14 @@ final class Translation {
               service.dependencies(),
               health,
               usesReady,
+              !service.servesDns(image),
               role,
               Mounts.data(mounts, data)));
       nodes.add(
           new ClusterFile.Node(
               ClusterFile.Node.ANY.ip(), service.mainPort(image), Optional.empty()));
       String node = "n" + nodes.size();
-      requireNoOtherNode(names, node);
-      perNode.put(node, Json.object("names", names));
+      perNode.put(node, Json.object("names", names.stream().filter(Service::isHostName).toList()));
       for (Container.Port port : service.tcpPorts()) {
         boolean isFixed = containers.getLast().ports().contains(port);
         published.add((isFixed ? port.published() + ":" : "") + node + ":" + port.target());
@@ -184,14 +206,51 @@ final class Translation {
     }
   }
 
-  private static void requireNoOtherNode(List<String> names, String node) throws ConfigException {
-    for (String name : names) {
-      if (name.matches("n[0-9]+") && !name.equals(node)) {
-        throw new ConfigException(
-            "the name %s belongs to the node %s, and would be taken for another; rename it"
-                .formatted(name, node));
+  /**
+   * Makes a service that is called n2 the second node, unless that mixes spared ones and others.
+   */
+  private void placeNamesakes() throws ConfigException {
+    for (int index = 0, node = 1;
+        index < services.size();
+        node += services.get(index++).replicas()) {
+      for (int other = 0; other < services.size(); other++) {
+        Service namesake = services.get(other);
+        Service present = services.get(index);
+        if (namesake.name().equals("n" + node)
+            && namesake.replicas() == present.replicas()
+            && isTarget(namesake) == isTarget(present)) {
+          Collections.swap(services, index, other);
+        }
       }
     }
+  }
+
+  private boolean isTarget(Service service) {
+    return roles.get(service.name()) == Role.TARGET;
+  }
+
+  private void warnOfNamesakes() {
+    for (int node = 1; node <= containers.size(); node++) {
+      String name = "n" + node;
+      Container numbered = containers.get(node - 1);
+      if (!numbered.names().contains(name)
+          && containers.stream().anyMatch(other -> other.names().contains(name))) {
+        warnings.accept(
+            "in commands and schedules, %s is the node of %s; on the network, it is as in the file."
+                .formatted(name, numbered.service()));
+      }
+    }
+  }
+
+  /** Returns how long Docker would wait for a container before it calls it unhealthy. */
+  private long healthyMillis(Container container) {
+    return container
+        .health()
+        .map(
+            check ->
+                check.startPeriodMillis()
+                    + check.retries() * Math.min(check.intervalMillis(), MAX_START_MILLIS))
+        .orElse(0L);
   }
 
   /** Has the reader of cluster files validate the fields, so that they mean the same in both. */
@@ -200,6 +259,12 @@ final class Translation {
     if (!extension.fields().containsKey(Fields.CLIENT.name())
         || extension.fields().containsKey(Fields.LEADER.name())) {
       fields.put(Fields.READY.name(), "{port}");
+    }
+    long startMillis = containers.stream().mapToLong(this::healthyMillis).max().orElse(0);
+    if (startMillis > 0) {
+      fields.put(
+          Fields.START_TIMEOUT.name(),
+          Math.min(MAX_START_MILLIS, START_MILLIS + startMillis) + "ms");
     }
     fields.putAll(extension.fields());
     fields.put("nodes", Math.max(1, nodes.size()));

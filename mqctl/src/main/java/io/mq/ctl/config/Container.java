@@ -16,6 +16,8 @@ import java.util.Optional;
  * @param hosts further lines of its {@code /etc/hosts}
  * @param usesReady whether the field {@code ready} or the client says when it is ready. Otherwise
  *     it is ready while it runs and passes its health check
+ * @param usesDns whether it has a name server at 127.0.0.11. Otherwise, all names are in its {@code
+ *     /etc/hosts}
  */
 public record Container(
     String service,
@@ -28,6 +30,7 @@ public record Container(
     List<Dependency> dependencies,
     Optional<HealthCheck> health,
     boolean usesReady,
+    boolean usesDns,
     Role role,
     Data data) {
 
@@ -88,11 +91,22 @@ public record Container(
    * A file or folder of the cluster's own that appears in the container.
    *
    * @param source the name of a volume, the path of the user's file or folder, or the text
+   * @param access of a text, if the file gives one
    * @param isPrivate whether it is a writable folder of this container alone. It then lies in the
    *     node's data folder, where faults of the disk act on it
    */
   public record Mount(
-      Kind kind, String source, String target, boolean isReadOnly, boolean isPrivate) {
+      Kind kind,
+      String source,
+      String target,
+      boolean isReadOnly,
+      boolean isPrivate,
+      Optional<Access> access) {
+
+    /** Creates a mount whose files have the usual owner and mode. */
+    public Mount(Kind kind, String source, String target, boolean isReadOnly, boolean isPrivate) {
+      this(kind, source, target, isReadOnly, isPrivate, Optional.empty());
+    }
 
     /** What a mount holds at first. */
     public enum Kind {
@@ -104,6 +118,9 @@ public record Container(
     }
   }
 
+  /** The owner and the mode of a file. */
+  public record Access(int uid, int gid, int mode) {}
+
   /** A TCP port that the compose file publishes under a fixed number. */
   public record Port(int published, int target) {}
 
@@ -112,7 +129,11 @@ public record Container(
 
   /** A command that says whether the container works. */
   public record HealthCheck(
-      List<String> command, long intervalMillis, long timeoutMillis, int retries) {}
+      List<String> command,
+      long intervalMillis,
+      long timeoutMillis,
+      int retries,
+      long startPeriodMillis) {}
 
   public boolean isSpared() {
     return role != Role.TARGET;

@@ -20,6 +20,8 @@ import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.config.Container;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.support.ClusterException;
@@ -97,7 +99,9 @@ public final class Choices {
             ? new CommandDriver.Commands(plan, tests.get())
             : new WorkloadDriver.Clients(plan, clientsOfTest);
     Limits limits =
-        new Limits(minimum.orElse(tests.isPresent() ? 1 : MINIMUM), patience.orElse(PATIENCE));
+        new Limits(
+            minimum.orElse(tests.isPresent() ? 1 : MINIMUM),
+            patience.orElseGet(this::defaultPatience));
     return new Trial(system, driver, schedulePlan(), limits, runs, name);
   }
 
@@ -165,7 +169,36 @@ public final class Choices {
 
   private List<String> kinds() {
     return faults.orElseGet(
-        () -> !isMaelstrom() ? FAULTS : nodes() == 1 ? List.of() : List.of("partition"));
+        () -> !isMaelstrom() ? defaultKinds() : nodes() == 1 ? List.of() : List.of("partition"));
+  }
+
+  /** One node cannot be partitioned, so its network fails between it and the tests instead. */
+  private List<String> defaultKinds() {
+    List<Container> containers = containers();
+    if (nodes() - containers.stream().filter(Container::isSpared).count() > 1) {
+      return FAULTS;
+    }
+    if (containers.stream().anyMatch(each -> each.role() == Container.Role.TESTS)) {
+      return List.of("kill", "pause", "reset");
+    }
+    return program().filter(OtherProgram::isSandboxed).isPresent()
+        ? List.of("kill", "pause", "client-cut")
+        : List.of("kill", "pause");
+  }
+
+  /** A container that starts again has its {@code start_period} on top of the usual time. */
+  private Patience defaultPatience() {
+    long startMillis =
+        containers().stream()
+            .flatMap(each -> each.health().stream())
+            .mapToLong(Container.HealthCheck::startPeriodMillis)
+            .max()
+            .orElse(0);
+    return new Patience(PATIENCE.recoveryMillis() + startMillis, PATIENCE.idleMillis());
+  }
+
+  private List<Container> containers() {
+    return program().map(other -> other.description().get(Fields.CONTAINERS)).orElse(List.of());
   }
 
   private boolean isMaelstrom() {

@@ -79,7 +79,7 @@ final class Machine implements AutoCloseable {
   private final ExecutorService thread;
 
   private Process idle;
-  private Process node;
+  private volatile Process node;
 
   /** Creates a machine with its network. It has the name of its folder. */
   Machine(Path folder, Plug network) throws IOException {
@@ -155,6 +155,15 @@ final class Machine implements AutoCloseable {
     }
     Files.writeString(folder.resolve(Entrance.NODE), node.pid() + "\n");
     return node;
+  }
+
+  /**
+   * Returns false from the end of the node or its container until the next start. Before its first
+   * start, a node counts as up: Docker starts at once the containers that mqctl starts in turn.
+   */
+  boolean isUp(Path stopped) {
+    Process last = node;
+    return last == null || (last.isAlive() && !Files.exists(stopped));
   }
 
   /** Returns true once a process has started its child, and that has mounted its {@code /proc}. */

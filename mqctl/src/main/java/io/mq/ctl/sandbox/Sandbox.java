@@ -1,5 +1,6 @@
 package io.mq.ctl.sandbox;
 
+import io.mq.ctl.sandbox.SandboxConfig.Names;
 import io.mq.ctl.sandbox.SandboxConfig.Port;
 import io.mq.ctl.sandbox.net.Addresses;
 import io.mq.ctl.sandbox.net.PacketSwitch;
@@ -29,6 +30,7 @@ public final class Sandbox implements Hosts {
   private final Map<NodeId, Machine> machines = new ConcurrentHashMap<>();
   private final Map<Port, PortForwarder> forwarders = new HashMap<>();
   private final List<PortForwarder> onClients = new ArrayList<>();
+  private final List<NameServer> nameServers = new ArrayList<>();
 
   /** Creates the sandbox of the cluster in a folder. {@link #open} starts it. */
   public Sandbox(Path folder) {
@@ -52,8 +54,18 @@ public final class Sandbox implements Hosts {
     for (Port port : wanted.onClients()) {
       forwardOnClients(port);
     }
-    new SandboxConfig(published, wanted.onClients()).write(folder);
+    serveNames(wanted.names());
+    new SandboxConfig(published, wanted.onClients(), wanted.names()).write(folder);
     return network;
+  }
+
+  private synchronized void serveNames(List<Names> all) throws IOException {
+    Zone zone = new Zone(all, each -> machines.get(each.node()).isUp(Path.of(each.stopped())));
+    for (Names each : all) {
+      if (each.hasServer()) {
+        nameServers.add(new NameServer(machines.get(each.node()), zone));
+      }
+    }
   }
 
   private synchronized InetSocketAddress forward(Port port) throws IOException {
@@ -102,6 +114,9 @@ public final class Sandbox implements Hosts {
     }
     for (PortForwarder forwarder : onClients) {
       forwarder.close();
+    }
+    for (NameServer server : nameServers) {
+      server.close();
     }
     for (Machine machine : machines.values()) {
       machine.close();

@@ -5,7 +5,8 @@
  * other namespaces. There a {@link io.mq.ctl.sandbox.Sandbox} keeps a {@code Machine} for each node
  * and one for the clients. {@code Layout} decides which files a machine sees, and {@code Mounts}
  * builds that view. {@link io.mq.ctl.sandbox.Entrance} runs further commands on a machine, and
- * {@code PortForwarder} lets connections in.
+ * {@code PortForwarder} lets connections in. {@code NameServer} tells containers what {@code Zone}
+ * says of their names.
  *
  * <p>Every process inside belongs to a pid namespace whose first process ends with the sidecar. The
  * kernel then kills the rest, so nothing can detach or be left behind.

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.config.ClusterSource;
 import io.mq.ctl.config.Container;
 import io.mq.ctl.config.Container.Data;
 import io.mq.ctl.config.Container.Dependency;
@@ -85,10 +86,24 @@ class ComposeFileTest {
   }
 
   private ClusterFile read(String text) throws IOException, ConfigException {
-    Path file = Files.writeString(folder.resolve("compose.yaml"), text);
+    return read(ClusterSource.of(write("compose.yaml", text)));
+  }
+
+  private Path write(String name, String text) throws IOException {
+    Files.createDirectories(folder.resolve(name).getParent());
+    return Files.writeString(folder.resolve(name), text);
+  }
+
+  private List<String> services(ClusterSource source) throws ConfigException {
+    return read(source).description().get(Fields.CONTAINERS).stream()
+        .map(Container::service)
+        .toList();
+  }
+
+  private ClusterFile read(ClusterSource source) throws ConfigException {
     Map<String, String> environment =
         Map.of("PATH", bin.toString(), "HOME", folder.toString(), "TOKEN", "it's {port}");
-    return ComposeFile.read(file, environment, warnings::add, _ -> {});
+    return ComposeFile.read(source, environment, warnings::add, _ -> {});
   }
 
   private List<Container> containers(String text) throws IOException, ConfigException {
@@ -122,7 +137,7 @@ class ComposeFileTest {
               db:
                 <<: *common
                 networks: {default: {aliases: [postgres]}}
-                healthcheck: {test: ready, interval: 1m30s}
+                healthcheck: {test: ready, interval: 1m30s, start_period: 3m}
               migrate: {image: app, entrypoint: /migrate}
               debug: {image: missing, profiles: [debug]}
             x-mq: {spare: [db]}
@@ -146,10 +161,11 @@ class ComposeFileTest {
     assertEquals("always", web.program().restart());
     assertEquals(
         List.of(new Dependency("db", true), new Dependency("migrate", true)), web.dependencies());
-    assertEquals(List.of("db", "shop-db-1", "postgres"), all.get(2).names());
+    assertEquals(List.of("db", "postgres", "shop-db-1"), all.get(2).names());
     assertEquals(
-        Optional.of(new HealthCheck(List.of("/bin/sh", "-c", "ready"), 90_000, 30_000, 3)),
+        Optional.of(new HealthCheck(List.of("/bin/sh", "-c", "ready"), 90_000, 30_000, 3, 180_000)),
         all.get(2).health());
+    assertEquals(Optional.of(510_000L), file.description().find(Fields.START_TIMEOUT));
     assertEquals(List.of("/migrate"), all.get(3).program().command());
     assertEquals(List.of("limits do not apply in the sandbox: services.web.mem_limit."), warnings);
     // The saved state holds the description in the same form.
@@ -192,8 +208,7 @@ class ComposeFileTest {
     assertEquals(
         "services.a.network_mode, services.a.privileged, services.a.cap_add (SYS_ADMIN) would reach"
             + " outside the sandbox, and mqctl does not support services.a.mac_address,"
-            + " services.b.networks.default.ipv4_address, volumes.old.external; remove that from"
-            + " the file",
+            + " services.b.networks.default.ipv4_address; remove that from the file",
         refusal(
             """
             services:
@@ -210,9 +225,113 @@ class ComposeFileTest {
             volumes: {old: {external: true}}
             """));
     assertEquals(
-        "services.a.volumes[0]: /var/run/docker.sock would reach outside the sandbox; remove it",
+        "services.a.volumes[0] (/var/run/docker.sock) would reach outside the sandbox; remove that"
+            + " from the file",
         refusal("services: {a: {build: ., volumes: ['/var/run/docker.sock:/docker.sock']}}"));
     assertFalse(Files.exists(bin.resolve("calls")));
+  }
+
+  @Test
+  void the_refusal_of_a_service_gives_the_option_that_leaves_it_out() throws Exception {
+    String text =
+        """
+        services:
+          app: {image: app, depends_on: {proxy: {condition: service_healthy}}}
+          proxy: {image: traefik, volumes: ["/var/run/docker.sock:/docker.sock"]}
+          stats: {image: cadvisor, privileged: true}
+        """;
+    List<Path> files = List.of(folder.resolve("compose.yaml"));
+
+    assertTrue(refusal(text).endsWith("; to run the other services, add --without proxy,stats"));
+    assertEquals(
+        List.of("app"),
+        services(new ClusterSource(files, List.of(), List.of(), List.of("proxy", "stats"))));
+  }
+
+  @Test
+  void several_files_profiles_and_env_files_count_as_with_compose() throws Exception {
+    Path base = write("compose.yaml", "services: {web: {image: '${IMAGE:-missing}'}}");
+    Path tests = write("tests.yaml", "services: {seed: {image: app, profiles: [seed]}}");
+    Path spare = write("mq.yaml", "x-mq: {spare: [seed]}");
+    Path variables = write("ci.env", "IMAGE=app\r\n");
+
+    assertEquals(
+        List.of("web", "seed"),
+        services(
+            new ClusterSource(
+                List.of(base, tests, spare),
+                List.of("seed", "sed"),
+                List.of(variables),
+                List.of())));
+    assertEquals(List.of("no service has the profile sed."), warnings);
+  }
+
+  @Test
+  void a_folder_has_its_override_file_and_needs_no_name_that_compose_likes() throws Exception {
+    Path base = write("__/compose.yaml", "services: {web: {image: app}}");
+    Path override = write("__/compose.override.yaml", "services: {db: {image: app}}");
+
+    assertEquals(List.of("db", "web"), services(ClusterSource.of(base.getParent())));
+    assertEquals(List.of(), warnings);
+    assertEquals(List.of("web"), services(ClusterSource.of(base)));
+    assertTrue(warnings.getFirst().endsWith("add -f " + override + "."), warnings.toString());
+  }
+
+  @Test
+  void a_compose_file_is_recognized_however_an_editor_has_saved_it() throws Exception {
+    for (String text :
+        List.of(
+            "\uFEFFservices:\r\n  a: &a {image: app}\r\n  b: *a\r\n",
+            "# Ours\n---\n  x-a: &a {image: app}\n  services:\n    nodes: *a\n",
+            "{\"services\": {\"nodes\": {\"image\": \"app\"}}}")) {
+      assertTrue(ComposeFile.is(ClusterSource.of(write("a.yaml", text))), text);
+    }
+    assertFalse(ComposeFile.is(ClusterSource.of(write("a.yaml", "nodes: 3\nenv: {services: a}"))));
+  }
+
+  @Test
+  void what_the_sandbox_cannot_give_is_named_in_a_warning() throws Exception {
+    var _ =
+        read(
+            """
+            services:
+              a:
+                image: app
+                ports: ["514:514/udp"]
+                extra_hosts: ["host.docker.internal:host-gateway"]
+                volumes: ["old:/old", "nfs:/nfs"]
+            volumes: {old: {external: true}, nfs: {driver_opts: {type: nfs}}}
+            """);
+
+    assertEquals(
+        List.of(
+            "these have no effect in the sandbox: services.a.ports[0] (udp),"
+                + " services.a.extra_hosts[0] (host-gateway).",
+            "these volumes are empty ones of the cluster, and yours stay untouched: nfs, old."),
+        warnings);
+  }
+
+  @Test
+  void a_derived_name_yields_to_those_of_the_file_and_is_never_refused() throws Exception {
+    String longName = "z".repeat(70);
+
+    List<Container> all =
+        containers(
+            """
+            name: p
+            services:
+              app: {image: app}
+              n1: {image: app}
+              web: {image: app, scale: 2}
+              web-1: {image: app}
+              %s: {image: app}
+            """
+                .formatted(longName));
+
+    assertEquals(List.of("n1", "p-n1-1"), all.getFirst().names());
+    assertEquals(List.of("web", "p-web-1"), all.get(2).names());
+    assertTrue(all.getLast().names().getFirst().matches("[0-9a-f]{12}"));
+    assertTrue(all.getLast().names().contains(longName));
   }
 
   @Test

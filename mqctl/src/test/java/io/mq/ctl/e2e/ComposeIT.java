@@ -173,6 +173,58 @@ class ComposeIT {
   }
 
   @Test
+  void names_are_those_of_running_containers_and_keys_act_as_with_docker() throws Exception {
+    shell("\"$0/image.sh\" tools getent stat");
+    Path file =
+        Files.writeString(
+            folder.resolve("compose.yaml"),
+            """
+            x-idle: &idle {image: tools, entrypoint: [sleep, "999"], stop_signal: SIGKILL}
+            services:
+              api: {<<: *idle, scale: 2}
+              app:
+                <<: *idle
+                read_only: true
+                user: server
+                group_add: ["3000"]
+                working_dir: /not/in/image
+                configs: [{source: key, target: /key, uid: "999", mode: 0400}]
+            configs: {key: {content: secret}}
+            """);
+    String script =
+        """
+        cluster up --temporary -f %s
+        exec app -- sh -c 'id -G; stat -c %%u:%%a /key; pwd; test -w /tmp || echo read-only'
+        exec app -- sh -c 'echo found $(getent hosts api | grep -c 10.77.0.[12])'
+        kill api-1
+        exec app -- sh -c 'getent hosts api; getent hosts api-1 || echo "is \\\\ gone"'
+        start api-1
+        exec app -- getent hosts api-1
+        """
+            .formatted(file);
+
+    Ended run =
+        mqctl.runProgram(
+            mqctl.launcher(),
+            "run",
+            Files.writeString(folder.resolve("story.mq"), script).toString());
+
+    assertSays(
+        0,
+        """
+        999 3000
+        999:400
+        /not/in/image
+        read-only
+        .*found 2
+        .*10.77.0.2 +api
+        is \\\\ gone
+        .*10.77.0.1 +api-1\
+        """,
+        run);
+  }
+
+  @Test
   void the_example_loses_a_write_in_a_power_loss() throws Exception {
     shell("\"$0/image.sh\" " + IMAGE);
     Path schedule =

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.trial;
 
 import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterSource;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -17,7 +18,12 @@ public sealed interface Subject {
   record Mqnodes(int nodes) implements Subject {}
 
   /** A temporary cluster from a file. It is read once, so that all trials test the same cluster. */
-  record FromFile(Path path, ClusterFile file) implements Subject {}
+  record FromFile(ClusterSource source, ClusterFile file) implements Subject {
+
+    public Path path() {
+      return source.path();
+    }
+  }
 
   /** Nodes written for Maelstrom, each of which a command starts. */
   record Maelstrom(String command, Optional<Integer> nodes) implements Subject {}

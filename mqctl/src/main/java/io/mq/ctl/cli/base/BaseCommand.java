@@ -9,6 +9,7 @@ import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.compose.ComposeFile;
 import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterSource;
 import io.mq.ctl.script.Interpreter.CapturedOutput;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
@@ -244,8 +245,8 @@ public abstract class BaseCommand implements Callable<Integer> {
   }
 
   /** Reads a cluster file, or a compose file, whose images are then built or pulled. */
-  public final ClusterFile readCluster(Path file) throws ConfigException {
-    return ComposeFile.read(file, context().environment(), this::warn, progress()::note);
+  public final ClusterFile readCluster(ClusterSource source) throws ConfigException {
+    return ComposeFile.read(source, context().environment(), this::warn, progress()::note);
   }
 
   protected static String names(List<NodeId> nodes) {

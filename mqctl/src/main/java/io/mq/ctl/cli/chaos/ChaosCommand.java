@@ -6,9 +6,9 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.CommandGroup;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.ClusterSource;
 import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.shared.config.ConfigException;
-import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -44,13 +44,13 @@ public final class ChaosCommand extends CommandGroup {
   }
 
   /** Reads a cluster file, if there is one. */
-  static Optional<ClusterFile> read(BaseCommand command, Optional<Path> file)
+  static Optional<ClusterFile> read(BaseCommand command, Optional<ClusterSource> file)
       throws ConfigException {
     return file.isEmpty() ? Optional.empty() : Optional.of(command.readCluster(file.get()));
   }
 
   /** Reads a cluster file as the system of trials. */
-  static Optional<Subject.FromFile> subject(BaseCommand command, Optional<Path> file)
+  static Optional<Subject.FromFile> subject(BaseCommand command, Optional<ClusterSource> file)
       throws ConfigException {
     return read(command, file).map(content -> new Subject.FromFile(file.orElseThrow(), content));
   }

@@ -11,6 +11,7 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.output.Table;
+import io.mq.ctl.config.ClusterSource;
 import io.mq.ctl.launch.Choices;
 import io.mq.ctl.report.JunitFile.Case;
 import io.mq.ctl.report.JunitFile.Outcome;
@@ -224,7 +225,8 @@ final class ChaosGradeCommand extends BaseCommand {
     String finding = "";
     String report = "";
     try {
-      Subject.FromFile program = ChaosCommand.subject(this, Optional.of(file)).orElseThrow();
+      Subject.FromFile program =
+          ChaosCommand.subject(this, Optional.of(ClusterSource.of(file))).orElseThrow();
       for (Level level : Level.values()) {
         RunResult worst = run(trial(program, level), each);
         RunVerdict verdict = worst.verdict();

@@ -13,6 +13,7 @@ import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.launch.ChaosLauncher;
@@ -92,11 +93,7 @@ final class ChaosRunCommand extends JudgingCommand {
       description = "Start a temporary cluster of N nodes for each run")
   Integer nodes;
 
-  @Option(
-      names = {"-f", "--file"},
-      paramLabel = "FILE",
-      description = "Start a temporary cluster from a cluster file for each run")
-  Path file;
+  @Mixin FileOptions files = new FileOptions();
 
   @Option(
       names = "--maelstrom",
@@ -207,7 +204,7 @@ final class ChaosRunCommand extends JudgingCommand {
    * @param clientsOfTest take the place of the system's clients
    */
   List<RunResult> runFor(Optional<Connector> clientsOfTest) throws Exception {
-    if (nodes != null || file != null || maelstrom != null || isClusterNamed()) {
+    if (nodes != null || files.source().isPresent() || maelstrom != null || isClusterNamed()) {
       throw ClusterException.usage(
           "a workload runs on the cluster of its test; omit -n, -f, --maelstrom and --cluster.");
     }
@@ -221,7 +218,7 @@ final class ChaosRunCommand extends JudgingCommand {
   private Subject subject() throws ConfigException {
     return Subject.of(
         Optional.ofNullable(nodes),
-        ChaosCommand.subject(this, Optional.ofNullable(file)),
+        ChaosCommand.subject(this, files.source()),
         Optional.ofNullable(maelstrom));
   }
 
@@ -295,10 +292,10 @@ final class ChaosRunCommand extends JudgingCommand {
               + name
               + "\".");
     }
-    if (maelstrom != null && (file != null || chosen.isOfQueues())) {
+    if (maelstrom != null && (files.source().isPresent() || chosen.isOfQueues())) {
       throw ClusterException.usage(
           "--maelstrom needs a --workload other than queue and sqs, and no -f.");
     }
-    requireSize(nodes, file);
+    requireSize(nodes, files.first());
   }
 }

@@ -84,8 +84,8 @@ final class SeedOptions {
     if (jobs > 1 && !system.isTemporary()) {
       throw ClusterException.usage("--jobs needs a cluster for each run; add -f FILE or -n N.");
     }
-    if (jobs > 1 && system instanceof Subject.FromFile(Path path, ClusterFile file)) {
-      requireNoFixedPort(path, file);
+    if (jobs > 1 && system instanceof Subject.FromFile from) {
+      requireNoFixedPort(from.path(), from.file());
     }
   }
 

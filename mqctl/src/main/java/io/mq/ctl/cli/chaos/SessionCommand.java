@@ -6,18 +6,19 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.session.TestSession;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code mqctl session}, which {@code mq-junit} starts for each cluster. */
@@ -38,11 +39,7 @@ public final class SessionCommand extends BaseCommand {
       description = "Number of mqnodes (default: 3)")
   Integer nodes;
 
-  @Option(
-      names = {"-f", "--file"},
-      paramLabel = "FILE",
-      description = "Cluster file")
-  Path file;
+  @Mixin FileOptions files = new FileOptions();
 
   @Option(names = "--disk-faults", description = "As disk_faults: true in the file")
   boolean diskFaults;
@@ -52,9 +49,9 @@ public final class SessionCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() throws Exception {
-    requireSize(nodes, file);
+    requireSize(nodes, files.first());
     ClusterFile settings =
-        ChaosCommand.read(this, Optional.ofNullable(file))
+        ChaosCommand.read(this, files.source())
             .orElseGet(
                 () -> ClusterFile.ofSize(Objects.requireNonNullElse(nodes, Clusters.DEFAULT_SIZE)));
     settings = diskFaults ? settings.supervised() : settings;

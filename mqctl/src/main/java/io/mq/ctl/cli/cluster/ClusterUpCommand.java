@@ -2,6 +2,7 @@ package io.mq.ctl.cli.cluster;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.observe.StatusCommand;
 import io.mq.ctl.cli.output.Table;
@@ -56,11 +57,7 @@ final class ClusterUpCommand extends BaseCommand {
       description = "Number of nodes (default: 3)")
   Integer nodes;
 
-  @Option(
-      names = {"-f", "--file"},
-      paramLabel = "FILE",
-      description = "Cluster file, YAML or JSON")
-  Path file;
+  @Mixin FileOptions files = new FileOptions();
 
   @Option(
       names = "--from",
@@ -162,7 +159,7 @@ final class ClusterUpCommand extends BaseCommand {
   }
 
   private ExitCode upOnKubernetes(HelmRelease release) {
-    if (file != null || temporary || dryRun) {
+    if (files.source().isPresent() || temporary || dryRun) {
       throw ClusterException.usage(
           "-f, --temporary and --dry-run are for clusters on this machine, not in %s."
               .formatted(release.place()));
@@ -187,9 +184,9 @@ final class ClusterUpCommand extends BaseCommand {
   }
 
   private Optional<ClusterFile> settings() throws ConfigException {
-    requireSize(nodes, file);
-    return file != null
-        ? Optional.of(readCluster(file))
+    requireSize(nodes, files.first());
+    return files.source().isPresent()
+        ? Optional.of(readCluster(files.source().orElseThrow()))
         : Optional.ofNullable(nodes).map(ClusterFile::ofSize);
   }
 
@@ -242,7 +239,7 @@ final class ClusterUpCommand extends BaseCommand {
   }
 
   private Optional<String> defaultCluster() {
-    if (file != null) {
+    if (files.source().isPresent()) {
       return Optional.empty(); // A file describes its own cluster, even if it has no name.
     }
     if (!dryRun) {
@@ -278,10 +275,10 @@ final class ClusterUpCommand extends BaseCommand {
             + (plan.isNew() ? " would be created; " : " exists; ")
             + (starts.isEmpty() ? "nothing" : names(starts))
             + " would be started.");
-    if (file != null && !plan.isNew()) {
+    if (files.source().isPresent() && !plan.isNew()) {
       note(
           "Only the node count and the topics of "
-              + file
+              + files.first()
               + " would be applied. Run mqctl cluster down --purge first to apply all settings.");
     }
     if (plan.trouble().isPresent()) {

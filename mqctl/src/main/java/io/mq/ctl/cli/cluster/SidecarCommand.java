@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Run the sidecar of nodes that run other programs",
       "",
-      "It carries their traffic, through proxies or a sandbox, and supervises their disks.",
+      "It carries their traffic, by proxies or a sandbox, and supervises their disks.",
       "mqctl cluster up starts it, and mqctl cluster down stops it."
     },
     footer = "  mqctl sidecar proxies.json")

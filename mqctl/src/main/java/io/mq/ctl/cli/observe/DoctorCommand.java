@@ -2,10 +2,11 @@ package io.mq.ctl.cli.observe;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.compose.ComposeFile;
 import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.config.ClusterSource;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.doctor.CheckResult;
 import io.mq.ctl.doctor.CheckResult.Level;
@@ -18,7 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 
 /** {@code mqctl doctor}. */
 @Command(
@@ -34,15 +35,12 @@ import picocli.CommandLine.Option;
     footer = {"  mqctl doctor", "  mqctl doctor -f program.yaml"})
 public final class DoctorCommand extends BaseCommand {
 
-  @Option(
-      names = {"-f", "--file"},
-      paramLabel = "FILE",
-      description = "Check the program of this cluster file")
-  Path file;
+  @Mixin FileOptions files = new FileOptions();
 
   @Override
   protected ExitCode run() throws ConfigException {
-    List<CheckResult> results = file == null ? Doctor.run(context().environment()) : program();
+    List<CheckResult> results =
+        files.source().isEmpty() ? Doctor.run(context().environment()) : program();
     if (isTable()) {
       print(results);
     } else {
@@ -58,15 +56,17 @@ public final class DoctorCommand extends BaseCommand {
   }
 
   private List<CheckResult> program() throws ConfigException {
-    if (ComposeFile.is(file)) {
+    ClusterSource source = files.source().orElseThrow();
+    Path file = source.path();
+    if (ComposeFile.is(source)) {
       List<CheckResult> results = new ArrayList<>(List.of(SandboxChecks.run(true)));
       results.addAll(SandboxChecks.containers(context().environment(), true));
       if (results.stream().allMatch(each -> each.level() == Level.OK)) {
-        var _ = readCluster(file); // Refuses what a run would refuse.
+        var _ = readCluster(source); // Refuses what a run would refuse.
       }
       return results;
     }
-    ClusterFile settings = new ClusterFileReader(this::warn).read(file);
+    ClusterFile settings = readCluster(source);
     if (settings.program().filter(OtherProgram::isSandboxed).isPresent()) {
       return List.of(SandboxChecks.run(true));
     }

@@ -9,6 +9,7 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.config.Container;
 import io.mq.ctl.config.Container.Mount;
 import io.mq.ctl.config.Container.Program;
+import io.mq.ctl.sandbox.SandboxConfig;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -35,6 +36,10 @@ final class ContainerSettings {
 
   private final List<String> create = new ArrayList<>();
   private final List<String> sharedVolumes = new ArrayList<>();
+
+  /** The owner, mode and path of each file that has its own. Only the sandbox has all the ids. */
+  private final List<String> access = new ArrayList<>();
+
   private final StringBuilder text = new StringBuilder();
 
   ContainerSettings(Containers files, ClusterState state, NodeId node) {
@@ -51,6 +56,11 @@ final class ContainerSettings {
     Path hosts = Files.createDirectories(files.own(node)).resolve("hosts");
     writeOnce(hosts, hosts());
     create.add("--volume=" + hosts + ":/etc/hosts");
+    if (container.usesDns()) {
+      Path resolver = files.own(node).resolve("resolv.conf");
+      writeOnce(resolver, "nameserver " + SandboxConfig.NAME_SERVER + "\noptions ndots:0\n");
+      create.add("--volume=" + resolver + ":/etc/resolv.conf");
+    }
     create.add("--hostname=" + container.names().getFirst());
     create.add("--entrypoint=" + Json.write(program.command()));
     create.add("--workdir=" + program.folder());
@@ -71,6 +81,7 @@ final class ContainerSettings {
     set("image", files.loaded(container.image()));
     set("volumes", files.volumes(node));
     set("shared", shared);
+    set("workdir", program.folder());
     set("stop_signal", program.stopSignal());
     set("restart", program.restart());
     set(
@@ -84,6 +95,7 @@ final class ContainerSettings {
     container.health().ifPresent(this::setHealth);
     setList("create", create);
     setList("shared_volumes", sharedVolumes);
+    setList("access", access);
     setList("sysctls", program.sysctls());
     List<String> exec = new ArrayList<>(variables);
     exec.add("--env=HOSTNAME=" + container.names().getFirst());
@@ -103,8 +115,11 @@ final class ContainerSettings {
     List<String> lines = new ArrayList<>(List.of("127.0.0.1 localhost"));
     lines.addAll(container.hosts());
     for (NodeRecord each : state.nodes()) {
-      List<String> names = Containers.of(state, each.id()).orElseThrow().names();
-      lines.add(String.join(" ", each.ip(), String.join(" ", names), each.id().toString()));
+      if (!container.usesDns()) {
+        lines.add(each.ip() + " " + String.join(" ", Containers.names(state, each.id())));
+      } else if (each.id().equals(node)) {
+        lines.add(each.ip() + " " + container.names().getFirst());
+      }
     }
     return String.join("\n", lines) + "\n";
   }
@@ -131,7 +146,18 @@ final class ContainerSettings {
         // With Docker, a user such as 1000 would own the files. Here they would belong to root.
         options += container.program().user().matches("(0|root)?(:.*)?") ? "" : ",U";
       }
-      case TEXT -> writeOnce(place, mount.source());
+      case TEXT -> {
+        writeOnce(place, mount.source());
+        mount
+            .access()
+            .ifPresent(
+                given ->
+                    access.addAll(
+                        List.of(
+                            given.uid() + ":" + given.gid(),
+                            Integer.toOctalString(given.mode()),
+                            place.toString())));
+      }
     }
     create.add("--volume=" + source + ":" + mount.target() + options);
   }
@@ -141,7 +167,9 @@ final class ContainerSettings {
     if (mount.kind() == Mount.Kind.VOLUME && mount.source().matches("[A-Za-z0-9][\\w.-]{1,100}")) {
       return mount.source();
     }
-    byte[] identity = (mount.kind() + mount.source()).getBytes(StandardCharsets.UTF_8);
+    byte[] identity =
+        (mount.kind() + mount.source() + mount.access().map(Object::toString).orElse(""))
+            .getBytes(StandardCharsets.UTF_8);
     String hint =
         (mount.kind() == Mount.Kind.TEXT ? "text" : mount.source())
             .replaceAll("(?s).*/|[^A-Za-z0-9]", "");

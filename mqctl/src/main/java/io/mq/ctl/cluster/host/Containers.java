@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
  * containers/images/        podman's store of the images, which the nodes only read
  * containers/ID.image       the name of an image in that store, once it is loaded
  * containers/shared/        the mounts that are not private to a node
- * n1/container/             settings.sh, hosts, and podman's store with the container's own files
+ * n1/container/             settings.sh, hosts, resolv.conf, and podman's store with the container's own files
  * n1/data/volumes/          the private mounts, on which faults of the disk act
  * </pre>
  */
@@ -64,6 +64,15 @@ public final class Containers {
         : Optional.of(all.get(node.number() - 1));
   }
 
+  /** Returns the names of a node on the network. Its own, such as n2, yields to the file's. */
+  static List<String> names(ClusterState state, NodeId node) {
+    List<String> names = new ArrayList<>(of(state, node).orElseThrow().names());
+    if (where(state, each -> each.names().contains(node.toString()), true).isEmpty()) {
+      names.add(node.toString());
+    }
+    return names;
+  }
+
   /** Returns the nodes on which the faults of a chaos run act, and which its clients use. */
   public static List<NodeId> targets(ClusterState state) {
     return where(state, Container::isSpared, false);
@@ -77,7 +86,7 @@ public final class Containers {
   /** Replaces the name of a service or container with its nodes, such as {@code n1,n2}. */
   public static String selector(ClusterState state, String word) {
     List<NodeId> named = where(state, each -> each.names().contains(word), true);
-    return named.isEmpty() || word.matches("n[0-9]+")
+    return named.isEmpty() || NodeId.parse(word).filter(state.nodeIds()::contains).isPresent()
         ? word
         : named.stream().map(NodeId::toString).collect(Collectors.joining(","));
   }
@@ -148,6 +157,11 @@ public final class Containers {
 
   Path own(NodeId node) {
     return folder.nodeFolder(node).toAbsolutePath().resolve("container");
+  }
+
+  /** Returns the file that exists from the end of a node's container until its next start. */
+  Path stopped(NodeId node) {
+    return own(node).resolve("stopped");
   }
 
   Path volumes(NodeId node) {

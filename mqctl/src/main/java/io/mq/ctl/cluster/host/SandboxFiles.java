@@ -12,6 +12,7 @@ import io.mq.ctl.sandbox.MachineSpec;
 import io.mq.ctl.sandbox.MachineSpec.File;
 import io.mq.ctl.sandbox.MachineSpec.Mount;
 import io.mq.ctl.sandbox.SandboxConfig;
+import io.mq.ctl.sandbox.SandboxConfig.Names;
 import io.mq.ctl.sandbox.SandboxConfig.Port;
 import io.mq.ctl.sandbox.SharedPaths;
 import io.mq.ctl.sandbox.net.Addresses;
@@ -44,7 +45,7 @@ final class SandboxFiles {
   void writeShared() {
     ClusterFolder.writePrivately(folder.path().resolve(SandboxConfig.HOSTS), hosts());
     try {
-      new SandboxConfig(ports(), portsOnClients()).write(folder.path());
+      new SandboxConfig(ports(), portsOnClients(), names()).write(folder.path());
     } catch (IOException e) {
       throw ClusterException.failed("cannot write " + e.getMessage() + ".");
     }
@@ -56,13 +57,31 @@ final class SandboxFiles {
     StringBuilder text = new StringBuilder("127.0.0.1 localhost\n::1 ip6-localhost\n");
     boolean isClientTaken = false;
     for (NodeId id : state.nodeIds()) {
-      List<String> names = program.names(id);
+      List<String> names =
+          Containers.of(state, id).isPresent() ? Containers.names(state, id) : program.names(id);
       isClientTaken |= names.contains(NodeId.CLIENT.toString());
       text.append(Addresses.of(id)).append(' ').append(String.join(" ", names)).append('\n');
     }
     return isClientTaken
         ? text.toString()
         : text + Addresses.of(NodeId.CLIENT) + " " + NodeId.CLIENT + "\n";
+  }
+
+  private List<Names> names() {
+    List<Names> names = new ArrayList<>();
+    Containers files = new Containers(folder, state);
+    for (NodeId id : state.nodeIds()) {
+      Containers.of(state, id)
+          .ifPresent(
+              container ->
+                  names.add(
+                      new Names(
+                          id,
+                          Containers.names(state, id),
+                          files.stopped(id).toString(),
+                          container.usesDns())));
+    }
+    return names;
   }
 
   private List<Port> ports() {

@@ -12,9 +12,9 @@ run=/run/mq-containers
 crun=(crun --root "$run/crun")
 
 # The values that settings.sh replaces.
-service='' image='' volumes='' shared='' stop_signal='' restart='' ends=''
+service='' image='' volumes='' shared='' workdir='' stop_signal='' restart='' ends=''
 interval=0 timeout=0 retries=0
-create=() exec_options=() shared_volumes=() sysctls=() health=()
+create=() exec_options=() shared_volumes=() sysctls=() health=() access=()
 
 # /run is empty at each start of a node, so podman recovers from a kill as it does from a reboot.
 configure() {
@@ -63,7 +63,11 @@ podman() {
 create_once() {
   [[ ! -e $volumes/.container-created ]] || return 0
   rm -rf "$folder/store" "$folder/id"
-  local name
+  local name i
+  for ((i = 0; i < ${#access[@]}; i += 3)); do
+    chown "${access[i]}" "${access[i + 2]}"
+    chmod "${access[i + 1]}" "${access[i + 2]}"
+  done
   for name in "${shared_volumes[@]}"; do
     podman volume create -o type=none -o o=bind -o "device=$shared/${name#shared-}" "$name" > /dev/null
   done
@@ -71,7 +75,12 @@ create_once() {
     --cgroups disabled --ulimit host --log-driver none --no-healthcheck --image-volume ignore \
     --http-proxy=false --systemd false "${create[@]}" "$(< "$image")" > /dev/null
   # This fills the volumes from the image. A power loss must not take that back.
-  podman init node > /dev/null
+  if ! podman init node > /dev/null 2>&1; then
+    # Docker creates a working directory that the image lacks, where podman refuses it.
+    mkdir -p "$run/tree/$workdir"
+    tar -C "$run/tree" -c "./$workdir" | podman cp --archive=false - node:/
+    podman init node > /dev/null
+  fi
   : > "$volumes/.container-created"
   find "${volumes%/*}" \( -type f -o -type d \) -exec sync {} +
 }
@@ -80,13 +89,42 @@ is_running() {
   [[ $("${crun[@]}" state "$(< "$folder/id")" 2> /dev/null) == *'"running"'* ]]
 }
 
-# Runs a command as the container's user, whose ids podman has looked up in the image.
+# Appends its arguments to the variable json, as the strings of a list.
+add_strings() {
+  local word code separator='' control
+  for word; do
+    word=${word//\\/\\\\}
+    word=${word//\"/\\\"}
+    while [[ $word =~ [$'\001'-$'\037'] ]]; do
+      control=${BASH_REMATCH[0]}
+      printf -v code '\\u%04x' "'$control"
+      word=${word//"$control"/"$code"}
+    done
+    json+=$separator\"$word\"
+    separator=,
+  done
+}
+
+# Runs a command as the container's user, whose ids and groups podman has looked up in the image.
+# The options of crun cannot give groups, so it gets a description of the process.
 inside() {
-  local id user='"user": *\{[^}]*"uid": *([0-9]+)[^}]*"gid": *([0-9]+)'
+  local id config option json='{' directory=/ variables=() LC_ALL=C
+  local user='"user": *\{[^}]*"uid"[^}]*\}' capabilities='"capabilities": *\{[^}]*\}'
   id=$(< "$folder/id")
-  [[ $(< "$run/crun/$id/config.json") =~ $user ]] || exit 125
-  exec "${launcher[@]}" "${crun[@]}" exec --user "${BASH_REMATCH[1]}:${BASH_REMATCH[2]}" \
-    "${exec_options[@]}" "${forwarded[@]}" "$id" "$@"
+  config=$(< "$run/crun/$id/config.json")
+  [[ $config =~ $user ]] || exit 125
+  json+=${BASH_REMATCH[0]},
+  [[ ! $config =~ $capabilities ]] || json+=${BASH_REMATCH[0]},
+  for option in "${exec_options[@]}" "${forwarded[@]}"; do
+    case $option in
+      --cwd=*) directory=${option#*=} ;;
+      --env=*) variables+=("${option#*=}") ;;
+    esac
+  done
+  json+='"cwd":' && add_strings "$directory"
+  json+=',"env":[' && add_strings "${variables[@]}"
+  json+='],"args":[' && add_strings "$@"
+  exec "${launcher[@]}" "${crun[@]}" exec --process /dev/fd/8 "$id" 8<<< "$json]}"
 }
 
 is_healthy() {
@@ -132,6 +170,7 @@ run_once() {
   local container watcher=''
   # Linux refuses to mount an overlay again while this says that it was not synced.
   rm -rf "$folder"/store/overlay/*/work/work/incompat
+  rm -f "$folder/stopped"
   podman start --attach --sig-proxy=false node &
   container=$!
   if [[ $ends != must ]]; then
@@ -140,6 +179,7 @@ run_once() {
   fi
   # A signal interrupts wait.
   while status=0 && { wait "$container" || status=$?; } && kill -0 "$container" 2> /dev/null; do :; done
+  : > "$folder/stopped" # The name server no longer knows the container.
   [[ -z $watcher ]] || kill -KILL "$watcher" 2> /dev/null || true
   [[ -z $watcher ]] || wait "$watcher" 2> /dev/null || true
 }
@@ -186,7 +226,7 @@ if [[ $1 == run ]]; then
   run
 elif is_running 2> /dev/null; then
   for variable in "${!MQ_@}" "${!ANTITHESIS_@}"; do
-    forwarded+=(--env "$variable=${!variable}")
+    forwarded+=("--env=$variable=${!variable}")
   done
   inside "${@:3}"
 else

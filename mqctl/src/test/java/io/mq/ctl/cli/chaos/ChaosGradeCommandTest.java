@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.config.ClusterSource;
 import io.mq.ctl.launch.Choices;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,8 @@ class ChaosGradeCommandTest {
             workload: g-set
             converge: 20s
             """);
-    Subject.FromFile system = new Subject.FromFile(file, new ClusterFileReader(_ -> {}).read(file));
+    Subject.FromFile system =
+        new Subject.FromFile(ClusterSource.of(file), new ClusterFileReader(_ -> {}).read(file));
     Trial ofRun = new Choices(system, () -> null).trial(folder, "chaos");
 
     WorkloadPlan plan = ofRun.driver().workload();

@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.output.Terminals;
+import io.mq.ctl.config.ClusterSource;
 import io.mq.ctl.report.Report;
 import io.mq.shared.json.Yaml;
 import java.io.IOException;
@@ -34,7 +35,7 @@ class WrittenTextTest {
     RunSpec spec =
         new RunSpec(
             Optional.empty(),
-            Optional.of(Path.of(awkward)),
+            Optional.of(ClusterSource.of(Path.of(awkward))),
             Optional.of(awkward),
             WorkloadPlan.DEFAULT,
             Optional.empty(),
