@@ -54,6 +54,12 @@ public enum Architecture {
     return changed;
   }
 
+  long[] withArgument(long[] registers, int index, long value) {
+    long[] changed = registers.clone();
+    changed[choose(X86_ARGUMENTS[index], index)] = value;
+    return changed;
+  }
+
   long[] withResult(long[] registers, long result) {
     long[] changed = registers.clone();
     changed[choose(RAX, 0)] = result;

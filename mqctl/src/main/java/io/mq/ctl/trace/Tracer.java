@@ -8,6 +8,7 @@ import java.lang.foreign.Arena;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,6 +57,9 @@ public final class Tracer {
     /** It runs, and the handler gets its result if it asks for that. */
     record Run(boolean reportsResult) implements Answer {}
 
+    /** A write runs with at most so many bytes, and the handler gets its result. */
+    record Shorten(long bytes) implements Answer {}
+
     /** It fails without running. */
     record Fail(int errno) implements Answer {}
 
@@ -84,6 +88,7 @@ public final class Tracer {
   private final Set<Integer> threads = ConcurrentHashMap.newKeySet();
   private final Set<Integer> awaitingResult = new HashSet<>();
   private final Map<Integer, Supplier<Answer>> held = new LinkedHashMap<>();
+  private final Map<Integer, ShortWrite> shortened = new HashMap<>();
   private final IgnoredSignals signals = new IgnoredSignals();
   private volatile boolean isKilled;
   private volatile boolean isOver;
@@ -230,6 +235,14 @@ public final class Tracer {
         tracee.resumeUntilCall(0);
       }
       case Answer.Run _ -> tracee.resume(0);
+      case Answer.Shorten(long bytes) -> {
+        try {
+          shortened.put(tracee.thread(), ShortWrite.apply(tracee, bytes));
+        } catch (IOException e) {
+          // It was killed while it was stopped, or the call has a bad pointer and fails anyway.
+        }
+        answer(tracee, new Answer.Run(true));
+      }
       case Answer.Fail(int errno) -> {
         try {
           tracee.fail(errno);
@@ -253,6 +266,10 @@ public final class Tracer {
       return;
     }
     Stop stop = tracee.stop();
+    ShortWrite write = shortened.remove(tracee.thread());
+    if (write != null) {
+      write.restore(tracee);
+    }
     if (awaitingResult.remove(tracee.thread())) {
       handler.returned(tracee.thread(), OptionalLong.of(stop.result()));
       tracee.resume(0);
@@ -317,6 +334,7 @@ public final class Tracer {
   private void forget(int thread) {
     threads.remove(thread);
     held.remove(thread);
+    shortened.remove(thread);
     signals.forget(thread);
     clock.ifPresent(each -> each.forget(thread));
     if (awaitingResult.remove(thread)) {
