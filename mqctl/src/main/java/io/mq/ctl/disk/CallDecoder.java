@@ -31,7 +31,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Works out from its arguments what a held system call will do to files. */
-final class CallDecoder {
+public final class CallDecoder {
+
+  /** Finds the files behind mappings. */
+  public interface MappedFiles {
+    Optional<Target> fileOf(Mapping mapping) throws IOException;
+  }
 
   private static final int RWF_DSYNC = 2;
   private static final int RWF_SYNC = 4;
@@ -56,13 +61,13 @@ final class CallDecoder {
 
   private final Held held;
   private final Caller caller;
-  private final DataFolder folder;
-  private final PageCache cache;
+  private final Path folder;
+  private final MappedFiles mapped;
   private final List<FileCall> calls = new ArrayList<>();
 
-  private CallDecoder(Held held, DataFolder folder, PageCache cache) {
+  private CallDecoder(Held held, Path folder, MappedFiles mapped) {
     this.folder = folder;
-    this.cache = cache;
+    this.mapped = mapped;
     this.held = held;
     caller = new Caller(held.thread());
   }
@@ -72,8 +77,9 @@ final class CallDecoder {
    *
    * @throws IOException if that cannot be found out
    */
-  static List<FileCall> decode(Held held, DataFolder folder, PageCache cache) throws IOException {
-    CallDecoder decoder = new CallDecoder(held, folder, cache);
+  public static List<FileCall> decode(Held held, Path folder, MappedFiles mapped)
+      throws IOException {
+    CallDecoder decoder = new CallDecoder(held, folder, mapped);
     decoder.decode(held.call().orElseThrow(() -> new IOException("it makes 32-bit system calls")));
     return decoder.calls;
   }
@@ -267,7 +273,7 @@ final class CallDecoder {
    */
   private void syncFileSystem() throws IOException {
     long type = Linux.fileSystemType(caller.descriptor(arg(0)));
-    if ((type == OVERLAYFS || type == Linux.fileSystemType(folder.path()))
+    if ((type == OVERLAYFS || type == Linux.fileSystemType(folder))
         && (caller.openFile(arg(0)).flags() & Linux.O_PATH) == 0) {
       calls.add(new SyncAll());
     }
@@ -282,7 +288,7 @@ final class CallDecoder {
       long from = Math.max(start, mapping.start()) - mapping.start() + mapping.offset();
       long to = Math.min(end(start, arg(1)), mapping.end()) - mapping.start() + mapping.offset();
       if (from < to) {
-        cache
+        mapped
             .fileOf(mapping)
             .ifPresent(
                 file -> calls.add(new Sync(file, from, Math.min(wholePages(to), file.size()))));

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** What a system call will do to files if it succeeds. One system call can be several of these. */
-sealed interface FileCall {
+public sealed interface FileCall {
 
   /** A call that concerns one file. */
   sealed interface OnFile extends FileCall {

@@ -18,7 +18,7 @@ import java.nio.file.attribute.BasicFileAttributes;
  * A handle on a file or directory that follows it through renames, and keeps its inode number from
  * being reused after it is deleted.
  */
-final class PinnedFile implements Contents, AutoCloseable {
+public final class PinnedFile implements Contents, AutoCloseable {
 
   private static final int OWNER_READS_AND_WRITES = 0x180;
 
@@ -26,7 +26,7 @@ final class PinnedFile implements Contents, AutoCloseable {
   private final Path path;
   private FileChannel reader;
 
-  PinnedFile(Path file) throws IOException {
+  public PinnedFile(Path file) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       long name = arena.allocateFrom(ValueLayout.JAVA_BYTE, RawPaths.bytes(file)).address();
       descriptor = Linux.require("open", name, Linux.O_PATH | Linux.O_CLOEXEC);
@@ -35,7 +35,7 @@ final class PinnedFile implements Contents, AutoCloseable {
   }
 
   /** Returns a path that leads to the file whatever its name is. */
-  Path path() {
+  public Path path() {
     return path;
   }
 
@@ -50,7 +50,7 @@ final class PinnedFile implements Contents, AutoCloseable {
   }
 
   /** Returns the number of names that the file has; 0 if it is deleted. */
-  int links() throws IOException {
+  public int links() throws IOException {
     return (Integer) Files.getAttribute(path, "unix:nlink");
   }
 

@@ -273,7 +273,7 @@ public final class Supervisor implements AutoCloseable {
       return RUN; // SIGKILL is pending, so the thread ends before the call can run.
     }
     try {
-      List<FileCall> calls = CallDecoder.decode(held, folder, cache);
+      List<FileCall> calls = CallDecoder.decode(held, folder.path(), cache::fileOf);
       for (FileCall call : calls) {
         Optional<Answer> fault = fault(launch, held, call, mayDelay);
         if (fault.isPresent()) {

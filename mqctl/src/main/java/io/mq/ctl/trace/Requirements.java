@@ -24,6 +24,11 @@ public final class Requirements {
         .or(Requirements::missingOnLinux);
   }
 
+  /** Like {@link #missing()}, for another use of the tracer, which is named in the plural. */
+  public static Optional<String> missingFor(String use) {
+    return missing().map(sentence -> sentence.replace(NEED, use + " need "));
+  }
+
   static Optional<String> missing(String system, String architecture, String version) {
     if (!system.equals("Linux")) {
       return Optional.of(NEED + "Linux, but this is " + system);
