@@ -1,0 +1,107 @@
+package io.mq.ctl.crash.model;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * One recorded call that has returned. A path is relative to the folder, "." for the folder itself,
+ * and serves only to describe the call.
+ */
+@SuppressWarnings("ArrayRecordComponent") // The bytes are large, and never changed or compared.
+public sealed interface Call {
+
+  /** Describes the call, as in "rename a.tmp to a". */
+  String text();
+
+  /**
+   * A write, or the stores to one page of a mapping since the previous call.
+   *
+   * @param room how many of the bytes needed no new block, so that a full disk would take them
+   */
+  record Write(int inode, String path, long offset, byte[] bytes, int room, boolean isStore)
+      implements Call {
+
+    public long end() {
+      return offset + bytes.length;
+    }
+
+    @Override
+    public String text() {
+      String unit = bytes.length == 1 ? " byte to " : " bytes to ";
+      return (isStore ? "store " : "write ") + bytes.length + unit + path + " at " + offset;
+    }
+  }
+
+  /** A truncation, also by opening the file, or an allocation that changes the size. */
+  record Resize(int inode, String path, long size) implements Call {
+    @Override
+    public String text() {
+      return "truncate " + path + " to " + size + " bytes";
+    }
+  }
+
+  record Chmod(int inode, String path, int mode) implements Call {
+    @Override
+    public String text() {
+      return "chmod " + path + " to " + Integer.toOctalString(mode);
+    }
+  }
+
+  /** What a name stands for after a call: an inode, or {@link Folder#NONE}. */
+  record Name(int directory, String name, int inode) {}
+
+  /** An atomic change of one or two names. A rename lists its source first. */
+  record Names(String text, List<Name> changes) implements Call {
+    public Names {
+      changes = List.copyOf(changes);
+    }
+  }
+
+  /**
+   * A successful sync of a file or directory, or of everything if the inode is {@link Folder#NONE}.
+   * A write with O_SYNC or O_DSYNC is followed by a sync of its range.
+   *
+   * @param verb such as "fsync", "msync" or "O_DSYNC"
+   * @param isDataOnly true for fdatasync, msync and O_DSYNC
+   */
+  record Sync(String verb, int inode, String path, long from, long to, boolean isDataOnly)
+      implements Call {
+
+    public static Sync fsync(int inode, String path) {
+      return new Sync("fsync", inode, path, 0, Long.MAX_VALUE, false);
+    }
+
+    public static Sync fdatasync(int inode, String path) {
+      return new Sync("fdatasync", inode, path, 0, Long.MAX_VALUE, true);
+    }
+
+    public static Sync all() {
+      return new Sync("sync", Folder.NONE, ".", 0, Long.MAX_VALUE, false);
+    }
+
+    @Override
+    public String text() {
+      return verb + " " + path;
+    }
+  }
+
+  /** Output of the command, which is what it has acknowledged. */
+  record Print(byte[] bytes) implements Call {
+    @Override
+    public String text() {
+      String line = new String(bytes, 0, Math.min(bytes.length, 60), StandardCharsets.UTF_8);
+      return "print \"" + line.strip().replaceAll("\\p{Cc}+", " ") + "\"";
+    }
+  }
+
+  /** A call that was made to fail: a write with ENOSPC, or a sync with EIO. */
+  record Failed(Failure.Errno errno, int inode, String path) implements Call {
+    @Override
+    public String text() {
+      return (errno == Failure.Errno.EIO ? "sync of " : "write to ")
+          + path
+          + " fails with "
+          + errno;
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package io.mq.ctl.crash.model;
+
+import io.mq.ctl.crash.model.Inode.Directory;
+import io.mq.ctl.crash.model.Inode.Directory.Child;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * An immutable tree of files, which is safe to share between threads. Inodes have small numbers
+ * that are never used twice. An inode may be without a name, before it gets one or after it has
+ * lost its last, and is then no part of the tree.
+ */
+public final class Folder {
+
+  public static final int ROOT = 0;
+
+  /** Stands for no inode. */
+  public static final int NONE = -1;
+
+  /** A path relative to the root. Entries with the same number are hard links of one file. */
+  public record Entry(String path, int number, Inode inode) {}
+
+  /** A path that differs between two folders. The side on which it does not exist is null. */
+  public record Change(String path, Entry before, Entry after) {}
+
+  private record Link(int directory, String name) {}
+
+  private record Node(Inode inode, List<Link> links) {}
+
+  private final Trie<Node> nodes;
+
+  private Folder(Trie<Node> nodes) {
+    this.nodes = nodes;
+  }
+
+  public static Folder empty() {
+    return new Folder(null).with(ROOT, new Directory(0755));
+  }
+
+  /** Returns a hash of all paths and what they hold, whatever the numbers of the inodes. */
+  public long identity() {
+    return inode(ROOT).hash();
+  }
+
+  /** Returns the inode with this number, or null. */
+  public Inode inode(int number) {
+    Node node = Trie.get(nodes, number);
+    return node == null ? null : node.inode();
+  }
+
+  /** Returns the contents of a regular file. */
+  public Bytes bytes(int number) {
+    return ((Inode.File) inode(number)).bytes();
+  }
+
+  /** Returns the inode that a name in a directory stands for, or {@link #NONE}. */
+  public int lookUp(int directory, String name) {
+    Child child = Trie.get(((Directory) inode(directory)).children(), slot(name));
+    return child == null ? NONE : child.number();
+  }
+
+  /** Returns all paths of an inode: none if it is no part of the tree, and "" for the root. */
+  public List<String> paths(int number) {
+    if (number == ROOT) {
+      return List.of("");
+    }
+    List<String> paths = new ArrayList<>();
+    for (Link link : Trie.get(nodes, number).links()) {
+      for (String parent : paths(link.directory())) {
+        paths.add(parent.isEmpty() ? link.name() : parent + "/" + link.name());
+      }
+    }
+    return paths;
+  }
+
+  /** Adds an inode, or replaces it under all its names. */
+  public Folder with(int number, Inode inode) {
+    Node old = Trie.get(nodes, number);
+    List<Link> links = old == null ? List.of() : old.links();
+    Folder result = new Folder(Trie.put(nodes, number, new Node(inode, links)));
+    for (Link link : links) {
+      result = result.withChild(link, new Child(link.name(), number, inode));
+    }
+    return result;
+  }
+
+  Folder withBytes(int number, Bytes bytes) {
+    Inode.File file = (Inode.File) inode(number);
+    return file.bytes().equals(bytes) ? this : with(number, new Inode.File(bytes, file.mode()));
+  }
+
+  /** Lets a name stand for an inode that has been added, or removes it with {@link #NONE}. */
+  public Folder link(int directory, String name, int number) {
+    int old = lookUp(directory, name);
+    if (old == number) {
+      return this;
+    }
+    Link link = new Link(directory, name);
+    Folder result = withLink(old, link, false).withLink(number, link, true);
+    return result.withChild(link, number == NONE ? null : new Child(name, number, inode(number)));
+  }
+
+  /** Returns the folder as a running program sees it after a call. */
+  public Folder after(Call call) {
+    return switch (call) {
+      case Call.Write write ->
+          withBytes(write.inode(), bytes(write.inode()).write(write.offset(), write.bytes()));
+      case Call.Resize resize ->
+          withBytes(resize.inode(), bytes(resize.inode()).resize(resize.size()));
+      case Call.Chmod chmod -> withMode(chmod.inode(), chmod.mode());
+      case Call.Names names -> {
+        Folder result = this;
+        for (Call.Name name : names.changes()) {
+          result = result.link(name.directory(), name.name(), name.inode());
+        }
+        yield result;
+      }
+      case Call.Sync _, Call.Print _, Call.Failed _ -> this;
+    };
+  }
+
+  /** Returns everything below the root, each directory before what it holds. */
+  public List<Entry> entries() {
+    return changesFrom(empty()).stream().map(Change::after).toList();
+  }
+
+  /**
+   * Returns the paths that differ, each directory before what it holds. A directory that exists on
+   * both sides is listed only if its mode differs. Nothing is listed below one that is gone.
+   */
+  public List<Change> changesFrom(Folder before) {
+    List<Change> changes = new ArrayList<>();
+    compare("", (Directory) before.inode(ROOT), (Directory) inode(ROOT), changes);
+    changes.sort(Comparator.comparing(Change::path));
+    return changes;
+  }
+
+  private static void compare(String prefix, Directory before, Directory after, List<Change> out) {
+    Trie.compare(
+        before == null ? null : before.children(),
+        after.children(),
+        (_, old, now) -> {
+          String path = prefix + (now == null ? old : now).name();
+          Directory from = old != null && old.inode() instanceof Directory d ? d : null;
+          Directory to = now != null && now.inode() instanceof Directory d ? d : null;
+          boolean isSame =
+              (from != null && to != null)
+                  ? from.mode() == to.mode()
+                  : Child.hashOf(old) == Child.hashOf(now) && old.number() == now.number();
+          if (!isSame) {
+            out.add(new Change(path, entry(path, old), entry(path, now)));
+          }
+          if (to != null) {
+            compare(path + "/", from, to, out);
+          }
+        });
+  }
+
+  private static Entry entry(String path, Child child) {
+    return child == null ? null : new Entry(path, child.number(), child.inode());
+  }
+
+  Folder withMode(int number, int mode) {
+    return switch (inode(number)) {
+      case Inode.File file -> with(number, new Inode.File(file.bytes(), mode));
+      case Directory directory -> with(number, directory.withMode(mode));
+      case Inode.Symlink _ -> this;
+    };
+  }
+
+  private Folder withChild(Link link, Child child) {
+    Directory directory = (Directory) inode(link.directory());
+    return with(link.directory(), directory.with(slot(link.name()), child));
+  }
+
+  private Folder withLink(int number, Link link, boolean isPresent) {
+    if (number == NONE) {
+      return this;
+    }
+    Node node = Trie.get(nodes, number);
+    List<Link> links = new ArrayList<>(node.links());
+    links.remove(link);
+    if (isPresent) {
+      links.add(link);
+    }
+    return new Folder(Trie.put(nodes, number, new Node(node.inode(), List.copyOf(links))));
+  }
+
+  private static long slot(String name) {
+    return Hashes.of(name) >>> 8;
+  }
+}
