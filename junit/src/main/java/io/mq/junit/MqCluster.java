@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +52,10 @@ public final class MqCluster
   private Session session;
   private String name;
 
-  /** The id of the test or class at whose end the cluster is removed. */
-  private String owner;
+  /**
+   * The ids of the tests and classes that use the cluster. It is removed when the last one ends.
+   */
+  private final Set<String> users = new HashSet<>();
 
   private MqCluster(String option) {
     words = new LinkedHashSet<>(List.of("session", option));
@@ -244,9 +247,7 @@ public final class MqCluster
 
   @Override
   public synchronized void beforeEach(ExtensionContext context) {
-    if (owner == null) {
-      owner = context.getUniqueId();
-    }
+    users.add(context.getUniqueId());
     start();
   }
 
@@ -263,8 +264,7 @@ public final class MqCluster
 
   @Override
   public synchronized void afterAll(ExtensionContext context) {
-    if (context.getUniqueId().equals(owner)) {
-      owner = null;
+    if (users.remove(context.getUniqueId()) && users.isEmpty()) {
       close();
     }
   }

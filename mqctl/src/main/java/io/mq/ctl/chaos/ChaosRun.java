@@ -2,6 +2,8 @@ package io.mq.ctl.chaos;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
+import io.mq.ctl.chaos.evidence.ExitWatch;
+import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.evidence.NodeWitness;
 import io.mq.ctl.chaos.evidence.Witness;
 import io.mq.ctl.chaos.faults.PlannedFault;
@@ -54,6 +56,7 @@ public final class ChaosRun {
   private final RunClock clock;
   private final EvidenceLog evidence;
   private final Driver driver;
+  private final ExitWatch exits;
   private final Nemesis nemesis;
   private boolean wasInterrupted;
 
@@ -63,6 +66,7 @@ public final class ChaosRun {
     this.clock = run.clock();
     this.evidence = run.evidence();
     this.driver = driver;
+    this.exits = new ExitWatch(system, clock, evidence, run.log());
     this.nemesis =
         new Nemesis(
             schedule,
@@ -70,6 +74,7 @@ public final class ChaosRun {
             clock,
             run.history(),
             evidence,
+            exits,
             condition -> condition.holds(monitor.facts()),
             run.log());
   }
@@ -94,6 +99,7 @@ public final class ChaosRun {
     // Closed last, so that its end shows that all other files are complete.
     try (EvidenceLog evidence = new EvidenceLog(folder)) {
       evidence.add(plan);
+      NodeNames names = recordNames(system, evidence);
       int comparisons;
       try (HistoryWriter history =
               new HistoryWriter(
@@ -113,7 +119,8 @@ public final class ChaosRun {
                 monitor::leadership,
                 line ->
                     log.accept(
-                        String.format(Locale.ROOT, "%6.1f s  %s", clock.millis() / 1e3, line)));
+                        String.format(
+                            Locale.ROOT, "%6.1f s  %s", clock.millis() / 1e3, names.in(line))));
         try (Driver driver = trial.driver().open(run)) {
           monitor.start();
           new ChaosRun(run, schedule, driver, monitor).breakAndRecover();
@@ -129,6 +136,16 @@ public final class ChaosRun {
       evidence.add(new Course.End(clock.nanos(), comparisons));
     }
     return folder;
+  }
+
+  private static NodeNames recordNames(SystemUnderTest system, EvidenceLog evidence) {
+    List<Course.Name> names =
+        system.nodes().stream()
+            .map(node -> new Course.Name(0, node.toString(), system.nameOf(node)))
+            .filter(name -> !name.name().equals(name.node()))
+            .toList();
+    names.forEach(evidence::add);
+    return new NodeNames(names);
   }
 
   private static Course.Plan plan(
@@ -162,7 +179,7 @@ public final class ChaosRun {
       Threads.finish(
           () -> {
             nemesis.clearAll();
-            Recovery.heal(system);
+            Recovery.heal(system, exits);
           });
     }
     long healedNanos = clock.nanos();
@@ -172,9 +189,16 @@ public final class ChaosRun {
     // One failed start does not show that data can never be read again.
     int nodes = system.targets().size();
     if (!isDecided() && refusingNodes() == nodes && Recovery.startAgain(system)) {
+      exits.forget();
       evidence.add(new Course.Retry(clock.nanos(), nodes));
       recover(healedNanos);
     }
+    exits.poll();
+  }
+
+  /** Returns true if some node will not come back. */
+  private boolean isHopeless() {
+    return nemesis.hasEscape() || !exits.down().isEmpty() || refusingNodes() > 0;
   }
 
   private boolean isDecided() {
@@ -207,17 +231,19 @@ public final class ChaosRun {
 
   private void recover(long healedNanos) {
     Patience patience = run.trial().limits().patience();
-    try {
+    try (ExitWatch.Polling _ = exits.inBackground(driver::giveUp)) {
       Recovery recovery =
           Recovery.await(
               system,
               driver.probe(),
               patience.recoveryMillis(),
               2 * patience.idleMillis(),
-              () -> nemesis.hasEscape() || refusingNodes() > 0);
+              this::isHopeless);
       evidence.add(new Recovery.Healed(healedNanos, recovery));
-      run.log()
-          .accept(recovery.succeeded() ? "recovered" : "did not recover: " + recovery.problem());
+      // Only the history tells whether some kinds of requests are still acknowledged.
+      String problem =
+          recovery.problem().replace(Recovery.NOT_SERVING, "it does not serve the workload");
+      run.log().accept(recovery.succeeded() ? "recovered" : "did not recover: " + problem);
       driver.finish(recovery);
     } catch (InterruptedException e) {
       noteInterrupt("interrupted after the faults were cleared");

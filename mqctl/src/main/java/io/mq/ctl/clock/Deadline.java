@@ -62,6 +62,7 @@ final class Deadline implements FollowedCall {
     long[] real = Times.words(entry.clock().setting().realAt(time));
     real[0] += ahead / Times.SECOND;
     long timedOut = entry.call() == ClockCall.CLOCK_NANOSLEEP ? 0 : -ETIMEDOUT;
+    entry.clock().noteDeadline();
     Goal goal = new Goal(entry.clock(), time, timedOut);
     return Optional.of(new Deadline(entry, argument, real, Optional.of(goal)));
   }

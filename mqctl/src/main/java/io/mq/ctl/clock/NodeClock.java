@@ -94,6 +94,11 @@ final class NodeClock implements AutoCloseable {
     return setting.shownAt(real - ahead) + ahead;
   }
 
+  /** Notes that a deadline was translated, which depends on the clock as much as a reading. */
+  void noteDeadline() {
+    wasRead = true;
+  }
+
   private void collectEvidence() {
     if (wasRead || pages.values().stream().anyMatch(page -> page.hasSeen(version))) {
       for (ActiveFault fault : faults) {

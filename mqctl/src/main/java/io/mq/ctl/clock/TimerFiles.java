@@ -182,6 +182,7 @@ final class TimerFiles {
     if (left.time() == 0 || left.time() > NEVER_NANOS) {
       return;
     }
+    clock.noteDeadline();
     TimerValue shown = new TimerValue(before.shownPeriod(left.period()), before.shownAt(end));
     long value = arena.allocateFrom(JAVA_LONG, shown.realWords(clock.setting())).address();
     Linux.require("timerfd_settime", timer.number(), info.flags(), value, buffer.address());

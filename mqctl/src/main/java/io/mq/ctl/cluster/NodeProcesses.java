@@ -3,6 +3,7 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.cluster.host.ExitFile;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.RunState;
@@ -225,7 +226,7 @@ public final class NodeProcesses {
    * @return the nodes that ran
    */
   public List<NodeId> stop(Collection<NodeId> nodes, long graceMillis) {
-    List<NodeRecord> running = running(nodes);
+    List<NodeRecord> running = doomed(nodes);
     for (NodeRecord node : running) {
       host.runner().signal(node, Signal.TERM);
       if (host.state(node) == RunState.PAUSED) {
@@ -257,7 +258,8 @@ public final class NodeProcesses {
    */
   List<NodeId> signal(Collection<NodeId> nodes, Signal signal) {
     List<NodeRecord> reached =
-        running(nodes).stream().filter(node -> host.runner().signal(node, signal)).toList();
+        (signal == Signal.KILL || signal == Signal.TERM ? doomed(nodes) : running(nodes))
+            .stream().filter(node -> host.runner().signal(node, signal)).toList();
     if (signal == Signal.KILL) {
       reached.forEach(this::awaitKilled);
     }
@@ -294,7 +296,7 @@ public final class NodeProcesses {
 
   /** Has nodes lose their power, and returns those that ran. */
   List<NodeId> losePower(Collection<NodeId> nodes, AdminClient admin) {
-    List<NodeRecord> running = running(nodes);
+    List<NodeRecord> running = doomed(nodes);
     boolean seesProcesses = host.can(Ability.PROCESSES);
     for (NodeRecord node : running) {
       try {
@@ -314,6 +316,13 @@ public final class NodeProcesses {
       }
     }
     return ids(running);
+  }
+
+  /** Returns the nodes that run, whose next end is then no longer their own. */
+  private List<NodeRecord> doomed(Collection<NodeId> nodes) {
+    List<NodeRecord> running = running(nodes);
+    running.forEach(node -> new ExitFile(cluster.folder(), node.id()).delete());
+    return running;
   }
 
   private List<NodeRecord> running(Collection<NodeId> nodes) {

@@ -75,6 +75,7 @@ public final class Fields {
       field("disk_faults", PROGRAM, Syntaxes.DISK_MODE, DiskSettings.Mode.OFF);
   public static final Field<Boolean> CLOCK_FAULTS =
       field("clock_faults", PROGRAM, Syntaxes.FLAG, false);
+  public static final Field<String> RESTART = field("restart", PROGRAM, Syntaxes.RESTART, "no");
   public static final Field<String> DAMAGE = optional("damage", PROGRAM, Syntaxes.GLOB);
   public static final Field<Boolean> SANDBOX =
       field("sandbox", Scope.PROGRAM, Syntaxes.FLAG, false);

@@ -28,6 +28,15 @@ public record DiskRecord(
         syncs, losses, hits, Stream.concat(unmodelled.stream(), Stream.of(reason)).toList());
   }
 
+  /** Returns a copy for a node that has no data, so that no file outside its folder matters. */
+  public DiskRecord withoutOutsideFiles() {
+    return new DiskRecord(
+        syncs,
+        losses,
+        hits,
+        unmodelled.stream().filter(each -> !OutsideFiles.isDoubt(each)).toList());
+  }
+
   /** Returns the number of calls that an effect has affected. */
   public long hits(Effect.Type effect) {
     return hits.stream()

@@ -46,6 +46,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The disk of one node: starts the node's program, follows what it writes to its data folder, and
@@ -95,6 +96,7 @@ public final class Supervisor implements AutoCloseable {
   private final Deque<Syncs> syncs = new ArrayDeque<>();
   private final Deque<PowerLoss> losses = new ArrayDeque<>();
   private final Set<String> unmodelled = new LinkedHashSet<>();
+  private final OutsideFiles outside = new OutsideFiles();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
 
@@ -257,6 +259,12 @@ public final class Supervisor implements AutoCloseable {
   /** Counts all that has been written so far as synced, like the command {@code sync}. */
   public synchronized void sync() {
     tidy(running::syncAll);
+    outside.clear();
+  }
+
+  /** Names a folder, such as that of the cluster, whose files are no data of the program. */
+  public synchronized void expectWritesIn(Path other) {
+    tidy(() -> outside.expect(other));
   }
 
   /** Returns what has happened since a time, in milliseconds since the epoch. */
@@ -265,7 +273,7 @@ public final class Supervisor implements AutoCloseable {
         syncs.stream().filter(each -> each.atMillis() >= sinceMillis).toList(),
         losses.stream().filter(each -> each.atMillis() >= sinceMillis).toList(),
         faults.hits(),
-        List.copyOf(unmodelled));
+        Stream.concat(unmodelled.stream(), outside.doubts(sinceMillis)).toList());
   }
 
   private synchronized Answer enter(Tracer launch, Held held, boolean mayDelay) {
@@ -300,6 +308,9 @@ public final class Supervisor implements AutoCloseable {
     Caller caller = new Caller(thread);
     if (calls.getFirst() instanceof Write write) {
       prepareTear(caller, call, write);
+      outside.noteWrite(caller, write.file(), cache);
+    } else if (calls.getFirst() instanceof FileCall.MapShared map && map.isWritable()) {
+      outside.noteWrite(caller, map.file(), cache);
     }
     if (syncsFolder(caller, calls.getFirst())) {
       call.then(
@@ -458,6 +469,7 @@ public final class Supervisor implements AutoCloseable {
   private PowerLoss cut(String cause, Optional<RandomGenerator> part, LastWrite lastWrite) {
     List<PowerLoss.File> files = new ArrayList<>();
     List<String> undone = List.of();
+    outside.powerLost(processes());
     try {
       for (Tracer launch : launches) {
         launch.kill();

@@ -2,6 +2,7 @@ package io.mq.ctl.fault;
 
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.cluster.host.ExitFile;
 import io.mq.ctl.cluster.host.SupervisorClient;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
@@ -54,6 +55,9 @@ public final class ProgramDisks extends Disks {
     if (refusal.isPresent()) {
       throw ClusterException.usage(refusal.get() + ".");
     }
+    if (cluster.host().isAlive(cluster.state().node(node))) {
+      new ExitFile(cluster.folder(), node).delete();
+    }
     return SupervisorClient.losePower(state, node, seed);
   }
 
@@ -65,6 +69,9 @@ public final class ProgramDisks extends Disks {
   @Override
   protected DiskRecord recordOf(NodeId node, long sinceMillis) {
     DiskRecord record = SupervisorClient.record(state, node, sinceMillis);
+    if (Containers.of(state, node).filter(each -> each.data() == Container.Data.NONE).isPresent()) {
+      return record.withoutOutsideFiles();
+    }
     if (record.losses().isEmpty()
         || !record.losses().stream().allMatch(PowerLoss::droppedNothing)
         || !Containers.hasUnusedVolumes(cluster.folder(), state, node)) {

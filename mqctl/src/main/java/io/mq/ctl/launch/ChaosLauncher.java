@@ -75,7 +75,9 @@ public final class ChaosLauncher {
     Schedule calm = new Schedule(OptionalLong.of(result.seed()), millis.get(), List.of());
     RunFolder folder = result.folder();
     try {
-      RunResult control = runOnce(trial.with(calm).asFollowUp(folder.path(), "control"), log);
+      // Its nodes run under the same supervisors, so that only the faults differ.
+      RunResult control =
+          runOnce(trial, trial.with(calm).asFollowUp(folder.path(), "control"), log);
       if (control.wasInterrupted()) {
         throw new InterruptedException();
       }
@@ -100,7 +102,12 @@ public final class ChaosLauncher {
    */
   public RunResult runOnce(Trial trial, Consumer<String> log)
       throws IOException, InterruptedException {
-    try (Testbed testbed = open(trial, log)) {
+    return runOnce(trial, trial, log);
+  }
+
+  private RunResult runOnce(Trial equippedFor, Trial trial, Consumer<String> log)
+      throws IOException, InterruptedException {
+    try (Testbed testbed = open(equippedFor, log)) {
       return testbed.run(trial, log);
     } catch (ClusterException e) {
       if (trial.system().isTemporary() && Thread.interrupted()) {

@@ -24,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * The HTTP interface of the {@link Sidecar}, on the loopback address: {@code /NODE/admin/ACTION}. A
@@ -33,6 +34,9 @@ final class ControlServer implements AutoCloseable {
 
   private static final int MAX_BODY_BYTES = 1 << 20;
   private static final long KEEP_ALIVE_MILLIS = 5_000;
+
+  /** Well below the time that mqctl waits for a fault to be cleared. */
+  private static final long CHECK_MILLIS = 3_000;
 
   private final String token;
   private final Sidecar sidecar;
@@ -89,10 +93,17 @@ final class ControlServer implements AutoCloseable {
           answer(exchange, sidecar.addFaults(node, FaultJson.readRequest(body(exchange))));
       case "POST faults" -> {
         Renewal renewal = FaultJson.readRenewal(body(exchange));
-        answer(exchange, sidecar.faults(node).renew(renewal.ids(), renewal.leaseMillis()));
+        UnaryOperator<List<FaultView>> checked = sidecar.checked(node, 0);
+        answer(
+            exchange,
+            checked.apply(sidecar.faults(node).renew(renewal.ids(), renewal.leaseMillis())));
       }
-      case "DELETE faults" ->
-          answer(exchange, clearFaults(sidecar.faults(node), exchange.getRequestURI().getQuery()));
+      case "DELETE faults" -> {
+        UnaryOperator<List<FaultView>> checked = sidecar.checked(node, CHECK_MILLIS);
+        answer(
+            exchange,
+            checked.apply(clearFaults(sidecar.faults(node), exchange.getRequestURI().getQuery())));
+      }
       case "POST start" -> respond(exchange, 200, Map.of("pid", disks.start(node)));
       case "POST power-loss" -> {
         Optional<PowerLoss> loss = disks.of(node, Job.DISK).losePower(number(exchange, "seed"));

@@ -1,6 +1,7 @@
 package io.mq.ctl.sidecar;
 
 import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.id.NodeId;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -30,4 +31,13 @@ public interface Network extends Closeable {
    * @throws Refusal if it does, but cannot inject them into this cluster
    */
   void requireSupported(List<FaultSpec> faults) throws Refusal;
+
+  /**
+   * Waits until the network has looked for traffic that escapes the active faults of a node.
+   *
+   * @return false if it has not yet, so that their evidence may lack a doubt
+   */
+  default boolean awaitChecked(NodeId node, long timeoutMillis) throws InterruptedException {
+    return true;
+  }
 }

@@ -27,6 +27,9 @@ public record NodeStart(
   /** The name of the file. */
   public static final String FILE = "start.json";
 
+  /** The file beside it to which the parent of a node writes its exit code, if the file exists. */
+  public static final String EXIT_FILE = "exit";
+
   /** Returns the jobs of its supervisor; without any, it needs none. */
   Set<Job> jobs() {
     Set<Job> jobs = EnumSet.noneOf(Job.class);

@@ -2,6 +2,7 @@ package io.mq.ctl.sidecar;
 
 import io.mq.ctl.disk.Supervisor;
 import io.mq.ctl.disk.Supervisor.Job;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultTable;
 import io.mq.shared.fault.FaultView;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The process beside the nodes of another program. It owns their network, their disks and their
@@ -100,6 +102,29 @@ public final class Sidecar implements AutoCloseable {
       network.requireSupported(specs);
     }
     return faults.of(node).add(specs);
+  }
+
+  /**
+   * Returns what adds a doubt to the evidence of a node's faults, unless the network has checked
+   * them. On a busy machine, a fault can be over before that.
+   */
+  UnaryOperator<List<FaultView>> checked(NodeId node, long waitMillis) throws InterruptedException {
+    if (network.awaitChecked(node, waitMillis)) {
+      return views -> views;
+    }
+    FaultEvidence doubt =
+        new FaultEvidence(
+            0, 0, 0, "the machine was too busy to look for traffic around the proxies");
+    return views ->
+        views.stream()
+            .map(
+                view ->
+                    new FaultView(
+                        view.id(),
+                        view.spec(),
+                        view.remainingMillis(),
+                        view.evidence().map(known -> known.plus(doubt))))
+            .toList();
   }
 
   SupervisedDisks disks() {

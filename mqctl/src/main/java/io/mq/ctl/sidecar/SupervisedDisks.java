@@ -6,9 +6,12 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +69,27 @@ final class SupervisedDisks implements AutoCloseable {
       builder.environment().put(parts[0], parts[1]);
     }
     Optional<Supervisor> supervisor = Optional.ofNullable(supervisors.get(node));
-    return hosts.start(node, builder, supervisor.map(each -> each::start)).pid();
+    supervisor.ifPresent(each -> each.expectWritesIn(folders.get(node).getParent()));
+    Process process = hosts.start(node, builder, supervisor.map(each -> each::start));
+    reportEnd(process, file.resolveSibling(NodeStart.EXIT_FILE));
+    return process.pid();
+  }
+
+  /** Opens the file now, so that the end of this process cannot pass for that of a later one. */
+  private static void reportEnd(Process process, Path file) throws IOException {
+    if (!Files.exists(file)) {
+      return;
+    }
+    OutputStream out = Files.newOutputStream(file, StandardOpenOption.APPEND);
+    Runnable report =
+        () -> {
+          try (out) {
+            out.write((process.waitFor() + "\n").getBytes(StandardCharsets.US_ASCII));
+          } catch (IOException | InterruptedException e) {
+            // The node then counts as one that does not answer.
+          }
+        };
+    Thread.ofVirtual().name("exit").start(report);
   }
 
   /**

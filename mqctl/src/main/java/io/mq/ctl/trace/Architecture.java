@@ -41,9 +41,8 @@ public enum Architecture {
     return choose(157, 167);
   }
 
-  /** Returns true for {@code epoll_wait} and {@code epoll_pwait}. */
-  boolean isEpollWait(int number) {
-    return number == choose(232, 22) || number == choose(281, 22);
+  long argument(long[] registers, int index) {
+    return registers[choose(X86_ARGUMENTS[index], index)];
   }
 
   long[] withArguments(long[] registers, long... arguments) {

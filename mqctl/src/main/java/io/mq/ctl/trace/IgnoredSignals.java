@@ -5,7 +5,7 @@ import io.mq.ctl.trace.Tracee.Stop;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 
 /**
  * Hides a side effect of ptrace. The kernel discards a signal that a process ignores, such as
@@ -17,10 +17,8 @@ final class IgnoredSignals {
   /** Makes the kernel restart a call, unless a signal handler runs first. */
   private static final int ERESTARTNOHAND = 514;
 
-  private static final class Wait {
-    final long sinceNanos = System.nanoTime();
-    long timeoutNanos = Long.MAX_VALUE;
-  }
+  /** A call that was first interrupted at that time. */
+  private record Wait(long sinceNanos, CallTimeout timeout) {}
 
   /** The restarted calls, by thread. */
   private final Map<Integer, Wait> waits = new HashMap<>();
@@ -37,12 +35,20 @@ final class IgnoredSignals {
       return;
     }
     // A restart begins the timeout again, so frequent signals could keep it from ever expiring.
-    Wait wait = waits.computeIfAbsent(tracee.thread(), _ -> new Wait());
-    if (System.nanoTime() - wait.sinceNanos >= wait.timeoutNanos) {
-      forget(tracee.thread());
-      tracee.setRegisters(tracee.architecture().withResult(registers, 0));
+    Optional<Wait> wait =
+        Optional.ofNullable(waits.remove(tracee.thread()))
+            .or(
+                () ->
+                    CallTimeout.of(new Caller(tracee.thread()), registers)
+                        .map(timeout -> new Wait(System.nanoTime(), timeout)));
+    if (wait.isEmpty()) {
+      tracee.resume(signal); // EINTR is better than a wait that may never end.
+    } else if (System.nanoTime() - wait.get().sinceNanos() >= wait.get().timeout().nanos()) {
+      tracee.setRegisters(
+          tracee.architecture().withResult(registers, wait.get().timeout().result()));
       tracee.resume(signal);
     } else {
+      waits.put(tracee.thread(), wait.get());
       tracee.setRegisters(tracee.architecture().withResult(registers, -ERESTARTNOHAND));
       tracee.resumeUntilCall(signal);
     }
@@ -50,19 +56,23 @@ final class IgnoredSignals {
 
   /** Resumes a thread that has stopped at the entry or the exit of a restarted call. */
   void follow(Tracee tracee, Stop stop) {
-    Wait wait = waits.get(tracee.thread());
-    if (wait != null && !stop.isExit()) {
-      int millis = (int) stop.argument(3);
-      if (tracee.architecture().isEpollWait(stop.number()) && millis >= 0) {
-        wait.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(millis);
-      }
-      tracee.resumeUntilCall(0);
-      return;
-    }
-    if (stop.result() != -Linux.EINTR) {
+    if (stop.isExit() && stop.result() != -Linux.EINTR) {
       forget(tracee.thread());
     }
-    tracee.resume(0);
+    if (stop.isExit()) {
+      tracee.resume(0);
+    } else {
+      run(tracee);
+    }
+  }
+
+  /** Lets a call run. If it is a restarted one, the thread stops again at its exit. */
+  void run(Tracee tracee) {
+    if (waits.containsKey(tracee.thread())) {
+      tracee.resumeUntilCall(0);
+    } else {
+      tracee.resume(0);
+    }
   }
 
   void forget(int thread) {

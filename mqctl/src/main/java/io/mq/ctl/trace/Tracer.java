@@ -213,12 +213,13 @@ public final class Tracer {
   }
 
   private void entered(Tracee tracee, Stop stop) throws IOException {
-    signals.forget(tracee.thread());
     if (isFollowedByClock(tracee)) {
+      signals.forget(tracee.thread());
       resume(tracee, 0); // The call is the clock's own.
       return;
     }
     if (clock.isPresent() && stop.mark() == ClockTracing.MARK) {
+      signals.forget(tracee.thread());
       clock.get().entered(tracee);
       resume(tracee, 0);
       return;
@@ -231,10 +232,11 @@ public final class Tracer {
     switch (answer) {
       case Answer.Hold(Supplier<Answer> next) -> held.put(tracee.thread(), next);
       case Answer.Run(boolean reportsResult) when reportsResult -> {
+        signals.forget(tracee.thread());
         awaitingResult.add(tracee.thread());
         tracee.resumeUntilCall(0);
       }
-      case Answer.Run _ -> tracee.resume(0);
+      case Answer.Run _ -> signals.run(tracee);
       case Answer.Shorten(long bytes) -> {
         try {
           shortened.put(tracee.thread(), ShortWrite.apply(tracee, bytes));

@@ -167,7 +167,12 @@ final class SupervisorIT {
         Stream.of("plain", "target", "linked", "moved", "data2/f")
             .map(name -> text(root.resolve(name)))
             .collect(Collectors.joining()));
-    assertEquals(List.of("`hard` has a hard link outside the data folder"), unmodelled());
+    assertEquals(
+        List.of(
+            "`hard` has a hard link outside the data folder",
+            "it wrote outside its data folder, where a power loss drops nothing: %1$s/plain, %1$s/target, %1$s/data2/f"
+                .formatted(root.toRealPath())),
+        unmodelled());
   }
 
   @Test
@@ -333,6 +338,14 @@ final class SupervisorIT {
     program.run(
         "assert c('epoll_wait', poll.fileno(), ctypes.create_string_buffer(16), 1, 200) == 0",
         "assert time.monotonic() - began >= 0.2");
+    program.run(
+        "import socket, struct; one, other = socket.socketpair(); began = time.monotonic()",
+        "[one.setsockopt(socket.SOL_SOCKET, o, struct.pack('ll', 0, 200000)) for o in (20, 21)]",
+        "libc = ctypes.CDLL(None, use_errno=True); some = ctypes.create_string_buffer(99999)",
+        "assert (libc.recv(one.fileno(), some, 1, 0), ctypes.get_errno()) == (-1, 11)",
+        "assert time.monotonic() - began >= 0.2",
+        "any(libc.write(one.fileno(), some, 99999) < 0 for _ in iter(int, 1))",
+        "assert ctypes.get_errno() == 11");
   }
 
   @Test
@@ -366,7 +379,7 @@ final class SupervisorIT {
       assertTrue(
           numbers(data.resolve("a")).get(thread) >= numbers(root.resolve("done")).get(thread));
     }
-    assertEquals(List.of(), unmodelled());
+    assertEquals(List.of(), program.supervisor.record(0).withoutOutsideFiles().unmodelled());
   }
 
   private static LongBuffer numbers(Path file) throws IOException {

@@ -113,6 +113,11 @@ public final class CommandDriver implements Driver {
   }
 
   @Override
+  public void giveUp() {
+    tests.giveUp();
+  }
+
+  @Override
   public void cancel() {
     tests.close();
   }

@@ -28,6 +28,9 @@ public final class Course {
       Optional<String> version)
       implements Observation {}
 
+  /** The name of a node's service, by which users know it. */
+  public record Name(long time, String node, String name) implements Observation {}
+
   /** The user has ended the run early. */
   public record Interrupt(long time, String reason) implements Observation {}
 

@@ -48,9 +48,9 @@ public record FaultOutcome(
         && escape.isEmpty();
   }
 
-  /** Returns true if it has acted, and nothing seems to have escaped it. */
+  /** Returns true if it has acted on a node that served, and nothing seems to have escaped it. */
   public boolean hadEffect() {
-    return hasActed() && doubt().isEmpty();
+    return hasActed() && problem.isEmpty() && doubt().isEmpty();
   }
 
   /** Returns why traffic or a server may have escaped the fault, if something suggests that. */

@@ -3,7 +3,9 @@ package io.mq.ctl.chaos.faults;
 import io.mq.ctl.chaos.load.Load;
 import io.mq.ctl.chaos.system.Members;
 import io.mq.ctl.chaos.system.SystemUnderTest;
+import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeSelector;
+import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Minority;
 import io.mq.ctl.support.ClusterException;
@@ -11,8 +13,10 @@ import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -27,6 +31,10 @@ public final class Target {
   private final Consumer<List<FaultPlan>> onChange;
   private final List<FaultPlan> active = new ArrayList<>();
   private final Set<NodeId> stopped = new TreeSet<>();
+
+  /** The nodes that were restarted, with the time of the last acknowledgement before that. */
+  private final Map<NodeId, Long> starting = new TreeMap<>();
+
   private final Set<NodeId> damaged = new TreeSet<>();
   private final CatchUp catchUp;
   private Optional<String> escape = Optional.empty();
@@ -215,10 +223,30 @@ public final class Target {
     return found;
   }
 
+  /**
+   * Returns the nodes that a fault has restarted, and that have not served since: they are not up,
+   * or the built-in clients have had nothing acknowledged.
+   */
+  public Set<NodeId> starting() {
+    if (!starting.isEmpty()) {
+      system.status().nodes().stream()
+          .filter(node -> node.condition() == NodeHealth.Condition.UP)
+          .map(NodeStatus::id)
+          .filter(node -> load.isEmpty() || starting.getOrDefault(node, 0L) != lastDoneNanos())
+          .forEach(starting::remove);
+    }
+    return Set.copyOf(starting.keySet());
+  }
+
+  private long lastDoneNanos() {
+    return load.map(clients -> clients.counts().lastDoneNanos()).orElse(0L);
+  }
+
   /** Starts nodes without waiting for them: the recovery reports those that stay down. */
   void start(List<NodeId> nodes) {
     system.start(nodes);
     nodes.forEach(stopped::remove);
+    nodes.forEach(node -> starting.put(node, lastDoneNanos()));
     if (!system.traits().keepsData()) {
       catchUp.restarted(nodes);
     }

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.nemesis;
 
 import io.mq.ctl.chaos.evidence.EvidenceLog;
+import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Injected;
@@ -10,13 +11,17 @@ import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.trigger.Condition;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -58,6 +63,7 @@ public final class Nemesis {
   private final RunClock clock;
   private final HistoryRecorder recorder;
   private final EvidenceLog evidence;
+  private final ExitWatch exits;
   private final Predicate<Condition> conditions;
   private final Consumer<String> log;
   private final List<PlannedFault> waiting;
@@ -66,6 +72,9 @@ public final class Nemesis {
 
   /** Why servers escaped the faults that stopped them, by the number of the fault. */
   private final Map<Long, String> escapes = new HashMap<>();
+
+  /** The numbers of the faults whose victims were all still starting. */
+  private final Set<Long> early = new HashSet<>();
 
   /**
    * Creates a nemesis; {@link #run} starts it.
@@ -79,6 +88,7 @@ public final class Nemesis {
       RunClock clock,
       HistoryRecorder recorder,
       EvidenceLog evidence,
+      ExitWatch exits,
       Predicate<Condition> conditions,
       Consumer<String> log) {
     this.schedule = schedule;
@@ -86,6 +96,7 @@ public final class Nemesis {
     this.clock = clock;
     this.recorder = recorder;
     this.evidence = evidence;
+    this.exits = exits;
     this.conditions = conditions;
     this.log = log;
     this.waiting = new ArrayList<>(schedule.faults());
@@ -94,11 +105,13 @@ public final class Nemesis {
 
   /** Runs until the end of the schedule, or an earlier one. Active faults then remain so. */
   public void run(Ending ending) throws InterruptedException {
+    target.system().endStartUp();
     RunClock scheduleClock = RunClock.startNow();
     long disturbedMillis = 0;
     while (scheduleClock.millis() < schedule.durationMillis()) {
       disturbedMillis = active.isEmpty() ? disturbedMillis : clock.millis();
-      if (ending.isDue(disturbedMillis, !waiting.isEmpty())) {
+      exits.pollIfDue(this::mayEnd);
+      if (hasLostNode() || ending.isDue(disturbedMillis, !waiting.isEmpty())) {
         return;
       }
       clearExpired();
@@ -107,6 +120,26 @@ public final class Nemesis {
       Thread.sleep(POLL_MILLIS);
     }
     injectDue(scheduleClock); // On a busy machine the time may have passed before the last faults.
+  }
+
+  private boolean mayEnd(NodeId node) {
+    return active.stream()
+        .filter(each -> each.injected().victims().contains(node))
+        .map(each -> each.plan().kind())
+        .anyMatch(kind -> kind.has(Impact.RESTARTS) || kind.has(Impact.RESTARTS_OTHER_PROGRAMS));
+  }
+
+  /**
+   * Returns true if a node is down for good, which decides the run. One whose files a fault has
+   * changed may refuse to start, and the run then shows what the others are worth.
+   */
+  private boolean hasLostNode() {
+    return exits.down().stream()
+        .anyMatch(
+            node ->
+                results.stream()
+                    .filter(fault -> fault.has(Impact.DROPS_UNSYNCED, Impact.DAMAGES))
+                    .noneMatch(fault -> fault.victims().contains(node.toString())));
   }
 
   /** Clears all active faults. */
@@ -180,6 +213,8 @@ public final class Nemesis {
   }
 
   private void inject(PlannedFault plan) {
+    exits.pollNow(this::mayEnd);
+    Set<NodeId> starting = target.starting();
     long beganNanos = clock.nanos();
     List<NodeId> behind =
         plan.kind().has(Impact.RESTARTS) ? target.catchUp().unconfirmed() : List.of();
@@ -192,6 +227,9 @@ public final class Nemesis {
         return;
       }
       long op = recorder.beginFault(beganNanos, plan.name(), injected.detail(), nodes);
+      if (starting.containsAll(injected.victims())) {
+        early.add(op);
+      }
       target.takeEscape().ifPresent(escape -> escapes.put(op, escape));
       log.accept(plan.name() + ": " + nodes + " " + injected.detail());
       // Counts from now: on a busy machine, injecting can take as long as the fault should last.
@@ -208,6 +246,8 @@ public final class Nemesis {
     PlannedFault plan = ended.plan();
     String nodes = names(ended.injected().victims());
     target.takeEscape().ifPresent(escape -> escapes.putIfAbsent(ended.op(), escape));
+    Optional<FaultEvidence> traffic = ended.injected().evidence().get();
+    boolean wasEarly = early.remove(ended.op()) && traffic.isEmpty();
     FaultOutcome result =
         new FaultOutcome(
             ended.beganNanos(),
@@ -216,8 +256,8 @@ public final class Nemesis {
             ended.injected().hasActed().getAsBoolean()
                 ? words(ended.injected().victims())
                 : List.of(),
-            "",
-            ended.injected().evidence().get(),
+            wasEarly ? nodes + " did not serve yet after a restart" : "",
+            traffic,
             words(ended.behind()),
             escapes.getOrDefault(ended.op(), ""));
     String end =

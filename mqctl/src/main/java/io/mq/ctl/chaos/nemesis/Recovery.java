@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.nemesis;
 
+import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.evidence.Observation;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
@@ -8,6 +9,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
@@ -62,13 +64,17 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
 
   /**
    * Clears all faults, resumes and starts all nodes and begins to settle. Ignores failures, which
-   * {@link #await} reports.
+   * {@link #await} reports. A node that has ended by itself is left to its restart policy.
    */
-  public static void heal(SystemUnderTest system) {
+  public static void heal(SystemUnderTest system, ExitWatch exits) {
     system.heal();
     try {
       system.resume(system.nodes());
-      system.start(system.nodes());
+      List<NodeId> wereDown = system.stopped();
+      exits.poll();
+      Set<NodeId> ended = exits.down();
+      // One that ends after that poll is not among those that were down before it.
+      system.start(wereDown.stream().filter(node -> !ended.contains(node)).toList());
       system.heal(); // Nodes that were just resumed or started may have missed the first call.
       long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SETTLE_MILLIS);
       while (system.settle().isPresent() && System.nanoTime() - endNanos < 0) {

@@ -93,8 +93,31 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
     return name;
   }
 
+  /** Returns the name by which users know a node, such as that of its service. */
+  default String nameOf(NodeId node) {
+    return node.toString();
+  }
+
+  /** Returns true for the node in which the user's tests run. */
+  default boolean hostsTests(NodeId node) {
+    return false;
+  }
+
+  /** Returns the latest ends of nodes that mqctl has not caused. Quick and thread-safe. */
+  default List<NodeExit> exits() {
+    return List.of();
+  }
+
+  /** Is called before the first fault: a node that ends from now on is no job of the start-up. */
+  default void endStartUp() {}
+
   /** Asks all nodes for their condition, their role and their term. */
   SystemStatus status();
+
+  /** Returns the nodes that may have no process, without asking them. */
+  default List<NodeId> stopped() {
+    return nodes();
+  }
 
   /** Starts those nodes that are down, without waiting until they answer. */
   void start(List<NodeId> nodes);

@@ -135,7 +135,7 @@ public final class TestRun implements AutoCloseable {
     while (true) {
       boolean isLast = plan.template().isPresent() || clock.millis() >= endMillis;
       TestEnd end = runner.run("c1", command, phase);
-      if (isLast || !mayBeOutage(end) || end == TestEnd.HUNG || recorder.hasFailedAssertion()) {
+      if (isLast || !mayBeOutage(end) || end == TestEnd.HUNG || hasFailed()) {
         return end;
       }
       Thread.sleep(RETRY_MILLIS);
@@ -211,6 +211,12 @@ public final class TestRun implements AutoCloseable {
 
   private boolean hasFailed() {
     return isDecided || recorder.hasFailedAssertion();
+  }
+
+  /** Starts and repeats no more commands, and does not wait for those that run. Thread-safe. */
+  public void giveUp() {
+    isDecided = true;
+    threads.shutdownNow();
   }
 
   /** Starts no more drivers. */

@@ -104,6 +104,9 @@ public interface Driver extends Closeable {
     return Optional.empty();
   }
 
+  /** Stops waiting for the system, because one of its nodes stays down. Thread-safe. */
+  default void giveUp() {}
+
   /** Ends all work at once, after an interrupt. Faults may still be active. */
   void cancel();
 }

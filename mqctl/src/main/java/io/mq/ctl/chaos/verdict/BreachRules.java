@@ -49,14 +49,26 @@ final class BreachRules {
             ? "without any fault"
             : "although all faults were cleared at " + Operation.millis(healed.get().time());
     String problem = healed.get().recovery().problem();
+    Optional<String> partial = facts.partialService();
     Breach breach =
         new Breach(
             InvariantChecker.Kind.STALLED,
-            "nothing was acknowledged after that, "
+            partial
+                    .map(words -> "from then on " + words)
+                    .orElse("nothing was acknowledged after that")
+                + ", "
                 + cause
                 + (problem.equals(Recovery.NOT_SERVING) ? "" : "; " + problem),
-            facts.evidence().last(Course.LastServed.class).map(Course.LastServed::time).orElse(0L));
+            partial.isPresent() ? healed.get().time() : lastServed(facts));
     return Optional.of(Answer.breached(List.of(breach), leaders(facts, breach)));
+  }
+
+  private static long lastServed(Facts facts) {
+    return facts.history().history().operations().stream()
+        .filter(each -> each.outcome() == Operation.Outcome.OK)
+        .mapToLong(Operation::returnNanos)
+        .max()
+        .orElse(0);
   }
 
   /** An unreachable node may be serving others, while only the way from here to it is broken. */

@@ -3,11 +3,13 @@ package io.mq.ctl.chaos.verdict;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.shared.check.CheckSettings;
+import io.mq.shared.history.Operation;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,6 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * What the folder of a run says: all that a {@link Rule} may know.
@@ -59,9 +63,56 @@ public record Facts(
         DiskFindings.of(evidence));
   }
 
+  /** Returns the names by which users know the nodes. */
+  public NodeNames names() {
+    return new NodeNames(evidence.all(Course.Name.class));
+  }
+
+  /** Returns a text with the names of services in the place of n1 and n2. */
+  public String named(String text) {
+    return names().in(text);
+  }
+
   /** Returns the result of the last wait for a recovery, if the run got that far. */
   public Optional<Recovery> recovery() {
-    return evidence.last(Recovery.Healed.class).map(Recovery.Healed::recovery);
+    return evidence
+        .last(Recovery.Healed.class)
+        .map(Recovery.Healed::recovery)
+        .map(
+            known ->
+                partialService()
+                    .filter(_ -> known.problem().startsWith(Recovery.NOT_SERVING))
+                    .map(words -> known.problem().replace(Recovery.NOT_SERVING, words))
+                    .map(
+                        words ->
+                            new Recovery(
+                                known.millis(), known.isServing(), words, known.isExcused()))
+                    .orElse(known));
+  }
+
+  /**
+   * Returns a text such as {@code add is acknowledged, but no read}, if anything was acknowledged
+   * after the faults were cleared.
+   */
+  Optional<String> partialService() {
+    long healed =
+        evidence.last(Recovery.Healed.class).map(Recovery.Healed::time).orElse(Long.MAX_VALUE);
+    Set<String> served = new TreeSet<>();
+    Set<String> unserved = new TreeSet<>();
+    history.history().operations().stream()
+        .filter(each -> each.callNanos() >= healed)
+        .forEach(
+            each -> (each.outcome() == Operation.Outcome.OK ? served : unserved).add(each.f()));
+    unserved.removeAll(served);
+    return served.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            String.join(" and ", served)
+                + (served.size() == 1 ? " is" : " are")
+                + " acknowledged, but "
+                + (unserved.isEmpty()
+                    ? "no client gets all the answers that it needs"
+                    : "no " + String.join(" or ", unserved)));
   }
 
   /** Returns the result of the final reads, if the run got that far. */

@@ -30,6 +30,8 @@ public final class InvariantChecker {
     COMMITTED_ENTRY_CHANGED,
     /** A node ended by itself, or broke the protocol. */
     PROGRAM_FAILED,
+    /** A node ended by itself after a fault, and no restart policy started it again. */
+    EXITED,
     /** Nothing was acknowledged any more, although no fault was active. */
     STALLED,
     /** No node starts again after a power loss. */

@@ -14,6 +14,8 @@ public final class Rules {
           RunRules::unfinished,
           RunRules::ownFailure,
           ClockFindings::unfaithfulClock,
+          ExitRules::foreignEnd,
+          ExitRules::stayedDown,
           TestVerdict::failedTest,
           BreachRules::failedProgram,
           HistoryRule::violation,

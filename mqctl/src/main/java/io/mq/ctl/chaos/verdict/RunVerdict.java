@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The verdict on a run.
@@ -64,7 +66,7 @@ public record RunVerdict(
       rule.judge(facts).ifPresent(answers::add);
     }
     if (answers.isEmpty()) {
-      return ok(facts);
+      return ok(facts).named();
     }
     if (answers.stream().anyMatch(answer -> answer.weight() == Answer.Weight.VIOLATION)) {
       facts
@@ -84,8 +86,24 @@ public record RunVerdict(
       evidence.addAll(facts.history().evidence());
     }
     Status status = isViolation ? Status.VIOLATION : Status.UNDECIDED;
+    List<String> hints = new ArrayList<>(worst.hints());
+    ExitRules.all(facts).stream()
+        .filter(exit -> !worst.reason().contains(exit))
+        .forEach(hints::add);
+    return new RunVerdict(status, worst.reason(), worst.summary(), evidence, hints, breaches, facts)
+        .named();
+  }
+
+  private RunVerdict named() {
+    NodeNames names = facts.names();
     return new RunVerdict(
-        status, worst.reason(), worst.summary(), evidence, worst.hints(), breaches, facts);
+        status,
+        names.in(reason),
+        new Summary(names.in(summary.title()), names.in(summary.detail())),
+        names.in(evidence),
+        names.in(hints),
+        breaches,
+        facts);
   }
 
   private static RunVerdict ok(Facts facts) {
@@ -107,6 +125,7 @@ public record RunVerdict(
 
   private static String remarks(Facts facts) {
     return facts.disks().summary().map(text -> "; " + text).orElse("")
+        + ExitRules.all(facts).stream().map(exit -> "; " + exit).collect(Collectors.joining())
         + (hasClientsUnderFaults(facts) && facts.history().history().doneDuringFaults() == 0
             ? "; nothing was acknowledged while a fault was active"
             : "")
@@ -173,7 +192,7 @@ public record RunVerdict(
                         + drained.messages()
                         + " messages"
                         + (drained.problem().isEmpty() ? "" : "; " + drained.problem())));
-    return lines;
+    return facts.names().in(lines);
   }
 
   /** Returns the kinds of everything that was wrong, such as {@code LOST}. */
@@ -205,6 +224,7 @@ public record RunVerdict(
     map.put("faults", new LinkedHashMap<>(facts.effectiveFaults()));
     map.put("network_faults", facts.counted().stream().map(RunVerdict::asMap).toList());
     map.put("disk_losses", facts.disks().lossesAsMaps());
+    map.put("exits", ExitRules.asMaps(facts));
     map.put("stretches_compared", (long) comparisons());
     facts
         .recovery()

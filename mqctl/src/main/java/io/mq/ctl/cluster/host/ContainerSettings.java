@@ -87,7 +87,9 @@ final class ContainerSettings {
     set(
         "ends",
         switch (container.role()) {
-          case TARGET, TESTS -> "never";
+          case TARGET ->
+              container.health().isEmpty() && container.ports().isEmpty() ? "early" : "never";
+          case TESTS -> "never";
           case SPARED -> "may";
           case JOB -> "must";
         });

@@ -83,6 +83,20 @@ public final class Containers {
     return where(state, each -> each.role() == Container.Role.TESTS, true).stream().findFirst();
   }
 
+  /** Returns the name by which users know a node: that of its service or replica, if it has one. */
+  public static String nameOf(ClusterState state, NodeId node) {
+    String service = of(state, node).map(Container::service).orElse(node.toString());
+    List<NodeId> replicas = where(state, each -> each.service().equals(service), true);
+    return replicas.size() > 1 ? service + "-" + (replicas.indexOf(node) + 1) : service;
+  }
+
+  /** From now on, a service that exits with 0 is down, and no longer a job that is done. */
+  public static void endStartUp(ClusterFolder folder, ClusterState state) {
+    if (!state.description().get(Fields.CONTAINERS).isEmpty()) {
+      ClusterFolder.writePrivately(new Containers(folder, state).common().resolve("started"), "");
+    }
+  }
+
   /** Replaces the name of a service or container with its nodes, such as {@code n1,n2}. */
   public static String selector(ClusterState state, String word) {
     List<NodeId> named = where(state, each -> each.names().contains(word), true);

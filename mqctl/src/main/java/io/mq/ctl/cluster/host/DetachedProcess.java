@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.sidecar.NodeStart;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +22,18 @@ final class DetachedProcess {
    * the program creates are private.
    */
   private static final String SCRIPT = "umask 077; \"$0\" \"$@\" >&2 & echo $! > pid; echo $!";
+
+  /**
+   * Does the same, but leaves a shell as the parent, which writes the exit code to the {@link
+   * ExitFile}. That shell keeps none of mqctl's pipes open, and is silent about signals.
+   */
+  private static final String WATCHED_SCRIPT =
+      """
+      umask 077
+      echo $( ("$0" "$@" >&2 & echo $! > pid; exec 3>> %s; echo $!
+        trap '' HUP; cd /; exec >&3 2>/dev/null; wait $!; echo $?) &)
+      """
+          .formatted(NodeStart.EXIT_FILE);
 
   private static final String PERL = "/usr/bin/perl";
 
@@ -44,7 +57,23 @@ final class DetachedProcess {
    */
   static LocalProcess start(
       String name, List<String> command, Map<String, String> environment, Path folder, Path log) {
-    List<String> shell = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT));
+    return start(SCRIPT, name, command, environment, folder, log);
+  }
+
+  /** Starts a program whose exit code is written to the {@link ExitFile} in its folder. */
+  static LocalProcess startWatched(
+      String name, List<String> command, Map<String, String> environment, Path folder, Path log) {
+    return start(WATCHED_SCRIPT, name, command, environment, folder, log);
+  }
+
+  private static LocalProcess start(
+      String script,
+      String name,
+      List<String> command,
+      Map<String, String> environment,
+      Path folder,
+      Path log) {
+    List<String> shell = new ArrayList<>(List.of("/bin/sh", "-c", script));
     shell.addAll(newSession());
     shell.addAll(command);
     ProcessBuilder builder = new ProcessBuilder(shell);

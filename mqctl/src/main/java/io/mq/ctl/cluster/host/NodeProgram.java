@@ -67,17 +67,18 @@ public interface NodeProgram {
       OtherProgram program = state.program().orElseThrow().program();
       variables.putAll(AssertionFolder.of(folder, program, node.id()).create().variables());
     }
+    new ExitFile(folder, node.id()).create();
     if (state.disks().isSupervised()
         || SupervisorClient.hasOwnClocks(state)
         || state.isSandboxed()) {
       return SupervisorClient.start(folder, state, node, command, variables);
     }
-    return DetachedProcess.start(
-            node.id().toString(),
-            command,
-            variables,
-            folder.nodeFolder(node.id()),
-            folder.logFile(node.id()))
+    String name = node.id().toString();
+    Path home = folder.nodeFolder(node.id());
+    Path log = folder.logFile(node.id());
+    return (node.servesAdminApi()
+            ? DetachedProcess.start(name, command, variables, home, log)
+            : DetachedProcess.startWatched(name, command, variables, home, log))
         .identity();
   }
 

@@ -46,14 +46,20 @@ public final class NodeLog {
 
   /** Returns up to {@code count} last lines behind {@code offset}. */
   public List<String> tail(long offset, int count) {
+    return tail(offset, Long.MAX_VALUE, count);
+  }
+
+  /** Returns up to {@code count} last lines between two offsets. */
+  public List<String> tail(long offset, long limit, int count) {
     update.run();
     if (!Files.exists(file)) {
       return List.of();
     }
     try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
-      long start = Math.max(offset, in.length() - MAX_TAIL_BYTES);
+      long end = Math.min(limit, in.length());
+      long start = Math.max(offset, end - MAX_TAIL_BYTES);
       in.seek(start);
-      byte[] bytes = new byte[(int) Math.max(0, in.length() - start)];
+      byte[] bytes = new byte[(int) Math.max(0, end - start)];
       in.readFully(bytes);
       List<String> lines = new String(bytes, StandardCharsets.UTF_8).lines().toList();
       return lines.subList(Math.max(0, lines.size() - count), lines.size());

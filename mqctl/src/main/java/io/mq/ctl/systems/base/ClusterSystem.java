@@ -1,9 +1,11 @@
 package io.mq.ctl.systems.base;
 
 import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.NodeExit;
 import io.mq.ctl.chaos.system.Offers;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.system.SystemUnderTest.Injection;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.clock.ClockRecord;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.FileCommands;
@@ -11,8 +13,11 @@ import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.DetachedServer;
+import io.mq.ctl.cluster.host.ExitFile;
 import io.mq.ctl.cluster.host.FolderProcesses;
+import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.PauseGuard;
@@ -21,6 +26,7 @@ import io.mq.ctl.cluster.host.SupervisorClient;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.Container;
 import io.mq.ctl.config.Fields;
@@ -41,6 +47,7 @@ import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -168,7 +175,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final void start(List<NodeId> nodes) {
-    if (cluster.host().can(Ability.PROCESSES)) {
+    if (cluster.host().can(Ability.PROCESSES) && !nodes.isEmpty()) {
       cluster.launch(startable(nodes));
     }
   }
@@ -182,6 +189,62 @@ public abstract class ClusterSystem implements SystemUnderTest {
   public final List<NodeId> pause(List<NodeId> nodes) {
     nodes.forEach(node -> pauseGuard.watch(cluster.state().node(node)));
     return cluster.pause(nodes);
+  }
+
+  @Override
+  public final String nameOf(NodeId node) {
+    return Containers.nameOf(cluster.state(), node);
+  }
+
+  @Override
+  public final boolean hostsTests(NodeId node) {
+    return Containers.ofTests(cluster.state()).equals(Optional.of(node));
+  }
+
+  @Override
+  public final List<NodeId> stopped() {
+    Host host = cluster.host();
+    return cluster.state().nodes().stream()
+        .filter(node -> !host.can(Ability.PROCESSES) || !host.isAlive(node))
+        .map(NodeRecord::id)
+        .toList();
+  }
+
+  @Override
+  public final void endStartUp() {
+    Containers.endStartUp(cluster.folder(), cluster.state());
+  }
+
+  /** Leaves out nodes that were removed or wiped, since many programs exit when they notice. */
+  @Override
+  public final List<NodeExit> exits() {
+    ClusterState state = cluster.state();
+    List<NodeExit> exits = new ArrayList<>();
+    for (NodeId node : state.nodeIds()) {
+      for (ExitFile.End end : new ExitFile(cluster.folder(), node).read(state)) {
+        if (isMember(node.toString())) {
+          exits.add(
+              new NodeExit(
+                  node,
+                  end.atMillis(),
+                  end.code(),
+                  policy(state, node, end),
+                  () -> end.lastLines(cluster.log(node))));
+        }
+      }
+    }
+    return exits;
+  }
+
+  /** mqnode is restarted, as its systemd unit and its chart do. */
+  private static NodeExit.Policy policy(ClusterState state, NodeId node, ExitFile.End end) {
+    if (Containers.of(state, node).isPresent()) {
+      return end.isRestarted() ? NodeExit.Policy.WAS_RESTARTED : NodeExit.Policy.STAYS_DOWN;
+    }
+    String restart = state.kind().isMqnode() ? "always" : state.description().get(Fields.RESTART);
+    return restart.equals("always") || (restart.equals("on-failure") && end.code().orElse(1) != 0)
+        ? NodeExit.Policy.RESTART
+        : NodeExit.Policy.STAYS_DOWN;
   }
 
   @Override

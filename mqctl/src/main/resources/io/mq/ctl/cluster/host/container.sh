@@ -184,6 +184,17 @@ run_once() {
   [[ -z $watcher ]] || wait "$watcher" 2> /dev/null || true
 }
 
+# Appends a line for mqctl. The log has the real time, even if a fault has moved this clock.
+note_exit() {
+  echo "mqctl: $service exited with $status$2"
+  echo "$(stat -L -c '%.3Y %s' /proc/self/fd/2) $status $1" >> "$folder/exits"
+}
+
+# A service without ports and a health check may be a job that nothing waits for, such as a seed.
+may_end() {
+  [[ $ends != never && ($ends != early || ! -e ${images%/*}/started) ]]
+}
+
 # Never exits with 0, because the node would then last as long as any process that is left on it.
 run() {
   configure "$folder"
@@ -197,18 +208,18 @@ run() {
   create_once
   trap stop TERM
   for ((attempt = 1; ; attempt++)); do
-    [[ $ends != must || ! -e $volumes/.completed ]] || break
+    [[ $ends == may || ! -e $volumes/.completed ]] || break
     run_once
     [[ -z $stopping ]] || exit 143
     restarts "$status" "$attempt" || break
-    echo "mqctl: $service exited with $status, and starts again because of restart: $restart"
+    note_exit restarts ", and starts again because of restart: $restart"
     sleep 1
   done
   if [[ $status != 0 ]]; then
-    echo "mqctl: $service exited with $status"
+    note_exit stays ''
     exit "$status"
-  elif [[ $ends == never ]]; then
-    echo "mqctl: $service exited with 0; if it is meant to end, add it to x-mq.spare"
+  elif ! may_end; then
+    note_exit stays '; if it is meant to end, add it to x-mq.spare'
     exit 1
   fi
   : > "$volumes/.completed"
@@ -228,6 +239,10 @@ elif is_running 2> /dev/null; then
   for variable in "${!MQ_@}" "${!ANTITHESIS_@}"; do
     forwarded+=("--env=$variable=${!variable}")
   done
+  if [[ -n ${MQ_PYTEST_OPTIONS-} ]]; then
+    own=$(printf '%s\n' "${exec_options[@]}" | sed -n 's/^--env=PYTEST_ADDOPTS=//p' | tail -n 1)
+    forwarded+=("--env=PYTEST_ADDOPTS=$MQ_PYTEST_OPTIONS $own")
+  fi
   inside "${@:3}"
 else
   echo "the container of $service is not running" >&2

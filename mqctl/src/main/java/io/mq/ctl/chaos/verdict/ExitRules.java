@@ -1,0 +1,146 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.ExitWatch;
+import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
+import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
+import io.mq.ctl.chaos.verdict.InvariantChecker.Kind;
+import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
+import io.mq.shared.json.Json;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The rules about nodes that have ended by themselves. */
+final class ExitRules {
+
+  /** SIGHUP, SIGINT, SIGKILL and SIGTERM, which another process or the kernel has sent. */
+  private static final Set<Integer> FROM_OUTSIDE = Set.of(129, 130, 137, 143);
+
+  /** A line that is likely to say why a program has ended. It only explains. */
+  private static final Pattern COMPLAINT = Pattern.compile("(?i)error|exception|fatal|panic");
+
+  private ExitRules() {}
+
+  /** Returns the exits after which a node was still down at the end of the run. */
+  private static List<Exit> lasting(Facts facts) {
+    long retry =
+        facts.evidence().last(Course.Retry.class).map(Course.Retry::time).orElse(Long.MIN_VALUE);
+    return facts.evidence().all(Exit.class).stream()
+        .filter(exit -> !exit.isRestarted() && exit.time() > retry)
+        .sorted(Comparator.comparingLong(Exit::time))
+        .toList();
+  }
+
+  /** What fails after such an end is not the system's doing. */
+  static Optional<Answer> foreignEnd(Facts facts) {
+    Optional<Exit> ofTests =
+        facts.evidence().all(Exit.class).stream().filter(Exit::holdsTests).findFirst();
+    return ofTests
+        .map(
+            exit ->
+                "%s, in which the tests run, exited with %d; give it a command that does not end"
+                    .formatted(exit.node(), exit.code()))
+        .or(
+            () ->
+                lasting(facts).stream()
+                    .filter(exit -> FROM_OUTSIDE.contains(exit.code()))
+                    .findFirst()
+                    .map(
+                        exit ->
+                            describe(exit)
+                                + "; that is signal %d, which no fault has sent"
+                                    .formatted(exit.code() - 128)))
+        .map(Answer::voided);
+  }
+
+  /**
+   * A node that refuses the files that a fault has left it is a matter for {@link DiskFindings}.
+   */
+  static Optional<Answer> stayedDown(Facts facts) {
+    return lasting(facts).stream()
+        .filter(exit -> !facts.disks().refusing().containsKey(exit.node()))
+        .map(exit -> answer(facts, exit))
+        .max(Comparator.comparing(Answer::weight));
+  }
+
+  private static Answer answer(Facts facts, Exit exit) {
+    List<FaultSpan> earlier =
+        facts.spans().stream().filter(fault -> fault.fromNanos() <= exit.time()).toList();
+    String words = lastWords(exit);
+    if (earlier.isEmpty()) {
+      return Answer.doubt(describe(exit) + " before any fault had acted" + words);
+    }
+    if (exit.code() == 0 || facts.hasEscape()) {
+      return Answer.doubt(
+          describe(exit) + words + "; a node must keep running, unless x-mq.spare names it");
+    }
+    String cause = earlier.size() == 1 ? "" : earlier.size() + " faults, the last one ";
+    String title = "After %s%s, %s".formatted(cause, earlier.getLast().name(), describe(exit));
+    return new Answer(
+        Answer.Weight.VIOLATION,
+        title + words + ".",
+        new Summary(title + ".", words.replaceFirst("^: ", "")),
+        Stream.concat(
+                Stream.of("the last output of " + exit.node() + ":"),
+                exit.lastLines().stream().map(line -> "| " + line))
+            .limit(exit.lastLines().isEmpty() ? 0 : Long.MAX_VALUE)
+            .toList(),
+        List.of("If something starts it again in production, say so with restart: on-failure"),
+        List.of(new Breach(Kind.EXITED, facts.named(describe(exit)), exit.time())));
+  }
+
+  private static String lastWords(Exit exit) {
+    List<String> lines = exit.lastLines().reversed();
+    return lines.stream()
+        .filter(line -> COMPLAINT.matcher(line).find() && !line.startsWith("at "))
+        .findFirst()
+        .or(() -> lines.stream().findFirst())
+        .map(line -> ": \"" + line.replace('"', '\'') + '"')
+        .orElse("");
+  }
+
+  private static String describe(Exit exit) {
+    return exit.node()
+        + (exit.code() == ExitWatch.UNKNOWN ? " ended by itself" : " exited with " + exit.code())
+        + (exit.isRestarted()
+            ? " and was started again by its restart policy"
+            : " and stayed down");
+  }
+
+  /** Returns a sentence for each way in which a node has ended. */
+  static List<String> all(Facts facts) {
+    List<Exit> lasting = lasting(facts);
+    Map<String, Integer> counts = new LinkedHashMap<>();
+    for (Exit exit : facts.evidence().all(Exit.class)) {
+      boolean wasRetried = !exit.isRestarted() && !lasting.contains(exit);
+      counts.merge(
+          wasRetried ? describe(exit) + " until mqctl tried once more" : describe(exit),
+          1,
+          Integer::sum);
+    }
+    return counts.entrySet().stream()
+        .map(
+            each -> each.getKey() + (each.getValue() > 1 ? " (" + each.getValue() + " times)" : ""))
+        .toList();
+  }
+
+  /** Returns the exits for {@code verdict.json}. */
+  static List<Map<String, Object>> asMaps(Facts facts) {
+    return facts.evidence().all(Exit.class).stream()
+        .map(
+            exit ->
+                Json.object(
+                    "node", facts.named(exit.node()),
+                    "time", exit.time(),
+                    "code", (long) exit.code(),
+                    "restarted", exit.isRestarted(),
+                    "last_lines", exit.lastLines()))
+        .toList();
+  }
+}

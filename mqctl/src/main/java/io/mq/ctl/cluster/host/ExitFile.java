@@ -1,0 +1,119 @@
+package io.mq.ctl.cluster.host;
+
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.sidecar.NodeStart;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Tells how a node has ended, unless mqctl has ended it. Each start creates the file anew, and the
+ * parent of the node writes the exit code to it. mqctl deletes it before it stops the node, and the
+ * parent keeps it open from the start, so a deliberate end can leave no record.
+ */
+public final class ExitFile {
+
+  private static final int LAST_LINES = 10;
+  private static final int MAX_EXITS = 1_000;
+
+  /** What {@code container.sh} appends: the time, the size of the log, the code, and the policy. */
+  private static final Pattern OF_CONTAINER =
+      Pattern.compile("([0-9]{1,12})[.,]([0-9]{3}) ([0-9]{1,18}) ([0-9]{1,3}) (restarts|stays)");
+
+  /**
+   * An end of a node's program.
+   *
+   * @param atMillis since the epoch. Without a code, it is the time of the start
+   * @param code empty if no parent has seen it, as for mqnode
+   * @param isRestarted whether the policy of its container has started it again
+   * @param logSize of the node's log by then, or more
+   */
+  public record End(long atMillis, OptionalInt code, boolean isRestarted, long logSize) {
+
+    /** Returns what the program printed last. */
+    public List<String> lastLines(NodeLog log) {
+      return log.tail(0, logSize, LAST_LINES + 1).stream()
+          .filter(line -> !line.isBlank() && !line.startsWith("mqctl: "))
+          .toList();
+    }
+  }
+
+  private final ClusterFolder folder;
+  private final NodeId node;
+
+  public ExitFile(ClusterFolder folder, NodeId node) {
+    this.folder = folder;
+    this.node = node;
+  }
+
+  private Path path() {
+    return folder.nodeFolder(node).resolve(NodeStart.EXIT_FILE);
+  }
+
+  /** Is called before a start. */
+  void create() {
+    ClusterFolder.writePrivately(path(), "");
+  }
+
+  /** Is called before mqctl ends a node that runs. */
+  public void delete() {
+    try {
+      Files.deleteIfExists(path());
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot delete " + path() + ": " + e.getMessage() + ".");
+    }
+  }
+
+  /**
+   * Returns the ends that mqctl has not caused, oldest first: the latest ones of a container, and
+   * otherwise that of the last start.
+   */
+  public List<End> read(ClusterState state) {
+    try {
+      if (Containers.of(state, node).isPresent()) {
+        List<End> ends = ofContainer(new Containers(folder, state).own(node).resolve("exits"));
+        // After a start that mqctl has ended, an earlier exit is no longer why the node is down.
+        return Files.exists(path()) ? ends : ends.stream().filter(End::isRestarted).toList();
+      }
+      String code = Files.readString(path()).strip();
+      long millis = Files.getLastModifiedTime(path()).toMillis();
+      if (code.matches("[0-9]{1,3}")) {
+        return List.of(
+            new End(millis, OptionalInt.of(Integer.parseInt(code)), false, Long.MAX_VALUE));
+      }
+      return state.kind().isMqnode()
+              && LocalHost.stateOf(state.node(node).process()) == RunState.DOWN
+          ? List.of(new End(millis, OptionalInt.empty(), false, Long.MAX_VALUE))
+          : List.of();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot tell how " + node + " has ended: " + e + ".");
+    }
+  }
+
+  private static List<End> ofContainer(Path file) {
+    return new NodeLog(file)
+        .tail(0, MAX_EXITS).stream()
+            .map(OF_CONTAINER::matcher)
+            .filter(Matcher::matches)
+            .map(
+                line ->
+                    new End(
+                        Long.parseLong(line.group(1) + line.group(2)),
+                        OptionalInt.of(Integer.parseInt(line.group(4))),
+                        line.group(5).equals("restarts"),
+                        Long.parseLong(line.group(3))))
+            .toList();
+  }
+}

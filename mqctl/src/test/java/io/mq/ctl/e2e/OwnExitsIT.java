@@ -1,0 +1,65 @@
+package io.mq.ctl.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.e2e.Tool.Ended;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes that end by themselves, and what their restart policy makes of that. */
+class OwnExitsIT {
+
+  @TempDir Path folder;
+
+  /** n1 leaves a mark when it is started again. n2 exits when it finds that, but only once. */
+  private static final String NODE =
+      """
+      cd "$(dirname "$0")"
+      if [ "$MQ_NODE" = n1 ]; then mkdir started || touch restarted; exec sleep 600; fi
+      until rm restarted 2>/dev/null; do sleep 0.1; done
+      echo 'error: lost n1'
+      exit 7
+      """;
+
+  private Ended run(String policy) throws Exception {
+    Files.writeString(folder.resolve("node.sh"), NODE);
+    Path cluster =
+        Files.writeString(
+            folder.resolve("cluster.yaml"),
+            "{nodes: 2, command: [sh, '{folder}/node.sh'], ready: 'true', keeps_data: true%s}"
+                .formatted(policy));
+    Path schedule =
+        Files.writeString(
+            folder.resolve("schedule.yaml"),
+            "{duration: %s, faults: [{at: 0s, kind: restart, nodes: n1}]}"
+                .formatted(policy.isEmpty() ? "2m" : "4s"));
+    try (Tool mqctl = new Tool()) {
+      return mqctl.run(
+          "chaos run -f %s --schedule %s --runs %s -- true".formatted(cluster, schedule, folder));
+    }
+  }
+
+  @Test
+  void a_node_that_stays_down_decides_the_run_at_once() throws Exception {
+    Ended run = run("");
+
+    assertEquals(4, run.status(), run.toString());
+    assertTrue(
+        run.out()
+            .contains("After restart of n1, n2 exited with 7 and stayed down: \"error: lost n1\""),
+        run.toString());
+  }
+
+  @Test
+  void a_restart_by_the_policy_is_named() throws Exception {
+    Ended run = run(", restart: on-failure");
+
+    assertTrue(run.status() != 4, run.toString());
+    assertTrue(
+        run.out().contains("n2 exited with 7 and was started again by its restart policy"),
+        run.toString());
+  }
+}
