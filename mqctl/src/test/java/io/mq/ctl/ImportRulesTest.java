@@ -66,7 +66,7 @@ class ImportRulesTest {
   @Test
   void services_know_nothing_of_the_command_line() {
     neverUses(
-        "io.mq.ctl.[cluster|fault|trigger|sidecar|proxy|sandbox|disk|trace|clock|linux|doctor|chaos|compose|config|support|systems|launch|jepsen|report|ui]..",
+        "io.mq.ctl.[cluster|fault|trigger|sidecar|proxy|sandbox|disk|trace|clock|linux|doctor|chaos|compose|config|support|systems|launch|search|jepsen|report|ui]..",
         resideInAnyPackage("picocli..", "org.jline..", "io.mq.ctl.cli.."));
   }
 

@@ -139,6 +139,24 @@ public record Container(
     return role != Role.TARGET;
   }
 
+  /** Returns the same container as one whose data no fault of the disk needs to reach. */
+  public Container withoutData() {
+    return new Container(
+        service,
+        names,
+        hosts,
+        image,
+        program,
+        mounts,
+        ports,
+        dependencies,
+        health,
+        usesReady,
+        usesDns,
+        role,
+        Data.NONE);
+  }
+
   /** Returns why faults of the disk would miss the data of a container that they may hit. */
   public static Optional<String> diskRefusal(List<Container> all) {
     return all.stream()

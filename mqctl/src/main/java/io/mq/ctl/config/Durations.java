@@ -11,6 +11,11 @@ public final class Durations {
 
   private Durations() {}
 
+  /** Returns a duration in whole seconds if that is exact, or else in milliseconds. */
+  public static String format(long millis) {
+    return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
+  }
+
   /** Parses a duration into milliseconds. */
   public static long parseMillis(String text) throws ConfigException {
     Matcher matcher = FORM.matcher(text.strip());

@@ -1,6 +1,7 @@
 package io.mq.ctl.launch;
 
 import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.load.WorkloadPlan;
@@ -8,6 +9,7 @@ import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.trial.SchedulePlan;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.verdict.TestVerdict;
@@ -16,9 +18,12 @@ import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.config.Container;
 import io.mq.ctl.config.Description;
 import io.mq.ctl.config.Fields;
+import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.script.Words;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
@@ -26,6 +31,7 @@ import io.mq.ctl.support.Threads;
 import io.mq.ctl.systems.Systems;
 import io.mq.ctl.systems.maelstrom.Latency;
 import io.mq.ctl.systems.maelstrom.MaelstromSystem;
+import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,9 +41,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Starts or selects the systems that trials name. Thread-safe. */
 public final class ChaosLauncher {
@@ -128,8 +136,8 @@ public final class ChaosLauncher {
         requireClient(trial, cluster.state().description());
         yield open(trial, cluster, () -> {});
       }
-      case Subject.Mqnodes(int nodes) -> start(trial, ClusterFile.ofSize(nodes).temporary(), log);
-      case Subject.FromFile from -> start(trial, from.file().temporary(), log);
+      case Subject.Mqnodes _, Subject.FromFile _ ->
+          start(trial, aimed(fileOf(trial), trial).temporary(), log);
       case Subject.Maelstrom program -> start(trial, program);
     };
   }
@@ -140,24 +148,91 @@ public final class ChaosLauncher {
         trial.driver().usesClientsOfSystem()
             ? trial.driver().workload().workload()
             : QueueWorkload.QUEUE;
-    List<String> texts =
-        cluster
-            .state()
-            .program()
-            .map(other -> other.program().texts())
-            .orElse(
-                trial.system().isTemporary() ? List.of("MQNODE MQ_HEAP MQ_JAVA_OPTS") : List.of());
-    return new Testbed(
-        Systems.open(cluster, workload), Optional.of(new ClusterTests(cluster)), texts, remove);
+    List<String> texts = texts(trial, cluster.state().program().map(ProgramState::program));
+    return new Testbed(Systems.open(cluster, workload), Optional.of(cluster), texts, remove);
+  }
+
+  private static List<String> texts(Trial trial, Optional<OtherProgram> program) {
+    return program
+        .map(OtherProgram::texts)
+        .orElse(trial.system().isTemporary() ? List.of("MQNODE MQ_HEAP MQ_JAVA_OPTS") : List.of());
+  }
+
+  /** Returns the environment variables on which a trial on a temporary cluster depends. */
+  public static List<RunSpec.Variable> usedVariables(Trial trial) {
+    return Testbed.usedVariables(trial, texts(trial, fileOf(trial).program()));
+  }
+
+  /**
+   * Returns what the temporary cluster of a trial offers to schedules that aim each fault at a node
+   * that it fits.
+   *
+   * @throws ClusterException if the cluster does not support the workload
+   */
+  public static Traits traitsForAimedFaults(Trial trial) {
+    return traits(trial, withDataOnlyOf(fileOf(trial), (_, _) -> false));
+  }
+
+  private static ClusterFile fileOf(Trial trial) {
+    return switch (trial.system()) {
+      case Subject.Mqnodes(int nodes) -> ClusterFile.ofSize(nodes);
+      case Subject.FromFile from -> from.file();
+      case Subject.Selected _, Subject.OfJunit _, Subject.Maelstrom _ ->
+          throw new IllegalArgumentException("no temporary cluster: " + trial.system());
+    };
+  }
+
+  private static Traits traits(Trial trial, ClusterFile file) {
+    requireClient(trial, file.description());
+    return Systems.traits(
+        file.nodes().size(),
+        equipped(file, _ -> true).program(),
+        trial.driver().workload().workload());
+  }
+
+  /**
+   * Disk faults are refused if they could miss the data of a container. If a schedule names their
+   * victims, the data of the other containers does not matter.
+   */
+  private static ClusterFile aimed(ClusterFile file, Trial trial) {
+    if (!(trial.schedule() instanceof SchedulePlan.Fixed(Schedule schedule))) {
+      return file;
+    }
+    List<String> victims =
+        schedule.faults().stream()
+            .filter(fault -> fault.kind().needs().contains(Need.DISKS))
+            .flatMap(fault -> Stream.of(fault.nodes().strip().split("[\\s,]+")))
+            .toList();
+    List<Container> containers = file.description().get(Fields.CONTAINERS);
+    boolean areNamed =
+        victims.stream()
+            .allMatch(
+                word ->
+                    word.matches("n[0-9]+")
+                        || containers.stream().anyMatch(each -> each.names().contains(word)));
+    return victims.isEmpty() || !areNamed
+        ? file
+        : withDataOnlyOf(
+            file,
+            (node, container) ->
+                victims.contains(node.toString())
+                    || container.names().stream().anyMatch(victims::contains));
+  }
+
+  private static ClusterFile withDataOnlyOf(
+      ClusterFile file, BiPredicate<NodeId, Container> isVictim) {
+    List<Container> containers = new ArrayList<>();
+    for (Container each : file.description().get(Fields.CONTAINERS)) {
+      boolean stays =
+          each.diskRefusal().isEmpty() || isVictim.test(new NodeId(containers.size() + 1), each);
+      containers.add(stays ? each : each.withoutData());
+    }
+    return containers.isEmpty() ? file : file.with(Fields.CONTAINERS, List.copyOf(containers));
   }
 
   private Testbed start(Trial trial, ClusterFile file, Consumer<String> log) {
-    requireClient(trial, file.description());
     int nodes = file.nodes().size();
-    Traits traits =
-        Systems.traits(
-            nodes, equipped(file, _ -> true).program(), trial.driver().workload().workload());
-    Schedule schedule = Testbed.draw(trial, traits);
+    Schedule schedule = Testbed.draw(trial, traits(trial, file));
     String name =
         clusters.unusedName(
             "chaos-" + ProcessHandle.current().pid() + "-" + CLUSTERS.incrementAndGet());

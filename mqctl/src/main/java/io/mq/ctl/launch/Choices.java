@@ -21,11 +21,13 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.Container;
+import io.mq.ctl.config.Durations;
 import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.systems.Systems;
+import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +65,11 @@ public final class Choices {
   public Optional<WorkloadPlan.Sessions> sessions = Optional.empty();
   public Optional<String> availability = Optional.empty();
   public Optional<String> converge = Optional.empty();
+  public Optional<Long> backWithinMillis = Optional.empty();
+
+  /** The time after which a test hangs, unless the options have one. */
+  public Optional<Long> testTimeoutMillis = Optional.empty();
+
   public final List<WorkloadPlan.Option> options = new ArrayList<>();
 
   /** The driver's settings in an earlier run. They replace all of the above, except the tests. */
@@ -101,7 +108,10 @@ public final class Choices {
     Limits limits =
         new Limits(
             minimum.orElse(tests.isPresent() ? 1 : MINIMUM),
-            patience.orElseGet(this::defaultPatience));
+            patience
+                // A system that acknowledges nothing has stalled after twice the idle time.
+                .or(() -> backWithinMillis(plan).map(limit -> new Patience(limit, limit / 2)))
+                .orElseGet(this::defaultPatience));
     return new Trial(system, driver, schedulePlan(), limits, runs, name);
   }
 
@@ -130,7 +140,17 @@ public final class Choices {
         .ifPresent(share -> all.add(new WorkloadPlan.Option(Availability.OPTION, share)));
     converge
         .or(() -> program().flatMap(OtherProgram::system).flatMap(OtherSystem::converge))
+        // The idle time is the default, but not if it comes from the limit for coming back.
+        .or(
+            () ->
+                backWithinMillis
+                    .filter(_ -> tests.isEmpty())
+                    .map(_ -> Durations.format(PATIENCE.idleMillis())))
         .ifPresent(time -> all.add(new WorkloadPlan.Option(WorkloadPlan.CONVERGE, time)));
+    backWithinMillis.ifPresent(limit -> all.add(time(TestsWorkload.BACK_WITHIN, limit)));
+    testTimeoutMillis
+        .filter(_ -> all.stream().noneMatch(option -> option.name().equals(TestPlan.TIMEOUT)))
+        .ifPresent(limit -> all.add(time(TestPlan.TIMEOUT, limit)));
     return new WorkloadPlan(
         kind.name(),
         // Each built-in client stays with one node, so there must be one for each.
@@ -143,6 +163,20 @@ public final class Choices {
         isSdk ? WorkloadPlan.Sessions.ALL : sessions.orElse(usual.sessions()),
         isSdk ? WorkloadPlan.SDK_TIMEOUT_MILLIS : usual.timeoutMillis(),
         all);
+  }
+
+  private static WorkloadPlan.Option time(String name, long millis) {
+    return new WorkloadPlan.Option(name, Durations.format(millis));
+  }
+
+  /** A recorded plan has the limit among its options. */
+  private static Optional<Long> backWithinMillis(WorkloadPlan plan) {
+    try {
+      String limit = plan.optionsByName().get(TestsWorkload.BACK_WITHIN);
+      return limit == null ? Optional.empty() : Optional.of(Durations.parseMillis(limit));
+    } catch (ConfigException e) {
+      throw ClusterException.usage(TestsWorkload.BACK_WITHIN + ": " + e.getMessage() + ".");
+    }
   }
 
   private SchedulePlan schedulePlan() {
@@ -186,8 +220,8 @@ public final class Choices {
         : List.of("kill", "pause");
   }
 
-  /** A container that starts again has its {@code start_period} on top of the usual time. */
-  private Patience defaultPatience() {
+  /** Returns the usual times; a container that starts again has its {@code start_period} on top. */
+  public Patience defaultPatience() {
     long startMillis =
         containers().stream()
             .flatMap(each -> each.health().stream())

@@ -11,8 +11,13 @@ import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.chaos.trial.Site;
+import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.config.Fields;
 import io.mq.ctl.report.Report;
+import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +31,7 @@ import java.util.function.Consumer;
 public final class Testbed implements AutoCloseable {
 
   private final SystemUnderTest system;
-  private final Optional<TestHost> testHost;
+  private final Optional<Cluster> cluster;
   private final List<String> texts;
   private final Runnable remove;
   private boolean wasUsed;
@@ -34,13 +39,13 @@ public final class Testbed implements AutoCloseable {
   /**
    * Takes over a system.
    *
+   * @param cluster is absent for nodes that are no cluster
    * @param texts in which its nodes and clients may use environment variables
    * @param remove is called after the system has been closed
    */
-  Testbed(
-      SystemUnderTest system, Optional<TestHost> testHost, List<String> texts, Runnable remove) {
+  Testbed(SystemUnderTest system, Optional<Cluster> cluster, List<String> texts, Runnable remove) {
     this.system = system;
-    this.testHost = testHost;
+    this.cluster = cluster;
     this.texts = texts;
     this.remove = remove;
   }
@@ -52,15 +57,37 @@ public final class Testbed implements AutoCloseable {
    */
   public RunResult run(Trial trial, Consumer<String> log) throws IOException {
     Schedule schedule = draw(trial, system.traits());
+    Optional<TestHost> testHost = cluster.map(ClusterTests::new);
     testHost.ifPresent(
         host -> trial.driver().tests().ifPresent(tests -> host.requireFolder(tests.directory())));
     Site site = new Site(system, testHost, wasUsed || !trial.system().isTemporary());
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, Witness.ALL, log);
-    List<String> all = new ArrayList<>(texts);
-    trial.driver().tests().ifPresent(tests -> all.addAll(tests.texts()));
-    RunSpec spec = RunSpec.of(trial, UsedVariables.find(all, System.getenv()));
+    RunSpec spec = RunSpec.of(trial, usedVariables(trial, texts));
     return conclude(folder, spec.asMap(folder.schedule().toString()));
+  }
+
+  static List<RunSpec.Variable> usedVariables(Trial trial, List<String> textsOfNodes) {
+    List<String> all = new ArrayList<>(textsOfNodes);
+    trial.driver().tests().ifPresent(tests -> all.addAll(tests.texts()));
+    if (trial.system() instanceof Subject.FromFile from
+        && !from.file().description().get(Fields.CONTAINERS).isEmpty()) {
+      // Compose has filled in the variables that these files mention.
+      from.source().files().forEach(file -> all.add(file.toAbsolutePath().toString()));
+    }
+    return UsedVariables.find(all, System.getenv());
+  }
+
+  /** Returns true if a trial has run here. */
+  public boolean wasUsed() {
+    return wasUsed;
+  }
+
+  /** Returns true if a node is a container that has not written a byte to its volumes so far. */
+  public boolean hasUnusedVolumes(NodeId node) {
+    return cluster
+        .filter(it -> Containers.hasUnusedVolumes(it.folder(), it.state(), node))
+        .isPresent();
   }
 
   /** Judges a folder, and writes the verdict and the report into it. */

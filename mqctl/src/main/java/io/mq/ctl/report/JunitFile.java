@@ -37,11 +37,13 @@ public final class JunitFile {
   /** With more cases, the file is rewritten only once a second. */
   private static final int FEW_CASES = 100;
 
-  /** The result of a case. Only {@link #OK} is a pass: a skipped test would look like one. */
+  /** The result of a case. A doubt is an error, because a skipped test looks like a pass. */
   public enum Outcome {
     OK,
     VIOLATION,
     UNDECIDED,
+    /** There was nothing to test, such as the power loss of a service without data. */
+    SKIPPED,
     /** There is no verdict, for example because a cluster did not start. */
     ERROR
   }
@@ -162,6 +164,7 @@ public final class JunitFile {
   private void write(XMLStreamWriter xml, List<Case> all) throws XMLStreamException {
     long passes = all.stream().filter(each -> each.outcome() == Outcome.OK).count();
     long failures = all.stream().filter(each -> each.outcome() == Outcome.VIOLATION).count();
+    long skipped = all.stream().filter(each -> each.outcome() == Outcome.SKIPPED).count();
     xml.writeStartDocument("UTF-8", "1.0");
     for (String element : List.of("testsuites", "testsuite")) {
       xml.writeCharacters("\n");
@@ -169,7 +172,10 @@ public final class JunitFile {
       xml.writeAttribute("name", suite);
       xml.writeAttribute("tests", String.valueOf(all.size()));
       xml.writeAttribute("failures", String.valueOf(failures));
-      xml.writeAttribute("errors", String.valueOf(all.size() - passes - failures));
+      xml.writeAttribute("errors", String.valueOf(all.size() - passes - failures - skipped));
+      if (skipped > 0) {
+        xml.writeAttribute("skipped", String.valueOf(skipped));
+      }
       xml.writeAttribute("time", seconds(since(startNanos)));
     }
     xml.writeCharacters("\n");
@@ -191,6 +197,7 @@ public final class JunitFile {
         switch (each.outcome()) {
           case OK -> "system-out";
           case VIOLATION -> "failure";
+          case SKIPPED -> "skipped";
           case UNDECIDED, ERROR -> "error";
         });
     if (each.outcome() != Outcome.OK) {

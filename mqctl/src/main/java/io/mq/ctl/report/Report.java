@@ -54,11 +54,11 @@ public final class Report {
     return json.replace("<", "\\u003c");
   }
 
-  private static String url(String path) {
+  static String url(String path) {
     return URLEncoder.encode(path, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
   }
 
-  private static String html(String text) {
+  static String html(String text) {
     return text.replace("&", "&amp;").replace("<", "&lt;").replace("\"", "&quot;");
   }
 }

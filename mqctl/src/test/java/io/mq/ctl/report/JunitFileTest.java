@@ -29,7 +29,7 @@ class JunitFileTest {
     file.finish();
 
     assertEquals(
-        List.of("pass", "failure VIOLATION", "error UNDECIDED", "error ERROR"),
+        List.of("pass", "failure VIOLATION", "error UNDECIDED", "skipped SKIPPED", "error ERROR"),
         JunitXml.results(path));
     try (Stream<Path> files = Files.list(path.getParent())) {
       assertEquals(List.of(path), files.toList());

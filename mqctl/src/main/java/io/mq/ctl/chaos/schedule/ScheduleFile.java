@@ -178,23 +178,19 @@ public final class ScheduleFile {
   public static String write(Schedule schedule) {
     Map<String, Object> file = new LinkedHashMap<>();
     schedule.seed().ifPresent(seed -> file.put("seed", seed));
-    file.put("duration", time(schedule.durationMillis()));
+    file.put("duration", Durations.format(schedule.durationMillis()));
     file.put("faults", schedule.faults().stream().map(ScheduleFile::fields).toList());
     return Yaml.write(file);
   }
 
   private static Map<String, Object> fields(PlannedFault fault) {
     Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("at", time(fault.atMillis()));
+    fields.put("at", Durations.format(fault.atMillis()));
     fault.trigger().ifPresent(trigger -> fields.put("when", trigger.text()));
     fields.put("kind", fault.name());
     fields.put("nodes", fault.nodes());
     fields.putAll(fault.settings().written());
-    fields.put("for", time(fault.forMillis()));
+    fields.put("for", Durations.format(fault.forMillis()));
     return fields;
-  }
-
-  private static String time(long millis) {
-    return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
   }
 }

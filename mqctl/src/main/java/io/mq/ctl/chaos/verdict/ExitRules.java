@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The rules about nodes that have ended by themselves. */
-final class ExitRules {
+public final class ExitRules {
 
   /** SIGHUP, SIGINT, SIGKILL and SIGTERM, which another process or the kernel has sent. */
   private static final Set<Integer> FROM_OUTSIDE = Set.of(129, 130, 137, 143);
@@ -93,6 +93,11 @@ final class ExitRules {
             .toList(),
         List.of("If something starts it again in production, say so with restart: on-failure"),
         List.of(new Breach(Kind.EXITED, facts.named(describe(exit)), exit.time())));
+  }
+
+  /** Returns a text such as {@code n2 exited with 1 and stayed down: "connection lost"}. */
+  public static String explain(Exit exit) {
+    return describe(exit) + lastWords(exit);
   }
 
   private static String lastWords(Exit exit) {

@@ -78,7 +78,7 @@ public abstract class BaseCommand implements Callable<Integer> {
     return spec.commandLine().getErr();
   }
 
-  boolean isVerbose() {
+  protected boolean isVerbose() {
     return root().verbose;
   }
 

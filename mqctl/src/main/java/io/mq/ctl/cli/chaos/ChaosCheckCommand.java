@@ -62,7 +62,7 @@ final class ChaosCheckCommand extends JudgingCommand {
       names = "--workload",
       paramLabel = "NAME",
       description = "What must hold (default: what the file says or shows)",
-      completionCandidates = ChaosRunCommand.WorkloadNames.class)
+      completionCandidates = DriverOptions.WorkloadNames.class)
   String workload;
 
   @Option(

@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
     description = "Inject faults under load and check for violations",
     footer = {
       "  mqctl chaos run -n 5 --faults kill,pause,partition --seed 1..3",
+      "  mqctl chaos search -f compose.yaml -- pytest",
       "  mqctl chaos check history.jsonl"
     })
 public final class ChaosCommand extends CommandGroup {
@@ -36,6 +37,7 @@ public final class ChaosCommand extends CommandGroup {
     return group(
         new ChaosCommand(),
         new ChaosRunCommand(),
+        new ChaosSearchCommand(),
         new ChaosGradeCommand(),
         new ChaosCheckCommand(),
         new ChaosReportCommand(),

@@ -4,18 +4,13 @@ import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.load.Connector;
-import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
-import io.mq.ctl.chaos.workload.Availability;
-import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.Workload;
-import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.base.TimeSpan;
-import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.launch.Choices;
 import io.mq.ctl.support.ClusterException;
@@ -101,40 +96,7 @@ final class ChaosRunCommand extends JudgingCommand {
       description = "Test nodes written for Maelstrom: the command that starts one")
   String maelstrom;
 
-  @Option(
-      names = {"-c", "--clients"},
-      paramLabel = "N",
-      description =
-          "Number of clients (default: 8, and at least one for each node; of your tests: 1, or 4"
-              + " with --tests)")
-  Integer clients;
-
-  @Option(
-      names = "--rate",
-      paramLabel = "N",
-      description = "Total operations per second (default: 400; 0: unlimited)")
-  Integer rate;
-
-  @Option(
-      names = "--workload",
-      paramLabel = "NAME",
-      description =
-          "What the clients do: ${COMPLETION-CANDIDATES} (default: that of the cluster file, else"
-              + " queue)",
-      completionCandidates = WorkloadNames.class)
-  String workload;
-
-  @Option(
-      names = "--topics",
-      paramLabel = "N",
-      description = "Number of topics or keys (default: 3; sets: 16)")
-  Integer topics;
-
-  @Option(
-      names = "--sessions",
-      paramLabel = "WHO",
-      description = "Clients that use sessions: all, half or none (default: half)")
-  WorkloadPlan.Sessions sessions;
+  @Mixin DriverOptions driver;
 
   @Option(
       names = "--minimum",
@@ -142,24 +104,6 @@ final class ChaosRunCommand extends JudgingCommand {
       description =
           "Acknowledged operations required for the verdict OK (default: 100; of your tests: 1)")
   Integer minimum;
-
-  @Option(
-      names = "--availability",
-      paramLabel = "SHARE",
-      description = "Requests that must succeed: total, or a number from 0 to 1")
-  String availability;
-
-  @Option(
-      names = "--converge",
-      paramLabel = "TIME",
-      description =
-          "Time for the nodes to converge before the final reads (default: that of the cluster"
-              + " file, else 10s)")
-  String converge;
-
-  @Mixin WorkloadOptions workloadOptions;
-
-  @Mixin TestOptions testOptions;
 
   @Option(
       names = "--runs",
@@ -179,13 +123,6 @@ final class ChaosRunCommand extends JudgingCommand {
   static final class Kinds extends ArrayList<String> {
     Kinds() {
       super(FaultCatalog.scheduled().stream().map(FaultKind::name).toList());
-    }
-  }
-
-  /** The values of --workload, for help and completion. */
-  static final class WorkloadNames extends ArrayList<String> {
-    WorkloadNames() {
-      super(Workloads.names());
     }
   }
 
@@ -234,23 +171,8 @@ final class ChaosRunCommand extends JudgingCommand {
 
   /** Checks the options that were given, and adds them to the choices. */
   private void choose(Choices choices) throws ConfigException {
-    choices.tests = testOptions.plan(spec.commandLine().getParseResult());
-    choices.workload = Optional.ofNullable(workload);
-    Workload chosen = choices.workload();
-    if (choices.tests.isEmpty() && chosen.name().equals(TestsWorkload.NAME)) {
-      throw ClusterException.usage("instead of --workload tests, give -- COMMAND or --tests DIR.");
-    }
-    int mostClients =
-        choices.tests.isPresent() ? TestOptions.MAX_CLIENTS : WorkloadPlan.MAX_CLIENTS;
-    choices.clients = inRange("-c", clients, 1, mostClients);
-    choices.rate = inRange("--rate", rate, 0, Integer.MAX_VALUE);
-    choices.topics = inRange("--topics", topics, 1, Integer.MAX_VALUE);
-    checkOptions(chosen);
-    choices.options.addAll(workloadOptions.of(chosen.name(), maelstrom != null));
-    choices.options.addAll(testOptions.given());
-    choices.sessions = Optional.ofNullable(sessions);
-    choices.availability = Optional.ofNullable(availability);
-    choices.converge = Optional.ofNullable(converge);
+    driver.choose(choices, spec.commandLine().getParseResult(), maelstrom != null);
+    checkOptions(choices.workload());
     choices.minimum = Optional.ofNullable(minimum);
     choices.faults =
         Optional.ofNullable(faults).map(kinds -> kinds.equals(List.of("none")) ? List.of() : kinds);
@@ -262,26 +184,11 @@ final class ChaosRunCommand extends JudgingCommand {
     }
   }
 
-  private static Optional<Integer> inRange(String option, Integer value, int min, int max) {
-    if (value != null) {
-      requireRange(option, value, min, max);
-    }
-    return Optional.ofNullable(value);
-  }
-
   private void checkOptions(Workload chosen) {
     for (String option : List.of("--faults", "--interval", "--for")) {
       if (schedule != null && spec.commandLine().getParseResult().hasMatchedOption(option)) {
         throw ClusterException.usage("--schedule and " + option + " exclude each other.");
       }
-    }
-    if (availability != null && Availability.parse(availability).isEmpty()) {
-      throw ClusterException.usage(
-          "--availability must be total or a number from 0 to 1; got \"" + availability + "\".");
-    }
-    if (converge != null && !OtherSystem.isTimeToConverge(converge)) {
-      throw ClusterException.usage(
-          "--converge must be %s; got \"%s\".".formatted(OtherSystem.TIMES_TO_CONVERGE, converge));
     }
     if (interval != null && interval.millis() < MIN_INTERVAL_MILLIS) {
       throw ClusterException.usage("--interval must be 100ms or more; got " + interval + ".");

@@ -40,7 +40,7 @@ final class MaelstromTestCommand extends BaseCommand {
       names = {"-w", "--workload"},
       paramLabel = "NAME",
       description = "What the clients do (default: lin-kv)",
-      completionCandidates = ChaosRunCommand.WorkloadNames.class)
+      completionCandidates = DriverOptions.WorkloadNames.class)
   String workload = "lin-kv";
 
   @Option(

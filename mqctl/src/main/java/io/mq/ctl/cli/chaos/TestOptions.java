@@ -14,14 +14,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 
-/** The options of {@code chaos run} with which the user's own tests are the workload. */
+/** The options with which the user's own tests are the workload. */
 final class TestOptions {
 
   /** Each is a process, with a buffer for its output. */
   static final int MAX_CLIENTS = 64;
-
-  private static final long MIN_MILLIS = 100;
-  private static final long MAX_MILLIS = 24 * 3_600_000;
 
   @Parameters(
       paramLabel = "COMMAND",
@@ -117,12 +114,7 @@ final class TestOptions {
   }
 
   private static void addTime(List<WorkloadPlan.Option> given, String name, TimeSpan time) {
-    if (time == null) {
-      return;
-    }
-    if (time.millis() < MIN_MILLIS || time.millis() > MAX_MILLIS) {
-      throw ClusterException.usage("--%s must be from 100ms to 24h; got %s.".formatted(name, time));
-    }
-    given.add(new WorkloadPlan.Option(name, time.text()));
+    DriverOptions.millis("--" + name, time)
+        .ifPresent(_ -> given.add(new WorkloadPlan.Option(name, time.text())));
   }
 }

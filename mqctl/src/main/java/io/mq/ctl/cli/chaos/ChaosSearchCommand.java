@@ -1,0 +1,195 @@
+package io.mq.ctl.cli.chaos;
+
+import io.mq.ctl.chaos.tests.TestPlan;
+import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.FileOptions;
+import io.mq.ctl.cli.base.ShutdownGuard;
+import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cli.output.Table;
+import io.mq.ctl.launch.ChaosLauncher;
+import io.mq.ctl.launch.Choices;
+import io.mq.ctl.report.JunitFile;
+import io.mq.ctl.report.SearchPage;
+import io.mq.ctl.search.Outage;
+import io.mq.ctl.search.Search;
+import io.mq.ctl.search.SearchResult;
+import io.mq.ctl.search.Selection;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.config.ConfigException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code mqctl chaos search}. */
+@Command(
+    name = "search",
+    description = {
+      "Break each service in turn and see if the system comes back",
+      "",
+      "Kills, restarts, pauses, cuts off, resets and slows each service, and cuts the",
+      "power of those with data. After each fault, waits until the tests pass again.",
+      "Findings are confirmed on new clusters. If the time ends first, the same",
+      "command continues. Exit code 4 for a violation, 5 if undecided."
+    },
+    footer = {
+      "  mqctl chaos search -f compose.yaml --time 5m -- pytest",
+      "  mqctl chaos search -f compose.yaml --only db,kill --back-within 10s -- pytest",
+      "  mqctl chaos search -f cluster.yaml --workload lin-kv --skip slow"
+    })
+final class ChaosSearchCommand extends BaseCommand {
+
+  private static final long TIME_MILLIS = 600_000;
+  private static final int MAX_CONFIRMATIONS = 100;
+
+  @Mixin FileOptions files = new FileOptions();
+
+  @Option(
+      names = {"-n", "--nodes"},
+      paramLabel = "N",
+      description = "Search a temporary cluster of N nodes of mqnode")
+  Integer nodes;
+
+  @Option(
+      names = "--time",
+      paramLabel = "TIME",
+      description = "Time after which no further trial begins (default: 10m)")
+  TimeSpan time;
+
+  @Option(
+      names = "--only",
+      paramLabel = "WHAT",
+      split = ",",
+      description = "Services, faults, or SERVICE:FAULT to try. Faults: ${COMPLETION-CANDIDATES}",
+      completionCandidates = Outages.class)
+  List<String> only = new ArrayList<>();
+
+  @Option(
+      names = "--skip",
+      paramLabel = "WHAT",
+      split = ",",
+      description = "Services, faults, or SERVICE:FAULT to leave out",
+      completionCandidates = Outages.class)
+  List<String> skip = new ArrayList<>();
+
+  @Option(
+      names = "--for",
+      paramLabel = "TIME",
+      description = "Duration of each fault (default: 3s to 15s, to outlast a run of the tests)")
+  TimeSpan outage;
+
+  @Option(
+      names = "--confirm",
+      paramLabel = "N",
+      description = "New clusters on which each finding is tried again (default: 3)")
+  int confirmations = 3;
+
+  @Option(names = "--fresh", description = "Start again instead of continuing an unfinished search")
+  boolean isFresh;
+
+  @Mixin DriverOptions driver;
+
+  @Option(
+      names = "--runs",
+      paramLabel = "DIR",
+      description = "Parent of the folder of the search (default: runs)")
+  Path runs = Path.of("runs");
+
+  @Mixin JunitOption junit;
+
+  /** The faults of a search, for help and completion. */
+  static final class Outages extends ArrayList<String> {
+    Outages() {
+      super(Outage.words());
+    }
+  }
+
+  @Override
+  protected ExitCode run() throws Exception {
+    return junit.around("chaos search", this::search);
+  }
+
+  private ExitCode search() throws Exception {
+    requireRange("--confirm", confirmations, 1, MAX_CONFIRMATIONS);
+    Search.Settings settings =
+        new Search.Settings(
+            new Selection(List.copyOf(only), List.copyOf(skip)),
+            DriverOptions.millis("--time", time).orElse(TIME_MILLIS),
+            DriverOptions.millis("--for", outage).orElse(0L),
+            confirmations,
+            isFresh,
+            runs);
+    Choices choices = choices();
+    ChaosLauncher launcher = new ChaosLauncher(context().clusters(), this::cluster);
+    Search.Log log = new Search.Log(this::note, isVerbose() ? this::note : _ -> {});
+    SearchResult result;
+    try (ShutdownGuard _ = new ShutdownGuard()) {
+      result = Search.run(launcher, choices, settings, log);
+      for (JunitFile.Case each : result.cases()) {
+        junit.add(each);
+      }
+      print(result);
+    }
+    if (result.wasInterrupted()) {
+      throw new InterruptedException();
+    }
+    return switch (result.entries().getFirst().status()) {
+      case OK -> ExitCode.OK;
+      case VIOLATION -> ExitCode.VIOLATION;
+      case UNDECIDED -> ExitCode.UNDECIDED;
+    };
+  }
+
+  private Choices choices() throws ConfigException {
+    requireSize(nodes, files.first());
+    if ((nodes == null && files.source().isEmpty()) || isClusterNamed()) {
+      throw ClusterException.usage(
+          "a search starts clusters of its own; give -f FILE or -n N, and no --cluster.");
+    }
+    Subject system =
+        Subject.of(
+            Optional.ofNullable(nodes),
+            ChaosCommand.subject(this, files.source()),
+            Optional.empty());
+    Choices choices = new Choices(system, this::cluster);
+    driver.choose(choices, spec.commandLine().getParseResult(), false);
+    choices.minimum =
+        Optional.of(1); // A trial is short, and its only node may be down for most of it.
+    if (choices.backWithinMillis.isEmpty() && choices.tests.flatMap(TestPlan::template).isEmpty()) {
+      choices.backWithinMillis = Optional.of(choices.defaultPatience().recoveryMillis());
+    }
+    return choices;
+  }
+
+  private void print(SearchResult result) {
+    if (!isTable()) {
+      printer().record(result.asMap());
+      out().flush();
+      return;
+    }
+    if (result.hasTable()) {
+      Table table = new Table(result.columns().toArray(String[]::new));
+      result.rows().forEach(row -> table.add(row.stream().map(SearchPage.Cell::text).toArray()));
+      printer().rows(table);
+    }
+    if (result.hasTable() && !isQuiet()) {
+      out().println(result.legend());
+    }
+    List<SearchResult.Entry> entries = result.entries();
+    for (SearchResult.Entry entry : isQuiet() ? entries.subList(0, 1) : entries) {
+      out().println(entry.status() + " " + style().text(entry.reason()));
+      if (!isQuiet()) {
+        entry.details().forEach(line -> out().println("  " + style().text(line)));
+      }
+    }
+    if (!isQuiet()) {
+      out().println("report: " + result.report());
+    }
+    out().flush();
+  }
+}

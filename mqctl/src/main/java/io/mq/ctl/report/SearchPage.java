@@ -1,0 +1,66 @@
+package io.mq.ctl.report;
+
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.shared.page.PageFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The report of a search: its table, whose cells link to the reports of their runs, and its
+ * findings.
+ *
+ * @param sections the verdict first
+ */
+public record SearchPage(
+    List<String> columns, List<List<Cell>> rows, String legend, List<Section> sections) {
+
+  /**
+   * A cell of the table.
+   *
+   * @param link a relative path, or empty
+   */
+  public record Cell(String text, String link, boolean isBad) {
+
+    public static Cell plain(String text) {
+      return new Cell(text, "", false);
+    }
+  }
+
+  /** A verdict in one line, and its evidence. */
+  public record Section(String title, List<String> lines) {}
+
+  /** Writes the page, which works offline. */
+  public void write(Path file) throws IOException {
+    StringBuilder html = new StringBuilder("<table>\n<tr>");
+    columns.forEach(column -> html.append(element("th", column)));
+    html.append("</tr>\n");
+    for (List<Cell> row : rows) {
+      html.append("<tr>");
+      row.forEach(cell -> html.append(html(cell)));
+      html.append("</tr>\n");
+    }
+    html.append("</table>\n").append(element("p", legend));
+    for (Section section : sections) {
+      html.append('\n').append(element("h2", section.title()));
+      if (!section.lines().isEmpty()) {
+        html.append(element("pre", String.join("\n", section.lines())));
+      }
+    }
+    RunFolder.write(file, PageFile.of("search.html", Map.of()).replace("<table></table>", html));
+  }
+
+  private static String html(Cell cell) {
+    String text = Report.html(cell.text());
+    return (cell.isBad() ? "<td class=\"bad\">" : "<td>")
+        + (cell.link().isEmpty()
+            ? text
+            : "<a href=\"" + Report.url(cell.link()) + "\">" + text + "</a>")
+        + "</td>";
+  }
+
+  private static String element(String name, String text) {
+    return "<" + name + ">" + Report.html(text) + "</" + name + ">";
+  }
+}

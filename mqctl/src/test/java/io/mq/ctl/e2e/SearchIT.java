@@ -1,0 +1,131 @@
+package io.mq.ctl.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.e2e.Tool.Ended;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code chaos search} on real clusters. {@code ComposeIT} has the one of a compose file. */
+class SearchIT {
+
+  /** Redis with its default settings, which keep no log of writes. */
+  private static final String REDIS =
+      """
+      nodes: 1
+      command: redis-server --bind {ip} --port {port}
+      keeps_data: true
+      ready: "{port}"
+      """;
+
+  /** Defines {@code redis}, and counts the runs on this cluster in {@code $runs}. */
+  private static final String PRELUDE =
+      """
+      set -e
+      redis() { timeout 20 redis-cli -e -h "$MQ_N1_HOST" -p "$MQ_N1_PORT" "$@"; }
+      echo >> "${0%/*}/$MQ_CLUSTER.log"
+      runs=$(wc -l < "${0%/*}/$MQ_CLUSTER.log")
+      """;
+
+  /** Loads its fixture once, as a migration would, and needs it from then on. */
+  private static final String NEEDS_FIXTURE =
+      """
+      [ "$runs" != 1 ] || redis set fixture loaded
+      [ "$(redis get fixture)" = loaded ] || { echo "AssertionError: no fixture"; exit 1; }
+      """;
+
+  @TempDir Path folder;
+  private Tool mqctl;
+
+  @BeforeEach
+  void open() throws IOException {
+    RequiredProgram.find("redis-server");
+    Files.writeString(folder.resolve("cluster.yaml"), REDIS);
+    mqctl = new Tool();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    if (mqctl != null) {
+      mqctl.close();
+    }
+  }
+
+  private void writeTest(String script) throws IOException {
+    Files.writeString(folder.resolve("test.sh"), PRELUDE + script);
+  }
+
+  /** Runs a search in the test's folder, whose files it takes for those of the application. */
+  private Ended search(String options) throws IOException, InterruptedException {
+    return shell(
+        "mqctl chaos search -f cluster.yaml --for 2s --confirm 1 %s -- sh ./test.sh"
+            .formatted(options));
+  }
+
+  private Ended shell(String line) throws IOException, InterruptedException {
+    String script =
+        "cd '%s' && PATH='%s':$PATH && ".formatted(folder, mqctl.launcher().getParent());
+    return mqctl.runProgram(Path.of("/bin/sh"), "-c", script + line);
+  }
+
+  private static void assertSays(int status, String pattern, Ended run) {
+    assertEquals(status, run.status(), run.toString());
+    assertTrue(
+        Pattern.compile(pattern, Pattern.DOTALL).matcher(run.err() + run.out()).find(),
+        run.toString());
+  }
+
+  @Test
+  void a_search_continues_to_a_confirmed_finding_which_its_command_repeats() throws Exception {
+    writeTest(NEEDS_FIXTURE);
+    String options = "--only kill,pause --back-within 5s --junit junit.xml";
+
+    assertSays(5, "UNDECIDED .* Left: n1:kill, n1:pause", search(options + " --time 100ms"));
+    assertSays(
+        4,
+        "Continuing the search.*n1 +NOT BACK +back in \\d+ s\n.*VIOLATION After n1 was killed,"
+            + " [^\n]* within 5s. 1 of 1 new clusters.\n  n1 \\| .*test \\| AssertionError",
+        search(options));
+
+    String junit = Files.readString(folder.resolve("junit.xml"));
+    assertTrue(junit.contains("tests=\"2\" failures=\"1\" errors=\"0\""), junit);
+    List<JsonObject> cells =
+        Json.parse(Files.readString(folder.resolve("runs/latest/search.json"))).objects("cells");
+    assertSays(4, "VIOLATION", shell("mqctl chaos check " + cells.getFirst().text("folder")));
+    assertSays(4, "VIOLATION .*no fixture", shell(cells.getFirst().text("command")));
+  }
+
+  @Test
+  void failures_during_an_outage_convict_only_if_availability_is_demanded() throws Exception {
+    writeTest("redis ping || { echo 'AssertionError: expected 200, got 500'; exit 1; }");
+
+    assertSays(0, "back in \\d+ s \\(\\d+\\).*OK The system came back", search("--only kill"));
+    assertSays(4, "n1 +UNAVAILABLE\n", search("--only kill --availability total"));
+  }
+
+  @Test
+  void a_suite_that_cannot_run_twice_is_not_blamed_on_a_fault() throws Exception {
+    writeTest("redis ping; [ $runs = 1 ]");
+
+    assertSays(5, "UNDECIDED Without any fault, .* again and again", search("--back-within 1s"));
+  }
+
+  @Test
+  void a_built_in_workload_is_searched_too() {
+    assertSays(
+        0,
+        "n2 +back in \\d+ s.*OK The system came back from the fault",
+        mqctl.run("chaos search -n 3 --only n2:kill --for 500ms --rate 50 --runs " + folder));
+  }
+}
