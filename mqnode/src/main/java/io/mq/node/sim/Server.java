@@ -109,6 +109,7 @@ final class Server implements ServerProcess.Host {
     Identity identity = new Identity("simulated", id);
     try {
       if (Refusal.read(mounted.disk).isPresent()) {
+        site.trace(id, () -> "exits, because it was refused");
         startSoon();
         return;
       }

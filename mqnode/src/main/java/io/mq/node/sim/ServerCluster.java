@@ -190,10 +190,12 @@ final class ServerCluster {
   private void put(Server server, ServerProcess leader) {
     String message = server.id + "-" + site.scheduler().nowNanos() / Scheduler.MILLIS;
     Volume volume = server.mounted();
+    site.trace("c1", () -> "to " + server.id + ": put " + message);
     execute(
         leader,
         Command.Put.of(ServerFiles.TOPIC, List.of(Body.of(message))),
         answer -> {
+          site.trace("c1", () -> "from " + server.id + ": " + answer.describe());
           if (answer instanceof Answer.Done(Result.Appended put)) {
             site.counters().operations++;
             site.counters().committedEntries++;

@@ -196,6 +196,7 @@ final class ServerProcess implements SimWriter.Owner, SimSnapshots.Owner, Replic
 
   @Override
   public void forced(List<Output.Write> writes) {
+    site.trace(id, () -> "forced " + writes.getLast().sequence());
     run(() -> replica.persisted(writes.getLast().sequence()));
   }
 
