@@ -8,6 +8,7 @@ import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.output.Table;
+import io.mq.ctl.cluster.host.SharedImages;
 import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.launch.Choices;
 import io.mq.ctl.report.JunitFile;
@@ -128,7 +129,8 @@ final class ChaosSearchCommand extends BaseCommand {
     ChaosLauncher launcher = new ChaosLauncher(context().clusters(), this::cluster);
     Search.Log log = new Search.Log(this::note, isVerbose() ? this::note : _ -> {});
     SearchResult result;
-    try (ShutdownGuard _ = new ShutdownGuard()) {
+    try (ShutdownGuard _ = new ShutdownGuard();
+        SharedImages _ = new SharedImages()) {
       result = Search.run(launcher, choices, settings, log);
       for (JunitFile.Case each : result.cases()) {
         junit.add(each);

@@ -15,6 +15,7 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cluster.host.SharedImages;
 import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.launch.Choices;
 import io.mq.ctl.support.ClusterException;
@@ -105,7 +106,8 @@ final class ChaosShrinkCommand extends BaseCommand {
             this::note);
     Path small = folder.path().resolve("schedule-small.yaml");
     ScheduleShrinker.Result result;
-    try (ShutdownGuard _ = new ShutdownGuard()) {
+    try (ShutdownGuard _ = new ShutdownGuard();
+        SharedImages _ = new SharedImages()) {
       try {
         result = shrinker.shrink(repeat);
       } catch (InterruptedException e) {

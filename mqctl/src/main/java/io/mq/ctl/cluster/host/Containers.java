@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
  * containers/container.sh   the script
  * containers/images/        podman's store of the images, which the nodes only read
  * containers/ID.image       the name of an image in that store, once it is loaded
+ * containers/store          a link to a folder that has the last two instead; see {@link SharedImages}
  * containers/shared/        the mounts that are not private to a node
  * n1/container/             settings.sh, hosts, resolv.conf, and podman's store with the container's own files
  * n1/data/volumes/          the private mounts, on which faults of the disk act
@@ -197,7 +198,20 @@ public final class Containers {
   }
 
   Path loaded(Image image) {
-    return common().resolve(image.id() + ".image");
+    return store().resolve(image.id() + ".image");
+  }
+
+  /** Returns the folder of the images: the cluster's own, or that of {@link SharedImages}. */
+  Path store() {
+    try {
+      return Files.readSymbolicLink(storeLink());
+    } catch (IOException e) {
+      return common();
+    }
+  }
+
+  Path storeLink() {
+    return common().resolve("store");
   }
 
   private List<String> script(String action, Path path, List<String> more) {

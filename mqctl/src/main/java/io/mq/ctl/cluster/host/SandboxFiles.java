@@ -45,11 +45,18 @@ final class SandboxFiles {
   void writeShared() {
     ClusterFolder.writePrivately(folder.path().resolve(SandboxConfig.HOSTS), hosts());
     try {
+      if (hasContainers()) {
+        SharedImages.link(folder, new Containers(folder, state).storeLink());
+      }
       new SandboxConfig(ports(), portsOnClients(), names()).write(folder.path());
     } catch (IOException e) {
       throw ClusterException.failed("cannot write " + e.getMessage() + ".");
     }
     write(NodeId.CLIENT, Optional.empty(), List.of());
+  }
+
+  private boolean hasContainers() {
+    return !program.description().get(Fields.CONTAINERS).isEmpty();
   }
 
   /** A node may take the name of the clients' host. */
@@ -140,6 +147,11 @@ final class SandboxFiles {
   private void write(NodeId id, Optional<Mount> data, List<File> files) {
     List<Path> run = new ArrayList<>(List.of(folder.path().toAbsolutePath()));
     state.nodeIds().forEach(node -> run.add(NodeUser.realPath(folder.dataFolder(node))));
+    if (hasContainers()) {
+      Optional.of(new Containers(folder, state).store())
+          .filter(store -> !store.startsWith(run.getFirst()))
+          .ifPresent(run::add);
+    }
     List<Path> needed = new ArrayList<>(run);
     program.cwd().map(Path::of).ifPresent(needed::add);
     List<String> texts = new ArrayList<>(program.texts());

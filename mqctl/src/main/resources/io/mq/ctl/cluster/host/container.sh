@@ -7,7 +7,7 @@
 #   container.sh exec FOLDER WORD...  runs a command in it
 set -euo pipefail
 umask 022
-images=$(dirname "$0")/images
+images=$(readlink "${0%/*}/store" || dirname "$0")/images
 run=/run/mq-containers
 crun=(crun --root "$run/crun")
 
