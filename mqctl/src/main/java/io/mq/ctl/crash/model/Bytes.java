@@ -48,6 +48,14 @@ public final class Bytes {
     return ByteBuffer.wrap(bytesOf(index), 0, length).asReadOnlyBuffer();
   }
 
+  byte at(long offset) {
+    return bytesOf(offset / PAGE)[(int) (offset % PAGE)];
+  }
+
+  boolean isZero(long page) {
+    return Trie.get(pages, page) == null;
+  }
+
   public byte[] toArray() {
     ByteBuffer all = ByteBuffer.allocate(Math.toIntExact(size));
     for (long index = 0; all.hasRemaining(); index++) {
@@ -126,7 +134,7 @@ public final class Bytes {
         found.add(index);
       }
     } else {
-      Trie.compare(null, pages, (index, _, _) -> found.add(index));
+      found.addAll(Trie.keys(pages));
       found.removeIf(index -> index < from);
     }
     return found;

@@ -5,23 +5,89 @@ import io.mq.ctl.disk.Loss;
 import java.util.List;
 import java.util.Set;
 
-/**
- * What a crash leaves. A check's answer depends only on the folder's identity and on the output.
- *
- * @param point how many calls had begun. The last of them has returned, unless the loss cuts it.
- * @param said how many bytes the command had printed
- * @param fileSystems where it can happen: empty if only POSIX allows it
- * @param lost the calls that are lost, wholly or in part, in order
- */
-public record CrashState(
-    Folder folder,
-    int point,
-    int said,
-    Loss loss,
-    Set<FileSystemKind> fileSystems,
-    List<Integer> lost) {
+/** What a crash leaves. A check's answer depends only on the folder's identity and the output. */
+public final class CrashState {
+
+  /** All that a check can see of a state. */
+  record Key(long identity, int said) {}
+
+  private final Replay replay;
+  private final Crash crash;
+  private final Folder folder;
+  private final Set<FileSystemKind> fileSystems;
+
+  CrashState(Replay replay, Crash crash, Folder folder, Set<FileSystemKind> fileSystems) {
+    this.replay = replay;
+    this.crash = crash;
+    this.folder = folder;
+    this.fileSystems = fileSystems;
+  }
+
+  /** Returns the state at the end of a run, with nothing lost. */
+  public static CrashState withoutCrash(CallLog log) {
+    return new Replay(log).state(Crash.kill(log.calls().size()));
+  }
+
+  public Folder folder() {
+    return folder;
+  }
+
+  /** Returns how many calls had begun. The last of them has returned, unless the loss cuts it. */
+  public int point() {
+    return crash.point();
+  }
+
+  /** Returns how many bytes the command had printed. */
+  public int said() {
+    return replay.disk(point()).said;
+  }
+
+  public Loss loss() {
+    return crash.loss();
+  }
+
+  /** Returns where it can happen: nowhere if only POSIX allows it. */
+  public Set<FileSystemKind> fileSystems() {
+    return fileSystems;
+  }
 
   public boolean isOnlyPosix() {
     return fileSystems.isEmpty();
+  }
+
+  /** Returns true if the machine has gone down, and not just the command. */
+  public boolean isAfterPowerLoss() {
+    return crash.data() != Crash.Data.CACHED;
+  }
+
+  /** Returns true if the command prints something, but had not yet done so. */
+  public boolean isBeforeOutput() {
+    return said() == 0 && replay.disk(replay.end()).said > 0;
+  }
+
+  /** Returns the calls that are lost, wholly or in part, in order. */
+  public List<Integer> lost() {
+    return replay.lost(crash, folder);
+  }
+
+  Replay replay() {
+    return replay;
+  }
+
+  Crash crash() {
+    return crash;
+  }
+
+  Key key() {
+    return new Key(folder.identity(), said());
+  }
+
+  CrashState on(Set<FileSystemKind> kinds) {
+    return new CrashState(replay, crash, folder, kinds);
+  }
+
+  @Override
+  public String toString() {
+    return loss().label() + " after " + point() + " calls, losing " + lost();
   }
 }

@@ -161,6 +161,14 @@ public final class Folder {
     return child == null ? null : new Entry(path, child.number(), child.inode());
   }
 
+  int mode(int number) {
+    return switch (inode(number)) {
+      case Inode.File file -> file.mode();
+      case Directory directory -> directory.mode();
+      case Inode.Symlink _ -> 0777;
+    };
+  }
+
   Folder withMode(int number, int mode) {
     return switch (inode(number)) {
       case Inode.File file -> with(number, new Inode.File(file.bytes(), mode));

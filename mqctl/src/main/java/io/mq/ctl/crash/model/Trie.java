@@ -1,5 +1,8 @@
 package io.mq.ctl.crash.model;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * An immutable map from numbers to values. A changed copy shares all other branches with the
  * original, and a comparison of the two skips those. The empty map is {@code null}.
@@ -48,6 +51,12 @@ final class Trie<V> {
       odd = set(odd, rest >>> 1, added);
     }
     return value == null && even == null && odd == null ? null : new Trie<>(value, even, odd);
+  }
+
+  static List<Long> keys(Trie<?> trie) {
+    List<Long> keys = new ArrayList<>();
+    compare(null, trie, (key, _, _) -> keys.add(key));
+    return keys;
   }
 
   /** Reports the keys whose values are not the same object, in no useful order. */

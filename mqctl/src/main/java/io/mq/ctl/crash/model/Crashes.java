@@ -1,0 +1,227 @@
+package io.mq.ctl.crash.model;
+
+import static io.mq.ctl.disk.FileSystemKind.EXT4;
+import static io.mq.ctl.disk.FileSystemKind.XFS;
+import static io.mq.ctl.disk.Loss.PAGE;
+import static io.mq.ctl.disk.Loss.SECTOR;
+
+import io.mq.ctl.crash.model.Crash.Data;
+import io.mq.ctl.crash.model.Crash.Version;
+import io.mq.ctl.disk.FileSystemKind;
+import io.mq.ctl.disk.Loss;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * Chooses the crashes to try at one point. Unsynced changes can be lost in any subset, and nearly
+ * all subsets fail for the same reasons. So each point gets a kill, a cut write and the loss of all
+ * unsynced data. Finer losses are tried only where the program may rely on what it has done: before
+ * a sync, around a change of a name, after it has printed, and at the end.
+ */
+final class Crashes {
+
+  private static final Set<FileSystemKind> IN_PLACE = Set.of(EXT4, XFS);
+
+  /** With more dirty pages than this, single pages are lost at fewer points. */
+  private static final int MANY_PAGES = 256;
+
+  /** btrfs writes a shorter run of adjacent pages as one extent, which stays whole. */
+  private static final int PAGES_OF_LARGE_WRITE = 32;
+
+  private final Replay replay;
+  private final int point;
+  private final Disk disk;
+  private final List<Crash> crashes = new ArrayList<>();
+
+  private Crashes(Replay replay, int point) {
+    this.replay = replay;
+    this.point = point;
+    this.disk = replay.disk(point);
+  }
+
+  static List<Crash> at(Replay replay, int point) {
+    return replay.isBetweenStores(point) ? List.of() : new Crashes(replay, point).choose();
+  }
+
+  private List<Crash> choose() {
+    crashes.add(Crash.kill(point));
+    if (replay.call(point - 1) instanceof Call.Write write) {
+      cut(write);
+      tear(write);
+    }
+    crashes.add(Crash.of(point, Loss.UNSYNCED_DATA, Data.LOST));
+    boolean isTurn =
+        point == replay.end()
+            || replay.call(point) instanceof Call.Sync
+            || replay.call(point) instanceof Call.Names
+            || replay.call(point - 1) instanceof Call.Names;
+    if (isTurn || replay.call(point - 1) instanceof Call.Print) {
+      loseJournal();
+      loseNamesOutOfOrder();
+      for (int inode : disk.recent) {
+        loseFile(inode);
+        if (isTurn || Trie.get(disk.pending, inode).written() <= MANY_PAGES * PAGE) {
+          losePages(inode);
+        }
+      }
+    }
+    return crashes;
+  }
+
+  private void cut(Call.Write write) {
+    long first = (write.offset() / PAGE + 1) * PAGE;
+    long last = (write.end() - 1) / PAGE * PAGE;
+    if (!write.isStore() && first <= last) {
+      for (long end : List.of(first, last)) {
+        crashes.add(
+            Crash.of(point, Loss.CUT_WRITE, Data.CACHED)
+                .withFiles(Map.of(write.inode(), upTo(write, end))));
+      }
+    }
+  }
+
+  /** Tears a write after the first sector that it changes, or in the middle of what it appends. */
+  private void tear(Call.Write write) {
+    Bytes before = replay.disk(point - 1).written.bytes(write.inode());
+    long overwritten = Math.min(write.end(), before.size());
+    long changed = write.offset();
+    while (changed < overwritten
+        && before.at(changed) == write.bytes()[(int) (changed - write.offset())]) {
+      changed++;
+    }
+    long sector = (changed / SECTOR + 1) * SECTOR;
+    if (sector % PAGE != 0 && sector < overwritten) {
+      crashes.add(Crash.ofFile(point, Loss.TORN_PAGE, write.inode(), upTo(write, sector)));
+    }
+    long middle = (Math.max(before.size(), write.offset()) + write.end()) / 2;
+    if (middle > Math.max(before.size(), write.offset())
+        && middle % PAGE != 0
+        && replay.call(point) instanceof Call.Sync) {
+      crashes.add(Crash.ofFile(point, Loss.PARTIAL_APPEND, write.inode(), upTo(write, middle)));
+    }
+  }
+
+  private Version upTo(Call.Write write, long end) {
+    Bytes before = replay.disk(point - 1).written.bytes(write.inode());
+    Bytes left = before.write(write.offset(), write.bytes(), (int) (end - write.offset()));
+    return new Version(left, point, point - 1, end, Long.MAX_VALUE);
+  }
+
+  private void loseJournal() {
+    for (int cut : ends(replay.journal(disk.committed, point), 3, 4)) {
+      Crash written = Crash.of(point, Loss.LATEST_NAMES, Data.WRITTEN).withCut(cut);
+      crashes.add(written);
+      crashes.add(Crash.of(point, Loss.LATEST_NAMES, Data.LOST).withCut(cut));
+      // An overwrite needs no journal, so it can overtake an earlier change of a name.
+      Map<Integer, Version> overwritten = new HashMap<>();
+      for (int inode : disk.recent) {
+        Disk.Pending changes = Trie.get(disk.pending, inode);
+        if (changes.call() > cut && !changes.needsCommit()) {
+          overwritten.put(inode, replay.writtenVersion(point, inode));
+        }
+      }
+      if (!overwritten.isEmpty()) {
+        crashes.add(written.withFiles(overwritten).on(IN_PLACE));
+      }
+    }
+  }
+
+  private void loseNamesOutOfOrder() {
+    List<UnsyncedNames.Change> unlogged = disk.names.onBtrfs();
+    for (UnsyncedNames.Change first : ends(unlogged, 1, 3)) {
+      crashes.add(
+          Crash.of(point, Loss.UNRELATED_NAMES, Data.LOST)
+              .withNames(unlogged.subList(unlogged.indexOf(first), unlogged.size())));
+    }
+    List<UnsyncedNames.Change> unsynced = disk.names.underPosix();
+    for (UnsyncedNames.Change change : ends(unsynced, 0, 5)) {
+      boolean isSyncedFile =
+          change.before().size() == 1
+              && change.before().getFirst().inode() == Folder.NONE
+              && change.call() < disk.settledAt(change.inodes().getFirst())
+              && !unlogged.contains(change);
+      Loss loss = isSyncedFile ? Loss.SYNCED_FILE_NAME : Loss.REORDERED_NAMES;
+      crashes.add(Crash.of(point, loss, Data.WRITTEN).withNames(List.of(change)));
+    }
+  }
+
+  private void loseFile(int inode) {
+    crashes.add(Crash.ofFile(point, Loss.SOME_FILES, inode, replay.syncedVersion(point, inode)));
+    crashes.add(
+        Crash.of(point, Loss.SOME_FILES, Data.LOST)
+            .withFiles(Map.of(inode, replay.writtenVersion(point, inode))));
+    int last = Trie.get(disk.pending, inode).call();
+    if (last > disk.settledAt(inode)) {
+      crashes.add(Crash.ofFile(point, Loss.SOME_FILES, inode, replay.versionBefore(last, inode)));
+    }
+  }
+
+  /** Pages are lost, not calls: two writes to one page cannot reach the disk out of order. */
+  private void losePages(int inode) {
+    if (disk.written.paths(inode).isEmpty()) {
+      return;
+    }
+    Bytes now = disk.written.bytes(inode);
+    long oldSize = disk.synced.bytes(inode).size();
+    Bytes old = disk.synced.bytes(inode).resize(now.size());
+    int earliest = replay.writtenVersion(point, inode).earliest();
+    if (now.size() > oldSize) {
+      Version zeroed = new Version(old, earliest, 0, 0, Long.MAX_VALUE);
+      crashes.add(Crash.ofFile(point, Loss.ZEROED_APPEND, inode, zeroed));
+    }
+    List<Long> dirty = now.pagesChangedFrom(old);
+    List<Integer> chosen =
+        new ArrayList<>(ends(IntStream.range(0, dirty.size()).boxed().toList(), 4, 3));
+    if (dirty.size() > chosen.size() && dirty.size() <= 16 * MANY_PAGES) {
+      chosen.add(dirty.size() / 2);
+    }
+    for (int i : chosen) {
+      long page = dirty.get(i);
+      long start = page * PAGE;
+      if (i > 0) {
+        long size = Math.max(oldSize, start);
+        Bytes left =
+            i < dirty.size() / 2
+                ? withPages(disk.synced.bytes(inode).resize(size), now, dirty.subList(0, i))
+                : withPages(now.resize(size), old, dirty.subList(i, dirty.size()));
+        Version version = new Version(left, earliest, 0, start, Long.MAX_VALUE);
+        crashes.add(split(Crash.ofFile(point, Loss.LATER_PAGES, inode, version), dirty, i));
+      }
+      if (i < dirty.size() - 1) {
+        Version version = new Version(now.withPageOf(old, page), earliest, 0, start, start + PAGE);
+        crashes.add(
+            start + PAGE > oldSize
+                ? Crash.ofFile(point, Loss.HOLE, inode, version)
+                : split(Crash.ofFile(point, Loss.OLD_PAGE, inode, version), dirty, i + 1));
+      }
+    }
+  }
+
+  /** Tags a crash that treats the dirty page at an index differently from the one before it. */
+  private static Crash split(Crash crash, List<Long> dirty, int index) {
+    boolean isOneExtent =
+        dirty.get(index - 1) + 1 == dirty.get(index) && dirty.size() < PAGES_OF_LARGE_WRITE;
+    return isOneExtent ? crash.on(IN_PLACE) : crash;
+  }
+
+  private static Bytes withPages(Bytes target, Bytes source, List<Long> pages) {
+    Bytes result = target;
+    for (long page : pages) {
+      result = result.withPageOf(source, page);
+    }
+    return result;
+  }
+
+  private static <T> List<T> ends(List<T> all, int first, int last) {
+    if (all.size() <= first + last) {
+      return all;
+    }
+    List<T> ends = new ArrayList<>(all.subList(0, first));
+    ends.addAll(all.subList(all.size() - last, all.size()));
+    return ends;
+  }
+}

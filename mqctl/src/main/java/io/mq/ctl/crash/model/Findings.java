@@ -1,0 +1,204 @@
+package io.mq.ctl.crash.model;
+
+import io.mq.ctl.disk.Loss;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Groups failing states by their cause, and explains each cause.
+ *
+ * <p>The likeliest state that is not yet explained is shrunk, and a sync is tried on the log. If
+ * that helps, the finding explains every state that the sync removes. Otherwise it explains those
+ * with a similar loss of a similar call. The check's message plays no part: it splits one cause
+ * into many, and merges unrelated ones.
+ */
+public final class Findings {
+
+  /** Runs the user's check. */
+  public interface Check {
+    Answer on(CrashState state);
+  }
+
+  /**
+   * What a check says.
+   *
+   * @param isKnown false if there was no time left to ask
+   * @param reason why the state fails
+   */
+  public record Answer(boolean isKnown, Optional<String> reason) {
+    public static final Answer PASSED = new Answer(true, Optional.empty());
+    public static final Answer UNKNOWN = new Answer(false, Optional.empty());
+
+    public static Answer failed(String reason) {
+      return new Answer(true, Optional.of(reason));
+    }
+  }
+
+  /** Each fix that is tried replays the whole log. */
+  private static final int MAX_FIXES = 24;
+
+  /** How far to look for the end of a row of calls between which a kill does harm. */
+  private static final int MAX_ATOMIC_CALLS = 256;
+
+  private static final class Group {
+    final Finding finding;
+    final Optional<Fix> fix;
+
+    /** For each loss, whether a folder that the fix leaves with less output passes then. */
+    final Map<Loss, Boolean> passesEarlier = new HashMap<>();
+
+    int states;
+
+    Group(Finding finding, Optional<Fix> fix) {
+      this.finding = finding;
+      this.fix = fix;
+    }
+  }
+
+  private final Check check;
+  private final Map<CrashState.Key, Answer> answers = new HashMap<>();
+  private final Map<String, Group> byCause = new LinkedHashMap<>();
+  private final Map<String, Group> byLikeness = new HashMap<>();
+  private boolean isOutOfTime;
+  private int fixes;
+
+  private Findings(Check check) {
+    this.check = check;
+  }
+
+  /**
+   * Returns the findings, the most serious first.
+   *
+   * @param failed the states of {@link CrashStates#of} for the log that failed, with the reasons
+   */
+  public static List<Finding> of(CallLog log, Map<CrashState, String> failed, Check check) {
+    Findings findings = new Findings(check);
+    failed.forEach((state, reason) -> findings.answers.put(state.key(), Answer.failed(reason)));
+    Comparator<CrashState> seriousFirst =
+        Comparator.comparing(CrashState::isOnlyPosix)
+            .thenComparing(CrashState::isBeforeOutput)
+            .thenComparing(CrashState::isAfterPowerLoss)
+            .thenComparing(CrashState::loss)
+            .thenComparingInt(CrashState::point);
+    List<CrashState> states = failed.keySet().stream().sorted(seriousFirst).toList();
+    if (!states.isEmpty() && log.calls().stream().anyMatch(Call.Failed.class::isInstance)) {
+      CrashState first = states.getFirst();
+      return List.of(new Wording(first, failed.get(first)).ofFailure().withStates(states.size()));
+    }
+    states.forEach(state -> findings.groupOf(state).states++);
+    return findings.byCause.values().stream()
+        .map(group -> group.finding.withStates(group.states))
+        .sorted(Comparator.comparing(Finding::state, seriousFirst))
+        .toList();
+  }
+
+  private Group groupOf(CrashState state) {
+    for (Group group : byCause.values()) {
+      if (group.fix.isPresent() && canExplain(group, state) && isRemoved(group, state)) {
+        return group;
+      }
+    }
+    String likeness = Causes.likeness(state);
+    Group group = byLikeness.get(likeness);
+    if (group == null) {
+      group = explain(state);
+      byLikeness.put(likeness, group);
+    } else if (group.fix.isPresent()) {
+      // A state that survives the fix has another cause, however similar it looks.
+      group = byLikeness.computeIfAbsent("unfixed " + likeness, _ -> explain(state));
+    }
+    return group;
+  }
+
+  private static boolean canExplain(Group group, CrashState state) {
+    return state.isOnlyPosix() || !group.finding.state().isOnlyPosix();
+  }
+
+  private boolean isRemoved(Group group, CrashState state) {
+    Optional<CrashState> left = group.fix.orElseThrow().remainder(state);
+    return left.isEmpty()
+        || (left.get().said() < state.said()
+            && group.passesEarlier.computeIfAbsent(state.loss(), _ -> !fails(left.get())));
+  }
+
+  private Group explain(CrashState state) {
+    isOutOfTime = false;
+    CrashState smallest = Shrinker.shrink(state, this::fails);
+    Wording wording = new Wording(smallest, answers.get(smallest.key()).reason().orElseThrow());
+    if (smallest.loss() == Loss.KILL) {
+      Group known = byCause.get(Causes.ofKill(smallest));
+      return known != null ? known : add(wording.ofKill(harmlessPointAfter(smallest)), null);
+    }
+    // Where pages of a file cannot even be lost in order, a sync between two of them is no cure.
+    Group known = byCause.get(Causes.withoutFix(smallest));
+    if (known != null && Causes.isTorn(smallest)) {
+      return known;
+    }
+    for (int call : placesForSync(smallest)) {
+      if (fixes++ >= MAX_FIXES) {
+        return add(wording.unfinished("Too many causes to try a fix for each."), null);
+      }
+      Fix fix = new Fix(smallest.replay(), call);
+      if (passesWith(fix, state) && passesWith(fix, smallest)) {
+        return add(isOutOfTime ? wording.outOfTime() : wording.ofFix(fix), fix);
+      }
+    }
+    return add(isOutOfTime ? wording.outOfTime() : wording.withoutFix(), null);
+  }
+
+  private Group add(Finding finding, Fix fix) {
+    return byCause.computeIfAbsent(
+        finding.cause(), _ -> new Group(finding, Optional.ofNullable(fix)));
+  }
+
+  private boolean passesWith(Fix fix, CrashState state) {
+    return fix.remainder(state).filter(this::fails).isEmpty();
+  }
+
+  /**
+   * Returns the last lost change of a name and the last lost write. A crash right after such a call
+   * is left out, since it would come before the sync.
+   */
+  private static List<Integer> placesForSync(CrashState state) {
+    List<Integer> places = new ArrayList<>();
+    List<Integer> lost = state.lost().reversed();
+    Replay replay = state.replay();
+    for (boolean isWrite : List.of(false, true)) {
+      lost.stream()
+          .filter(call -> (replay.call(call) instanceof Call.Write) == isWrite)
+          .findFirst()
+          .filter(call -> call + 1 < state.point() && !replay.isBetweenStores(call + 1))
+          .ifPresent(places::add);
+    }
+    return places;
+  }
+
+  /** Returns the first point after a failing kill at which a kill passes, or -1. */
+  private int harmlessPointAfter(CrashState kill) {
+    Replay replay = kill.replay();
+    List<Integer> points = new ArrayList<>();
+    for (int p = kill.point() + 1; p <= replay.end() && points.size() < MAX_ATOMIC_CALLS; p++) {
+      if (!replay.isBetweenStores(p)) {
+        points.add(p);
+      }
+    }
+    // Bisecting could jump into the next such row, and the states of this one are known anyway.
+    for (int point : points) {
+      if (!fails(replay.state(Crash.kill(point)))) {
+        return isOutOfTime ? -1 : point;
+      }
+    }
+    return -1;
+  }
+
+  private boolean fails(CrashState state) {
+    Answer answer = answers.computeIfAbsent(state.key(), _ -> check.on(state));
+    isOutOfTime |= !answer.isKnown();
+    return answer.reason().isPresent();
+  }
+}

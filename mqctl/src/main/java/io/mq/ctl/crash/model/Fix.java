@@ -1,0 +1,94 @@
+package io.mq.ctl.crash.model;
+
+import io.mq.ctl.disk.FileSystemKind;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A sync after one call, and after all calls that seem to come from the same line of the program.
+ * It knows the states that the log would leave with those syncs in it.
+ */
+final class Fix {
+
+  private final Replay replay;
+  private final int call;
+
+  /** For each folder that is still possible, the state with the most output. */
+  private final Map<Long, CrashState> remaining = new HashMap<>();
+
+  private final Map<Long, CrashState> remainingUnderPosix = new HashMap<>();
+
+  Fix(Replay replay, int call) {
+    this.replay = replay;
+    this.call = call;
+    String place = place(call);
+    List<Call> calls = new ArrayList<>();
+    for (int i = 0; i < replay.end(); i++) {
+      calls.add(replay.call(i));
+      if (replay.shape(i).equals(replay.shape(call)) && place(i).equals(place)) {
+        calls.addAll(syncsAfter(i));
+      }
+    }
+    Replay fixed = new Replay(new CallLog(replay.disk(0).running, calls));
+    for (CrashState state :
+        CrashStates.distinct(fixed, EnumSet.allOf(FileSystemKind.class), true)) {
+      remainingUnderPosix.put(state.folder().identity(), state);
+      if (!state.isOnlyPosix()) {
+        remaining.put(state.folder().identity(), state);
+      }
+    }
+  }
+
+  int call() {
+    return call;
+  }
+
+  /** Returns the state's folder as a crash can still leave it, perhaps with less output. */
+  Optional<CrashState> remainder(CrashState state) {
+    Map<Long, CrashState> states = state.isOnlyPosix() ? remainingUnderPosix : remaining;
+    return Optional.ofNullable(states.get(state.folder().identity()));
+  }
+
+  /** Returns what to sync, such as "the directory `.`". */
+  String target() {
+    List<String> paths = syncsAfter(call).stream().map(sync -> "`" + sync.path() + "`").toList();
+    boolean isFile =
+        replay.disk(call).running.inode(syncsAfter(call).getFirst().inode()) instanceof Inode.File;
+    String noun = isFile ? "the file " : paths.size() == 1 ? "the directory " : "the directories ";
+    return noun + String.join(" and ", paths);
+  }
+
+  /** Tells the last of a row of writes to a file from those within the row. */
+  private String place(int index) {
+    if (replay.call(index) instanceof Call.Write write
+        && replay.call(index + 1) instanceof Call.Write next
+        && next.inode() == write.inode()) {
+      return next.offset() == write.end() ? "before the next bytes" : "before other bytes";
+    }
+    return "last";
+  }
+
+  private List<Call.Sync> syncsAfter(int index) {
+    return switch (replay.call(index)) {
+      case Call.Write write -> List.of(Call.Sync.fsync(write.inode(), write.path()));
+      case Call.Resize resize -> List.of(Call.Sync.fsync(resize.inode(), resize.path()));
+      case Call.Chmod chmod -> List.of(Call.Sync.fsync(chmod.inode(), chmod.path()));
+      case Call.Names names ->
+          names.changes().reversed().stream()
+              .map(Call.Name::directory)
+              .distinct()
+              .map(directory -> Call.Sync.fsync(directory, pathOf(directory, index)))
+              .toList();
+      case Call.Sync _, Call.Print _, Call.Failed _ -> List.of();
+    };
+  }
+
+  private String pathOf(int directory, int point) {
+    List<String> paths = replay.disk(point).running.paths(directory);
+    return paths.isEmpty() || paths.getFirst().isEmpty() ? "." : paths.getFirst();
+  }
+}

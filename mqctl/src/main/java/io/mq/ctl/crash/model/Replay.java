@@ -1,0 +1,189 @@
+package io.mq.ctl.crash.model;
+
+import io.mq.ctl.crash.model.Crash.Data;
+import io.mq.ctl.crash.model.Crash.Version;
+import io.mq.ctl.disk.FileSystemKind;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** The disk at every point of a log. Point {@code n} lies after the first {@code n} calls. */
+final class Replay {
+
+  private final List<Call> calls;
+  private final List<Disk> disks = new ArrayList<>();
+  private final List<Integer> journal = new ArrayList<>();
+  private final List<Integer> failures = new ArrayList<>();
+  private final String[] shapes;
+
+  Replay(CallLog log) {
+    calls = log.calls();
+    shapes = new String[calls.size()];
+    disks.add(new Disk(log.initial()));
+    for (int i = 0; i < calls.size(); i++) {
+      disks.add(disks.getLast().after(calls, i));
+      switch (calls.get(i)) {
+        case Call.Names _, Call.Resize _, Call.Chmod _ -> journal.add(i);
+        case Call.Failed _ -> failures.add(i);
+        default -> {}
+      }
+    }
+  }
+
+  int end() {
+    return calls.size();
+  }
+
+  /** Returns a call, or null before the first and after the last. */
+  Call call(int index) {
+    return index < 0 || index >= end() ? null : calls.get(index);
+  }
+
+  String shape(int index) {
+    if (call(index) == null) {
+      return "";
+    }
+    if (shapes[index] == null) {
+      shapes[index] = Shapes.of(calls.get(index));
+    }
+    return shapes[index];
+  }
+
+  Disk disk(int point) {
+    return disks.get(point);
+  }
+
+  /** Returns the calls that were made to fail. */
+  List<Integer> failures() {
+    return failures;
+  }
+
+  /** Stores to a mapping are logged in the order of their pages, so the order means nothing. */
+  boolean isBetweenStores(int point) {
+    return call(point - 1) instanceof Call.Write before
+        && before.isStore()
+        && call(point) instanceof Call.Write after
+        && after.isStore();
+  }
+
+  /** Returns the calls in a range that go through the journal. */
+  List<Integer> journal(int from, int to) {
+    return journal.subList(position(Math.min(from, to)), position(to));
+  }
+
+  private int position(int call) {
+    int found = Collections.binarySearch(journal, call);
+    return found >= 0 ? found : -found - 1;
+  }
+
+  /** Returns a file without any of its unsynced writes. */
+  Version syncedVersion(int point, int inode) {
+    Disk disk = disk(point);
+    return new Version(disk.synced.bytes(inode), disk.settledAt(inode) + 1, 0, 0, Long.MAX_VALUE);
+  }
+
+  /** Returns a file as it was written back just before one of its unsynced writes. */
+  Version versionBefore(int call, int inode) {
+    return new Version(disk(call).written.bytes(inode), call + 1, call, 0, Long.MAX_VALUE);
+  }
+
+  /** Returns a file that has lost nothing. */
+  Version writtenVersion(int point, int inode) {
+    Disk disk = disk(point);
+    int last = Math.max(Trie.get(disk.pending, inode).call(), disk.settledAt(inode));
+    return new Version(disk.written.bytes(inode), last + 1, point, 0, 0);
+  }
+
+  CrashState state(Crash crash) {
+    Disk now = disk(crash.point());
+    Disk base = disk(Math.min(crash.cut(), crash.point()));
+    Folder folder =
+        switch (crash.data()) {
+          case CACHED -> base.running;
+          case WRITTEN -> base.written;
+          case LOST -> base.synced;
+        };
+    if (crash.cut() != Crash.WHOLE) {
+      for (long inode : Trie.keys(now.syncedAlone)) {
+        int sync = Trie.get(now.syncedAlone, inode);
+        if (sync > crash.cut()) {
+          folder = folder.withBytes((int) inode, disk(sync + 1).synced.bytes((int) inode));
+        }
+      }
+    }
+    for (UnsyncedNames.Change change : crash.names().reversed()) {
+      folder = undo(folder, change);
+    }
+    for (var file : crash.files().entrySet()) {
+      folder = folder.withBytes(file.getKey(), file.getValue().bytes());
+    }
+    boolean needsExt4 =
+        crash.data() == Data.LOST
+            ? base.zeroed != null
+            : crash.files().entrySet().stream()
+                .anyMatch(
+                    file ->
+                        Trie.get(base.zeroed, file.getKey()) != null
+                            && file.getValue().firstLost() == 0);
+    Set<FileSystemKind> kinds = crash.fileSystems();
+    if (needsExt4) {
+      kinds = kinds.contains(FileSystemKind.EXT4) ? Set.of(FileSystemKind.EXT4) : Set.of();
+    }
+    return new CrashState(this, crash, folder, kinds);
+  }
+
+  private Folder undo(Folder folder, UnsyncedNames.Change change) {
+    Folder before = disk(change.call()).synced;
+    return switch (call(change.call())) {
+      case Call.Resize resize -> folder.withBytes(resize.inode(), before.bytes(resize.inode()));
+      case Call.Chmod chmod -> folder.withMode(chmod.inode(), before.mode(chmod.inode()));
+      case Call.Names names -> {
+        Folder result = folder;
+        for (int i = 0; i < names.changes().size(); i++) {
+          Call.Name name = names.changes().get(i);
+          // Under POSIX, a later change of the same name may have stayed.
+          if (folder.lookUp(name.directory(), name.name()) == name.inode()) {
+            result = result.link(name.directory(), name.name(), change.before().get(i).inode());
+          }
+        }
+        yield result;
+      }
+      default -> throw new IllegalStateException("not in the journal: call " + change.call());
+    };
+  }
+
+  /** Returns the calls that a crash loses, without writes to files that have no name left. */
+  List<Integer> lost(Crash crash, Folder left) {
+    Disk disk = disk(crash.point());
+    SortedSet<Integer> lost = new TreeSet<>(journal(crash.cut(), crash.point()));
+    crash.names().forEach(change -> lost.add(change.call()));
+    for (long key : Trie.keys(disk.pending)) {
+      int inode = (int) key;
+      if (left.paths(inode).isEmpty() && disk.running.paths(inode).isEmpty()) {
+        continue;
+      }
+      Version version = crash.files().get(inode);
+      for (int call : Disk.Pending.calls(Trie.get(disk.pending, inode))) {
+        if (call(call) instanceof Call.Write write
+            && (version == null
+                ? crash.data() == Data.LOST || call >= crash.cut()
+                : version.hasLost(call, write))) {
+          lost.add(call);
+        }
+      }
+    }
+    for (int failure : crash.data() == Data.CACHED ? List.<Integer>of() : failures) {
+      if (failure < crash.point()
+          && call(failure) instanceof Call.Failed failed
+          && failed.errno() == Failure.Errno.EIO) {
+        Disk.Pending.calls(Trie.get(disk(failure).pending, failed.inode())).stream()
+            .filter(call -> call(call) instanceof Call.Write)
+            .forEach(lost::add);
+      }
+    }
+    return List.copyOf(lost);
+  }
+}
