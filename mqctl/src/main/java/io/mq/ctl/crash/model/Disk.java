@@ -146,7 +146,7 @@ final class Disk {
 
   private void sync(Call.Sync sync, int index, List<Call> calls) {
     int inode = sync.inode();
-    names = names.afterSync(inode);
+    names = names.afterSync(inode, running);
     Pending changes = Trie.get(pending, inode);
     if (!(written.inode(inode) instanceof Inode.File)
         || (changes != null && (changes.needsCommit() || !sync.isDataOnly()))) {

@@ -79,12 +79,15 @@ public final class Findings {
   public static List<Finding> of(CallLog log, Map<CrashState, String> failed, Check check) {
     Findings findings = new Findings(check);
     failed.forEach((state, reason) -> findings.answers.put(state.key(), Answer.failed(reason)));
+    Map<CrashState, Boolean> early = new HashMap<>();
     Comparator<CrashState> seriousFirst =
         Comparator.comparing(CrashState::isOnlyPosix)
             .thenComparing(CrashState::isBeforeOutput)
             .thenComparing(CrashState::isAfterPowerLoss)
             .thenComparing(CrashState::loss)
-            .thenComparingInt(CrashState::point);
+            .thenComparing(state -> early.computeIfAbsent(state, Findings::losesBeforeOutput))
+            .thenComparingInt(CrashState::point)
+            .thenComparingLong(state -> state.folder().identity());
     List<CrashState> states = failed.keySet().stream().sorted(seriousFirst).toList();
     if (!states.isEmpty() && log.calls().stream().anyMatch(Call.Failed.class::isInstance)) {
       CrashState first = states.getFirst();
@@ -95,6 +98,11 @@ public final class Findings {
         .map(group -> group.finding.withStates(group.states))
         .sorted(Comparator.comparing(Finding::state, seriousFirst))
         .toList();
+  }
+
+  /** Such a state makes a poor example, since shrinking keeps a crash after the first output. */
+  private static boolean losesBeforeOutput(CrashState state) {
+    return state.lost().stream().limit(1).anyMatch(call -> state.replay().disk(call).said == 0);
   }
 
   private Group groupOf(CrashState state) {

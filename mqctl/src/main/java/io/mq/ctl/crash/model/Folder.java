@@ -56,7 +56,7 @@ public final class Folder {
 
   /** Returns the inode that a name in a directory stands for, or {@link #NONE}. */
   public int lookUp(int directory, String name) {
-    Child child = Trie.get(((Directory) inode(directory)).children(), slot(name));
+    Child child = ((Directory) inode(directory)).child(name);
     return child == null ? NONE : child.number();
   }
 
@@ -72,6 +72,13 @@ public final class Folder {
       }
     }
     return paths;
+  }
+
+  /** Returns an inode and all directories above any of its names. */
+  List<Integer> withParents(int number) {
+    List<Integer> inodes = new ArrayList<>(List.of(number));
+    Trie.get(nodes, number).links().forEach(link -> inodes.addAll(withParents(link.directory())));
+    return inodes;
   }
 
   /** Adds an inode, or replaces it under all its names. */
@@ -137,10 +144,9 @@ public final class Folder {
   }
 
   private static void compare(String prefix, Directory before, Directory after, List<Change> out) {
-    Trie.compare(
-        before == null ? null : before.children(),
-        after.children(),
-        (_, old, now) -> {
+    after.compare(
+        before,
+        (old, now) -> {
           String path = prefix + (now == null ? old : now).name();
           Directory from = old != null && old.inode() instanceof Directory d ? d : null;
           Directory to = now != null && now.inode() instanceof Directory d ? d : null;
@@ -179,7 +185,7 @@ public final class Folder {
 
   private Folder withChild(Link link, Child child) {
     Directory directory = (Directory) inode(link.directory());
-    return with(link.directory(), directory.with(slot(link.name()), child));
+    return with(link.directory(), directory.with(link.name(), child));
   }
 
   private Folder withLink(int number, Link link, boolean isPresent) {
@@ -193,9 +199,5 @@ public final class Folder {
       links.add(link);
     }
     return new Folder(Trie.put(nodes, number, new Node(node.inode(), List.copyOf(links))));
-  }
-
-  private static long slot(String name) {
-    return Hashes.of(name) >>> 8;
   }
 }

@@ -1,5 +1,9 @@
 package io.mq.ctl.crash.model;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+
 /** What a name in a {@link Folder} stands for. A mode is the permission bits. */
 public sealed interface Inode {
 
@@ -29,15 +33,17 @@ public sealed interface Inode {
       }
     }
 
+    private static final int BUCKETS = 4096;
+
     private final int mode;
-    private final Trie<Child> children;
+    private final Trie<List<Child>> children;
     private final long sum;
 
     public Directory(int mode) {
       this(mode, null, 0);
     }
 
-    private Directory(int mode, Trie<Child> children, long sum) {
+    private Directory(int mode, Trie<List<Child>> children, long sum) {
       this.mode = mode;
       this.children = children;
       this.sum = sum;
@@ -52,13 +58,53 @@ public sealed interface Inode {
       return Hashes.mix(sum, -2L - mode);
     }
 
-    Trie<Child> children() {
-      return children;
+    /** Returns an entry, or null. */
+    Child child(String name) {
+      return find(Trie.get(children, bucket(name)), name);
     }
 
-    Directory with(long slot, Child child) {
-      long change = Child.hashOf(child) - Child.hashOf(Trie.get(children, slot));
-      return new Directory(mode, Trie.put(children, slot, child), sum + change);
+    /** Returns a copy with an entry, or without it if the child is null. */
+    Directory with(String name, Child child) {
+      Child old = child(name);
+      List<Child> bucket = new ArrayList<>(orEmpty(Trie.get(children, bucket(name))));
+      bucket.remove(old);
+      if (child != null) {
+        bucket.add(child);
+      }
+      return new Directory(
+          mode,
+          Trie.put(children, bucket(name), bucket.isEmpty() ? null : List.copyOf(bucket)),
+          sum + Child.hashOf(child) - Child.hashOf(old));
+    }
+
+    /** Reports at least the entries that differ from another directory's, which may be null. */
+    void compare(Directory before, BiConsumer<Child, Child> oldAndNew) {
+      Trie.compare(
+          before == null ? null : before.children,
+          children,
+          (_, old, now) -> {
+            orEmpty(now).forEach(child -> oldAndNew.accept(find(old, child.name()), child));
+            orEmpty(old).stream()
+                .filter(child -> find(now, child.name()) == null)
+                .forEach(child -> oldAndNew.accept(child, null));
+          });
+    }
+
+    private static Child find(List<Child> bucket, String name) {
+      for (Child child : orEmpty(bucket)) {
+        if (child.name().equals(name)) {
+          return child;
+        }
+      }
+      return null;
+    }
+
+    private static List<Child> orEmpty(List<Child> bucket) {
+      return bucket == null ? List.of() : bucket;
+    }
+
+    private static long bucket(String name) {
+      return Math.floorMod(Hashes.of(name), BUCKETS);
     }
 
     Directory withMode(int newMode) {

@@ -67,8 +67,8 @@ record UnsyncedNames(List<Change> onBtrfs, List<Change> underPosix) {
   }
 
   /** btrfs logs the inode with its names, its new parents, and all that those depend on. */
-  UnsyncedNames afterSync(int inode) {
-    Set<Integer> logged = new HashSet<>(List.of(inode));
+  UnsyncedNames afterSync(int inode, Folder folder) {
+    Set<Integer> logged = new HashSet<>(folder.withParents(inode));
     Set<String> slots = new HashSet<>();
     List<Change> left = new ArrayList<>();
     for (Change change : onBtrfs.reversed()) {

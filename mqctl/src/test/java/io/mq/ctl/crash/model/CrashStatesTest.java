@@ -1,0 +1,266 @@
+package io.mq.ctl.crash.model;
+
+import static io.mq.ctl.disk.FileSystemKind.BTRFS;
+import static io.mq.ctl.disk.FileSystemKind.EXT4;
+import static io.mq.ctl.disk.FileSystemKind.XFS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.crash.model.Failure.Errno;
+import io.mq.ctl.disk.FileSystemKind;
+import io.mq.ctl.disk.Loss;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class CrashStatesTest {
+
+  static final Set<FileSystemKind> LINUX = Set.of(EXT4, XFS, BTRFS);
+
+  private static final Optional<Set<FileSystemKind>> EVERYWHERE = Optional.of(LINUX);
+  private static final Optional<Set<FileSystemKind>> ONLY_POSIX = Optional.of(Set.of());
+  private static final Optional<Set<FileSystemKind>> NOWHERE = Optional.empty();
+
+  private static final String A = "a".repeat(4096);
+  private static final String B = "b".repeat(4096);
+  private static final String ZEROS = "\0".repeat(4096);
+
+  @Test
+  void a_kill_cuts_a_write_only_at_a_page_boundary() {
+    Program program = new Program().given("f", "x").append("f", A + A + A);
+
+    assertEquals(
+        Set.of(1, 4096, 3 * 4096, 3 * 4096 + 1),
+        states(program).stream()
+            .filter(state -> !state.isAfterPowerLoss())
+            .map(state -> Program.texts(state.folder()).get("f").length())
+            .collect(Collectors.toSet()));
+  }
+
+  @Test
+  void an_unsynced_append_can_be_lost_or_short_or_zeros_or_have_a_hole() {
+    Program program = new Program().given("f", A).append("f", B + B).print("ok");
+
+    assertEquals(EVERYWHERE, atEnd(program, Map.of("f", A)));
+    assertEquals(Optional.of(Set.of(EXT4, XFS)), atEnd(program, Map.of("f", A + B)));
+    assertEquals(Optional.of(Set.of(EXT4)), atEnd(program, Map.of("f", A + ZEROS + ZEROS)));
+    assertEquals(EVERYWHERE, atEnd(program, Map.of("f", A + ZEROS + B)));
+  }
+
+  @Test
+  void a_write_that_overwrites_and_extends_one_page_is_lost_as_a_whole() {
+    Program program = new Program().given("f", "old").write("f", 0, "newer").print("ok");
+
+    assertEquals(NOWHERE, atEnd(program, Map.of("f", "older")));
+    assertEquals(Optional.of(Set.of(EXT4)), atEnd(program, Map.of("f", "old\0\0")));
+  }
+
+  @Test
+  void an_overwritten_page_tears_between_sectors_but_not_on_btrfs() {
+    Program program = new Program().given("f", A).write("f", 0, B);
+    String torn = B.substring(0, 512) + A.substring(512);
+
+    assertEquals(Optional.of(Set.of(EXT4, XFS)), atEnd(program, Map.of("f", torn)));
+  }
+
+  @Test
+  void names_are_lost_in_the_order_of_the_journal() {
+    Program program =
+        new Program().given("f", "old").truncate("f", 0).create("g").create("h").print("ok");
+
+    assertEquals(EVERYWHERE, atEnd(program, Map.of("f", "", "g", "")));
+    assertEquals(ONLY_POSIX, atEnd(program, Map.of("f", "", "h", "")));
+    assertEquals(NOWHERE, atEnd(program, Map.of("f", "old", "g", "", "h", "")));
+  }
+
+  @Test
+  void a_synced_new_file_loses_its_name_only_under_posix() {
+    Program program = new Program().create("f").append("f", "new").fsync("f").print("ok");
+
+    assertEquals(ONLY_POSIX, atEnd(program, Map.of()));
+    assertEquals(NOWHERE, atEnd(program.fsync(".").print("ok"), Map.of()));
+  }
+
+  @Test
+  void the_sync_of_another_file_saves_a_name_only_if_it_commits_the_journal() {
+    Program appends = new Program().given("f", "1").given("g", "1").unlink("g");
+    appends.append("f", "2").fdatasync("f").print("ok");
+    Program overwrites = new Program().given("f", "1").given("g", "1").unlink("g");
+    overwrites.write("f", 0, "2").fdatasync("f").print("ok");
+
+    assertEquals(Optional.of(Set.of(BTRFS)), atEnd(appends, Map.of("f", "12", "g", "1")));
+    assertEquals(EVERYWHERE, atEnd(overwrites, Map.of("f", "2", "g", "1")));
+    assertEquals(NOWHERE, atEnd(overwrites, Map.of("f", "1", "g", "1")));
+    assertTrue(
+        CrashStates.of(appends.log(), Set.of(EXT4), false).stream()
+            .noneMatch(state -> state.loss() == Loss.UNRELATED_NAMES));
+  }
+
+  @Test
+  void a_sync_of_a_range_saves_only_that_range() {
+    Program program = new Program().given("f", A + A).store("f", 0, B).store("f", 4096, B);
+    program.msync("f", 4096, 8192).print("ok");
+
+    assertEquals(EVERYWHERE, atEnd(program, Map.of("f", A + B)));
+    assertEquals(NOWHERE, atEnd(program, Map.of("f", B + A)));
+  }
+
+  @Test
+  void no_kill_falls_between_stores_whose_order_is_unknown() {
+    Program program = new Program().given("f", A + A).store("f", 0, B).store("f", 4096, B);
+
+    assertEquals(2, states(program).stream().filter(state -> !state.isAfterPowerLoss()).count());
+  }
+
+  @Test
+  void the_data_of_a_failed_sync_stays_readable_and_no_later_sync_writes_it() {
+    Program program = new Program().given("f", A).write("f", 0, B).fail(Errno.EIO, "f");
+    program.append("f", B).fsync("f").print("ok");
+
+    assertEquals(
+        List.of(Map.of("f", B + B), Map.of("f", A + B)),
+        states(program).stream().map(state -> Program.texts(state.folder())).toList());
+  }
+
+  @Test
+  void calls_with_new_neighbours_are_failed_first() {
+    Program program = new Program().given("log", "").given("index", "").print("start");
+    for (int step = 0; step < 3; step++) {
+      program.append("log", A).fsync("log").print("ok " + step);
+    }
+    program.write("log", 0, "in place").append("index", "1");
+
+    assertEquals(
+        List.of(
+            new Failure(Errno.ENOSPC, 1, 0),
+            new Failure(Errno.EIO, 2, 0),
+            new Failure(Errno.ENOSPC, 11, 3),
+            new Failure(Errno.ENOSPC, 4, 1)),
+        Failure.choose(program.log()).subList(0, 4));
+  }
+
+  @Test
+  void each_state_comes_once_and_the_notes_come_last() {
+    for (int seed = 0; seed < 40; seed++) {
+      List<CrashState> states = states(Program.random(seed, 40));
+      Set<Object> seen = new HashSet<>();
+      boolean isInNotes = false;
+      for (CrashState state : states) {
+        assertTrue(seen.add(List.of(Program.texts(state.folder()), state.said())), "seed " + seed);
+        assertFalse(isInNotes && !state.isOnlyPosix(), "seed " + seed);
+        isInNotes = state.isOnlyPosix();
+      }
+      assertEquals(Loss.KILL, states.getFirst().loss());
+    }
+  }
+
+  @Test
+  void no_linux_file_system_loses_a_synced_file_that_was_left_alone() {
+    int judged = 0;
+    for (int seed = 0; seed < 60; seed++) {
+      CallLog log = Program.random(seed, 40).log();
+      List<Folder> folders = history(log);
+      for (CrashState state : CrashStates.of(log, LINUX, false)) {
+        for (int call = 0; call < state.point(); call++) {
+          if (log.calls().get(call) instanceof Call.Sync sync
+              && folders.get(call).inode(sync.inode()) instanceof Inode.File file
+              && isLeftAlone(sync.inode(), folders.subList(call, state.point() + 1))) {
+            String text = Program.texts(state.folder()).get(sync.path());
+            assertEquals(Program.text(file), text, "seed " + seed + ": " + state);
+            judged++;
+          }
+        }
+      }
+    }
+    assertTrue(judged > 1000, "only " + judged);
+  }
+
+  @Test
+  void ext4_and_xfs_leave_the_names_of_some_moment_since_the_last_sync_of_a_directory() {
+    for (int seed = 0; seed < 60; seed++) {
+      CallLog log = Program.random(seed, 40).log();
+      List<Folder> folders = history(log);
+      List<Map<String, Integer>> names = folders.stream().map(CrashStatesTest::names).toList();
+      for (CrashState state : CrashStates.of(log, Set.of(EXT4, XFS), false)) {
+        int since = state.point();
+        while (since > 0
+            && !(log.calls().get(since - 1) instanceof Call.Sync sync
+                && folders.get(since).inode(sync.inode()) instanceof Inode.Directory)) {
+          since--;
+        }
+        assertTrue(
+            names.subList(since, state.point() + 1).contains(names(state.folder())),
+            "seed " + seed + ": " + state);
+      }
+    }
+  }
+
+  @Test
+  void the_changes_between_two_states_lead_from_one_to_the_other() {
+    for (int seed = 0; seed < 20; seed++) {
+      Folder before = Folder.empty();
+      Map<String, String> shown = new TreeMap<>();
+      for (CrashState state : states(Program.random(seed, 40))) {
+        for (Folder.Change change : state.folder().changesFrom(before)) {
+          shown.keySet().removeIf(path -> (path + "/").startsWith(change.path() + "/"));
+          if (change.after() != null) {
+            shown.put(change.path(), Program.text(change.after().inode()));
+          }
+        }
+        before = state.folder();
+        assertEquals(Program.texts(before), shown, "seed " + seed + ": " + state);
+      }
+    }
+  }
+
+  @Test
+  void a_small_write_to_a_large_file_changes_one_page() {
+    Bytes large = Bytes.of(A.repeat(1000).getBytes(StandardCharsets.US_ASCII));
+    Bytes sparse = large.write(1L << 40, new byte[] {1});
+
+    assertEquals(List.of(500L), large.write(500 * 4096, new byte[] {1}).pagesChangedFrom(large));
+    assertEquals(List.of(1L << 28), sparse.pagesChangedFrom(large));
+    assertEquals(large, sparse.resize(large.size()));
+  }
+
+  private static boolean isLeftAlone(int inode, List<Folder> folders) {
+    Folder first = folders.getFirst();
+    return folders.stream()
+        .allMatch(
+            f ->
+                f.inode(inode).equals(first.inode(inode))
+                    && f.paths(inode).equals(first.paths(inode)));
+  }
+
+  private static Map<String, Integer> names(Folder folder) {
+    return folder.entries().stream()
+        .collect(Collectors.toMap(Folder.Entry::path, Folder.Entry::number));
+  }
+
+  private static List<Folder> history(CallLog log) {
+    List<Folder> folders = new ArrayList<>(List.of(log.initial()));
+    log.calls().forEach(call -> folders.add(folders.getLast().after(call)));
+    return folders;
+  }
+
+  private static List<CrashState> states(Program program) {
+    return CrashStates.of(program.log(), LINUX, true);
+  }
+
+  /** Returns where a crash can leave these files after all has been printed. */
+  private static Optional<Set<FileSystemKind>> atEnd(Program program, Map<String, String> files) {
+    int said = program.log().output().length;
+    return states(program).stream()
+        .filter(state -> state.said() == said && Program.texts(state.folder()).equals(files))
+        .map(CrashState::fileSystems)
+        .findFirst();
+  }
+}
