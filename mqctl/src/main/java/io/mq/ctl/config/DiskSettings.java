@@ -10,11 +10,12 @@ import java.util.Optional;
  */
 public record DiskSettings(Mode mode, Optional<String> damage) {
 
-  /** The values of the field {@code disk_faults}: false, true and strict. */
+  /** The values of the field {@code disk_faults}: false, true, strict and posix. */
   public enum Mode {
     OFF,
     ON,
-    STRICT
+    STRICT,
+    POSIX
   }
 
   /** The settings of a file that names none. */
@@ -27,6 +28,11 @@ public record DiskSettings(Mode mode, Optional<String> damage) {
 
   /** Returns true if a power loss also drops names whose directory was not synced. */
   public boolean isStrict() {
-    return mode == Mode.STRICT;
+    return mode == Mode.STRICT || isPosix();
+  }
+
+  /** Returns true if a power loss may leave states that POSIX allows, but Linux never leaves. */
+  public boolean isPosix() {
+    return mode == Mode.POSIX;
   }
 }

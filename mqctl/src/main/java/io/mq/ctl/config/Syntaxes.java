@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The types of values in cluster files: how each is validated, written and made absolute. */
 final class Syntaxes {
@@ -54,9 +55,7 @@ final class Syntaxes {
   static final Syntax<PeerPort> PEER_PORT = written((value, _) -> peerPort(value), PeerPort::word);
   static final Syntax<Tls> TLS =
       written((value, _) -> tls(value), tls -> tls == Tls.MUTUAL ? "mutual" : tls == Tls.ON);
-  static final Syntax<Mode> DISK_MODE =
-      written(
-          (value, _) -> diskMode(value), mode -> mode == Mode.STRICT ? "strict" : mode == Mode.ON);
+  static final Syntax<Mode> DISK_MODE = written((value, _) -> diskMode(value), Syntaxes::written);
 
   static final Syntax<Long> START_MILLIS =
       written((value, _) -> Durations.parseMillis(timeToConverge(value)), millis -> millis + "ms");
@@ -217,10 +216,19 @@ final class Syntaxes {
     if (value.value() instanceof Boolean isOn) {
       return isOn ? Mode.ON : Mode.OFF;
     }
-    if (!value.value().equals("strict")) {
-      throw value.wrong("expected true, false or strict");
-    }
-    return Mode.STRICT;
+    return Stream.of(Mode.STRICT, Mode.POSIX)
+        .filter(mode -> written(mode).equals(value.value()))
+        .findFirst()
+        .orElseThrow(() -> value.wrong("expected true, false, strict or posix"));
+  }
+
+  private static Object written(Mode mode) {
+    return switch (mode) {
+      case OFF -> false;
+      case ON -> true;
+      case STRICT -> "strict";
+      case POSIX -> "posix";
+    };
   }
 
   private static String glob(ConfigValue value) throws ConfigException {

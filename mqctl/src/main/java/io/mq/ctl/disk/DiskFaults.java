@@ -22,11 +22,22 @@ final class DiskFaults {
   private static final class State {
     final RandomGenerator random;
     long syncs;
+    long failures;
+
+    /** When a full disk met its first call, or null. */
+    Long fullSinceNanos;
+
+    boolean hasSpareBlock = true;
 
     State(ActiveFault fault) {
       random = fault.random(0);
     }
   }
+
+  /** The bounds within which appends may still fill the last block of a file on a full disk. */
+  private static final long MAX_FILLING_WRITES = 64;
+
+  private static final long MAX_FILLING_NANOS = 250_000_000;
 
   private final FaultTable table;
   private final Map<ActiveFault, State> states = new WeakHashMap<>();
@@ -52,7 +63,47 @@ final class DiskFaults {
   }
 
   boolean isFull() {
-    return !table.withEffect(FullDisk.class).isEmpty();
+    return fullDisk().isPresent();
+  }
+
+  private Optional<State> fullDisk() {
+    return table.withEffect(FullDisk.class).stream()
+        .filter(fault -> mayFail(fault, ((FullDisk) fault.spec().effect()).calls()))
+        .map(this::state)
+        .findFirst();
+  }
+
+  private boolean mayFail(ActiveFault fault, long calls) {
+    return calls == 0 || state(fault).failures < calls;
+  }
+
+  /** Fails a call that needs space on a full disk, unless the fault has just ended. */
+  long refuseSpace(long bytes) {
+    Optional<State> state = fullDisk();
+    state.ifPresent(each -> each.failures++);
+    return state.isPresent() ? 0 : bytes;
+  }
+
+  /**
+   * Returns how many bytes of a write that makes its file grow fit on the full disk: those up to
+   * the end of the file's last block, and for the first write perhaps one block more. A program
+   * that appends little at a time is refused at once, or the fault would be over before it matters.
+   */
+  long room(long from, long length, long size) {
+    State state = fullDisk().orElse(null);
+    if (state == null) {
+      return length;
+    }
+    long now = System.nanoTime();
+    state.fullSinceNanos = state.fullSinceNanos == null ? now : state.fullSinceNanos;
+    long room = Math.ceilDiv(size, Loss.PAGE) * Loss.PAGE - from;
+    if (room == 0 && length > Loss.PAGE && state.hasSpareBlock) {
+      room = Loss.PAGE;
+    }
+    state.hasSpareBlock = false;
+    boolean isFilling =
+        room / MAX_FILLING_WRITES < length && now - state.fullSinceNanos < MAX_FILLING_NANOS;
+    return room > 0 && (room < length || isFilling) ? Math.min(room, length) : refuseSpace(length);
   }
 
   boolean isSlow() {
@@ -71,8 +122,10 @@ final class DiskFaults {
 
   boolean failsSync() {
     for (ActiveFault fault : table.withEffect(DiskEffect.class)) {
-      if (fault.spec().effect() instanceof FailForce(double rate)
+      if (fault.spec().effect() instanceof FailForce(double rate, long calls)
+          && mayFail(fault, calls)
           && state(fault).random.nextDouble() < rate) {
+        state(fault).failures++;
         return true;
       }
     }

@@ -36,6 +36,7 @@ final class PageCache {
   static final int MAX_FILES = 2048;
 
   private static final int MAX_SYNC_TIMES = 16_384;
+  private static final long NEVER = Long.MIN_VALUE;
   private static final int MAX_EVICTED = 65_536;
   private static final String LIMIT = (UnsyncedFile.MAX_CHANGE_BYTES >> 20) + " MiB";
   private static final String TOO_MUCH =
@@ -43,78 +44,19 @@ final class PageCache {
           .formatted(MAX_FILES, MAX_MEMORY_BYTES >> 20);
 
   /** Makes a file lose something, and returns the number of bytes. */
-  interface Loss {
+  interface Drop {
     long apply(UnsyncedFile file) throws IOException;
-  }
-
-  private static final class Entry {
-    final PinnedFile pin;
-    final UnsyncedFile model;
-    final long device;
-    final long inode;
-
-    /** Whether it has been seen in the data folder. */
-    boolean isInside;
-
-    /** Counts the changes, and is 0 if there was none since the last sync of the whole file. */
-    long changes;
-
-    /** Why unsynced changes cannot be dropped, with {@code %s} for the name; otherwise null. */
-    String doubt;
-
-    /** Whether it has a mapping that is writable or can be made so. */
-    boolean isMapped;
-
-    boolean isMappedReadOnly;
-
-    /** The part of the file that is mapped for writing; none if {@code mappedTo} is 0. */
-    long mappedFrom = Long.MAX_VALUE;
-
-    long mappedTo;
-
-    /** The offset at which the last write began. */
-    long lastFrom;
-
-    /** Whether a write ever began before the previous one, so that the file is probably no log. */
-    boolean hasGoneBack;
-
-    /**
-     * The file's change time when the program ended, or null. A different one shows that another
-     * process has changed the file since.
-     */
-    Object changeTime;
-
-    Entry(PinnedFile pin) throws IOException {
-      this.pin = pin;
-      model = new UnsyncedFile(pin);
-      Map<String, Object> identity = Files.readAttributes(pin.path(), "unix:dev,ino");
-      device = (Long) identity.get("dev");
-      inode = (Long) identity.get("ino");
-    }
-
-    void changed() {
-      changes++;
-      changeTime = null;
-    }
-
-    boolean isClean() {
-      return changes == 0 && mappedTo == 0;
-    }
-
-    boolean isIdle() {
-      return changes == 0 && !isMapped;
-    }
   }
 
   private final DataFolder folder;
   private final Consumer<String> unmodelled;
-  private final SequencedMap<Object, Entry> entries = new LinkedHashMap<>();
+  private final SequencedMap<Object, CachedFile> entries = new LinkedHashMap<>();
   private final SequencedMap<Object, Long> syncTimes = new LinkedHashMap<>();
 
   /** The files that had unsynced changes when their entries were given up. */
   private final Set<Object> evicted = new HashSet<>();
 
-  private Long allSyncedNanos;
+  private long allSyncedNanos = NEVER;
   private long memory;
 
   /**
@@ -129,7 +71,7 @@ final class PageCache {
 
   /** Returns true if the file is in the data folder. */
   boolean contains(Caller caller, Target file) throws IOException {
-    Entry entry = entries.get(file.key());
+    CachedFile entry = entries.get(file.key());
     if (entry == null) {
       return folder.contains(caller, file);
     }
@@ -148,7 +90,7 @@ final class PageCache {
   }
 
   private boolean beforeChange(Caller caller, Target file, Update save) throws IOException {
-    Entry entry = follow(caller, file);
+    CachedFile entry = follow(caller, file);
     if (entry != null) {
       entry.changed();
       update(entry, save);
@@ -157,7 +99,7 @@ final class PageCache {
   }
 
   void afterWrite(Object key, long from, long to) throws IOException {
-    Entry entry = entries.get(key);
+    CachedFile entry = entries.get(key);
     if (entry != null) {
       entry.changed();
       entry.hasGoneBack |= from < entry.lastFrom;
@@ -170,7 +112,7 @@ final class PageCache {
   }
 
   void afterResize(Object key) throws IOException {
-    Entry entry = entries.get(key);
+    CachedFile entry = entries.get(key);
     if (entry != null) {
       entry.changed();
       if (!entry.model.afterResize()) {
@@ -180,19 +122,25 @@ final class PageCache {
     }
   }
 
+  /** Notes that a call has given a file a size, and returns what makes that survive a loss. */
+  Runnable resized(Object key, long size) {
+    CachedFile entry = entries.get(key);
+    return entry == null ? () -> {} : entry.model.resized(size);
+  }
+
   void afterShift(Object key) throws IOException {
     if (entries.containsKey(key)) {
       giveUp(entries.get(key), "it inserts or removes a range of `%s` with fallocate");
     }
   }
 
-  private void giveUp(Entry entry, String doubt) throws IOException {
+  private void giveUp(CachedFile entry, String doubt) throws IOException {
     entry.doubt = doubt;
     update(entry, UnsyncedFile::synced);
   }
 
   void mapped(Caller caller, MapShared map) throws IOException {
-    Entry entry = follow(caller, map.file());
+    CachedFile entry = follow(caller, map.file());
     if (entry != null) {
       entry.isMapped = true;
       entry.isMappedReadOnly |= !map.isWritable();
@@ -216,7 +164,7 @@ final class PageCache {
 
   /** Notes a mapping as it is now. */
   void remapped(Mapping mapping) throws IOException {
-    Optional<Entry> entry = mapping.isWritable() ? entryOf(mapping) : Optional.empty();
+    Optional<CachedFile> entry = mapping.isWritable() ? entryOf(mapping) : Optional.empty();
     if (entry.isPresent()) {
       long length = mapping.end() - mapping.start();
       mappedWritable(entry.get(), mapping.offset(), mapping.offset() + length);
@@ -225,12 +173,12 @@ final class PageCache {
 
   /** Returns the file of a mapping, if it is followed. */
   Optional<Target> fileOf(Mapping mapping) throws IOException {
-    Optional<Entry> entry = entryOf(mapping);
+    Optional<CachedFile> entry = entryOf(mapping);
     return entry.isEmpty() ? Optional.empty() : Caller.target(entry.get().pin.path());
   }
 
   /** On Btrfs and overlayfs, a mapping shows another device than its file does. */
-  private Optional<Entry> entryOf(Mapping mapping) {
+  private Optional<CachedFile> entryOf(Mapping mapping) {
     return entries.values().stream()
         .filter(entry -> entry.inode == mapping.inode())
         .filter(entry -> entry.device == mapping.device() || entry.isMapped)
@@ -241,7 +189,7 @@ final class PageCache {
    * Saves the old contents of a mapped range at once: the program can change it at any time by
    * storing to memory, which the supervisor cannot see.
    */
-  private void mappedWritable(Entry entry, long from, long to) throws IOException {
+  private void mappedWritable(CachedFile entry, long from, long to) throws IOException {
     if (from < entry.mappedFrom || to > entry.mappedTo) {
       entry.isMapped = true;
       entry.mappedFrom = Math.min(entry.mappedFrom, from);
@@ -251,7 +199,7 @@ final class PageCache {
     }
   }
 
-  private void saveMapped(Entry entry) throws IOException {
+  private void saveMapped(CachedFile entry) throws IOException {
     if (entry.mappedTo > 0) {
       entry.changed();
       if (entry.model.afterWrite(entry.mappedFrom, entry.mappedTo)) {
@@ -266,7 +214,7 @@ final class PageCache {
     void apply(UnsyncedFile model) throws IOException;
   }
 
-  private void update(Entry entry, Update update) throws IOException {
+  private void update(CachedFile entry, Update update) throws IOException {
     memory -= entry.model.memory();
     try {
       update.apply(entry.model);
@@ -279,8 +227,8 @@ final class PageCache {
   }
 
   /** Returns the entry of a file; null if the file can never be in the data folder. */
-  private Entry follow(Caller caller, Target file) throws IOException {
-    Entry entry = entries.get(file.key());
+  private CachedFile follow(Caller caller, Target file) throws IOException {
+    CachedFile entry = entries.get(file.key());
     if (entry != null) {
       if (entry.isClean()) {
         update(entry, UnsyncedFile::synced); // A process outside the node may have changed it.
@@ -302,7 +250,10 @@ final class PageCache {
     if (file.size() == 0) {
       evicted.remove(file.key()); // A new file has taken over the inode.
     }
-    entry = new Entry(pin);
+    if (pin.links() == 0) {
+      created(file.key()); // With O_TMPFILE.
+    }
+    entry = new CachedFile(pin);
     entry.isInside = isInside;
     entries.put(file.key(), entry);
     return entry;
@@ -318,8 +269,8 @@ final class PageCache {
    * Stops following one file to make room. Prefers a file without unsynced changes, then one
    * outside the data folder, then the oldest.
    */
-  private void evictOne(Predicate<Entry> helps) {
-    Map.Entry<Object, Entry> chosen =
+  private void evictOne(Predicate<CachedFile> helps) {
+    Map.Entry<Object, CachedFile> chosen =
         entries.entrySet().stream()
             .filter(each -> helps.test(each.getValue()))
             .min(Comparator.comparingInt(each -> worth(each.getValue())))
@@ -330,7 +281,7 @@ final class PageCache {
     evict(chosen.getKey());
   }
 
-  private static int worth(Entry entry) {
+  private static int worth(CachedFile entry) {
     return entry.isIdle() ? 0 : !entry.isInside ? 1 : !entry.isMapped ? 2 : 3;
   }
 
@@ -343,6 +294,18 @@ final class PageCache {
       }
     }
     forget(key);
+  }
+
+  /** Notes a new file, which may have the inode of a deleted one, but not its time of sync. */
+  void created(Object key) {
+    noteSync(key, NEVER);
+  }
+
+  private void noteSync(Object key, long nanos) {
+    syncTimes.putLast(key, nanos);
+    if (syncTimes.size() > MAX_SYNC_TIMES) {
+      syncTimes.pollFirstEntry();
+    }
   }
 
   /** Notes that the program has synced all files. */
@@ -360,10 +323,7 @@ final class PageCache {
     return result -> {
       completion.complete(result);
       if (!hasFailed(result)) {
-        syncTimes.putLast(key, System.nanoTime());
-        if (syncTimes.size() > MAX_SYNC_TIMES) {
-          syncTimes.pollFirstEntry();
-        }
+        noteSync(key, System.nanoTime());
       }
     };
   }
@@ -374,7 +334,7 @@ final class PageCache {
   }
 
   private Completion startSync(Object key, long from, long to) throws IOException {
-    Entry entry = entries.get(key);
+    CachedFile entry = entries.get(key);
     boolean isWhole = to == Long.MAX_VALUE;
     if (entry == null) {
       return result -> {
@@ -417,20 +377,29 @@ final class PageCache {
   }
 
   /** Makes one file lose something while the program runs. */
-  List<PowerLoss.File> lose(Object key, Loss loss) throws IOException {
+  List<PowerLoss.File> lose(Object key, Drop loss) throws IOException {
     List<PowerLoss.File> lost = lose(Set.of(key), loss);
     startSync(key, 0, Long.MAX_VALUE).complete(OptionalLong.empty());
     return lost;
   }
 
+  /** Makes the deleted ones among some files lose something, before they get their names back. */
+  void loseDeleted(Set<Object> keys, Drop loss) throws IOException {
+    for (Map.Entry<Object, CachedFile> each : entries.entrySet()) {
+      if (keys.contains(each.getKey()) && each.getValue().pin.links() == 0) {
+        update(each.getValue(), loss::apply);
+      }
+    }
+  }
+
   /** Makes every file lose something, after the end of the program. */
-  List<PowerLoss.File> loseAll(Loss loss) throws IOException {
+  List<PowerLoss.File> loseAll(Drop loss) throws IOException {
     Set<Object> keys = new HashSet<>(evicted);
     keys.addAll(entries.keySet());
     return lose(keys, loss);
   }
 
-  private List<PowerLoss.File> lose(Set<Object> keys, Loss loss) throws IOException {
+  private List<PowerLoss.File> lose(Set<Object> keys, Drop loss) throws IOException {
     Map<Object, SortedSet<Path>> names = folder.names();
     List<Object> inOrder = new ArrayList<>(keys);
     inOrder.removeIf(key -> !names.containsKey(key));
@@ -441,7 +410,7 @@ final class PageCache {
       if (evicted.contains(key) && Files.isRegularFile(folder.path().resolve(name))) {
         unmodelled.accept(TOO_MUCH + ", or has left a file unnamed for long");
       }
-      Entry entry = entries.get(key);
+      CachedFile entry = entries.get(key);
       if (entry == null || entry.isClean()) {
         continue;
       }
@@ -478,38 +447,40 @@ final class PageCache {
   }
 
   /** Keeps only the start of a write, and all that the file got before. */
-  List<PowerLoss.File> tear(Object key, TornWrite write, long kept, long written)
+  List<PowerLoss.File> tear(Object key, TornWrite write, TornWrite.Tear tear, long written)
       throws IOException {
     if (!mayChange(key)) {
       return List.of();
     }
     boolean wasTruncated = entries.get(key).model.isTruncated();
-    write.keep(kept, entries.get(key).pin);
+    write.apply(tear, entries.get(key).pin);
     forget(key);
     return List.of(
-        describe(key, folder.names().get(key).first(), written - kept, true, wasTruncated));
+        describe(key, folder.names().get(key).first(), written - tear.kept(), true, wasTruncated));
   }
 
   private PowerLoss.File describe(
       Object key, Path name, long bytes, boolean isSequential, boolean wasTruncated) {
-    Long synced = syncTimes.getOrDefault(key, allSyncedNanos);
+    long synced = syncTimes.getOrDefault(key, allSyncedNanos);
     return new PowerLoss.File(
         name.toString(),
         bytes,
-        synced == null ? -1 : (System.nanoTime() - synced) / 1_000_000,
+        synced == NEVER ? -1 : (System.nanoTime() - synced) / 1_000_000,
         isSequential,
         wasTruncated);
   }
 
   /**
    * Lets go of synced files, and of deleted ones, whose space is not freed while they are pinned.
+   *
+   * @param mayReturn files whose deletion a power loss may undo
    */
-  void forgetUnused() throws IOException {
+  void forgetUnused(Set<Object> mayReturn) throws IOException {
     for (Object key : List.copyOf(entries.keySet())) {
-      Entry entry = entries.get(key);
+      CachedFile entry = entries.get(key);
       if (entry.isIdle()) {
         forget(key);
-      } else if (entry.pin.links() == 0) {
+      } else if (entry.pin.links() == 0 && !mayReturn.contains(key)) {
         // A file that was opened with O_TMPFILE can still get a name.
         if (entry.pin.name().endsWith("#" + entry.inode + " (deleted)")) {
           evict(key);
@@ -527,7 +498,7 @@ final class PageCache {
    * @param isUnmapped whether all of its processes have ended
    */
   void programEnded(boolean isUnmapped) throws IOException {
-    for (Entry entry : entries.values()) {
+    for (CachedFile entry : entries.values()) {
       if (isUnmapped) {
         entry.changeTime = entry.mappedTo > 0 ? null : entry.changeTime;
         entry.isMapped = false;
@@ -544,7 +515,7 @@ final class PageCache {
   /** Counts as synced what others have changed since the end of the program, such as its user. */
   void forgetChangedByOthers() throws IOException {
     for (Object key : List.copyOf(entries.keySet())) {
-      Entry entry = entries.get(key);
+      CachedFile entry = entries.get(key);
       if (!entry.isMapped && !changeTime(entry).equals(entry.changeTime)) {
         forget(key);
       }
@@ -552,7 +523,7 @@ final class PageCache {
     }
   }
 
-  private static Object changeTime(Entry entry) throws IOException {
+  private static Object changeTime(CachedFile entry) throws IOException {
     return Files.readAttributes(entry.pin.path(), "unix:ctime,size");
   }
 
@@ -564,7 +535,7 @@ final class PageCache {
   }
 
   private void forget(Object key) {
-    Entry entry = entries.remove(key);
+    CachedFile entry = entries.remove(key);
     if (entry != null) {
       memory -= entry.model.memory();
       entry.pin.close();

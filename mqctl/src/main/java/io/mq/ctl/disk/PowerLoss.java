@@ -1,9 +1,11 @@
 package io.mq.ctl.disk;
 
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * What a node lost in a power loss or a failed fsync.
@@ -15,6 +17,7 @@ import java.util.Locale;
  * @param listed some of these files; the one that probably matters most comes first
  * @param names how many names in directories were dropped or brought back
  * @param firstName one of these names, or empty
+ * @param kinds the labels of the {@link Loss losses} that it consists of
  */
 public record PowerLoss(
     long atMillis,
@@ -23,7 +26,8 @@ public record PowerLoss(
     int files,
     List<File> listed,
     int names,
-    String firstName) {
+    String firstName,
+    List<String> kinds) {
 
   private static final int MAX_LISTED_FILES = 4;
 
@@ -54,7 +58,7 @@ public record PowerLoss(
     }
   }
 
-  static PowerLoss of(String cause, List<File> files, List<String> names) {
+  static PowerLoss of(String cause, List<File> files, List<String> names, Set<Loss> kinds) {
     return new PowerLoss(
         System.currentTimeMillis(),
         cause,
@@ -62,12 +66,13 @@ public record PowerLoss(
         files.size(),
         files.stream().sorted(BY_RELEVANCE).limit(MAX_LISTED_FILES).toList(),
         names.size(),
-        names.isEmpty() ? "" : names.getFirst());
+        names.isEmpty() ? "" : names.getFirst(),
+        kinds.stream().sorted().map(Loss::label).toList());
   }
 
   /** Returns the same loss with its time on another clock. */
   public PowerLoss at(long millis) {
-    return new PowerLoss(millis, cause, bytes, files, listed, names, firstName);
+    return new PowerLoss(millis, cause, bytes, files, listed, names, firstName, kinds);
   }
 
   /** Returns true if no data was dropped, although preallocated space may have been. */
@@ -75,8 +80,28 @@ public record PowerLoss(
     return files == 0 && names == 0;
   }
 
-  /** Returns one or two sentences that say what a node had not synced. */
+  /** Returns what a node had not synced, and names the file systems if not all can lose that. */
   public String describe(String node) {
+    return describeData(node) + rarestKind();
+  }
+
+  private String rarestKind() {
+    return Arrays.stream(Loss.values())
+        .filter(kind -> kinds.contains(kind.label()))
+        .filter(kind -> kind.fileSystems().size() < FileSystemKind.values().length)
+        .min(Comparator.comparingInt(kind -> kind.fileSystems().size()))
+        .map(
+            kind ->
+                " As %s, %s."
+                    .formatted(
+                        kind.isOnlyPosix()
+                            ? "POSIX allows"
+                            : "can happen on " + FileSystemKind.describe(kind.fileSystems()),
+                        kind.description()))
+        .orElse("");
+  }
+
+  private String describeData(String node) {
     if (droppedNothing()) {
       return "The " + cause + " of " + node + " dropped nothing.";
     }

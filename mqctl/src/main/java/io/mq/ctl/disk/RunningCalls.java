@@ -13,10 +13,13 @@ import io.mq.ctl.disk.FileCall.Sync;
 import io.mq.ctl.disk.FileCall.SyncAll;
 import io.mq.ctl.disk.FileCall.Trace;
 import io.mq.ctl.disk.FileCall.Write;
+import io.mq.ctl.linux.Linux;
 import io.mq.ctl.trace.Caller;
 import io.mq.ctl.trace.Caller.Mapping;
 import io.mq.ctl.trace.Caller.Target;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,6 +47,9 @@ final class RunningCalls {
     private final List<Completion> completions = new ArrayList<>();
     private final List<FileCall> calls;
     private boolean isAlone = true;
+
+    /** Whether the power failed before it returned, so that it has synced nothing for certain. */
+    private boolean isCutOff;
 
     private Running(List<FileCall> calls) {
       this.calls = calls;
@@ -83,14 +89,15 @@ final class RunningCalls {
     }
   }
 
+  private static final OptionalLong CUT_OFF = OptionalLong.of(-Linux.EIO);
+
   private final PageCache cache;
-  private final Optional<UnsyncedNames> names;
+  private final Journal journal;
   private final Map<Integer, Running> running = new HashMap<>();
 
-  /** Creates the calls of one node. Without {@code names}, changes of directories are ignored. */
-  RunningCalls(PageCache cache, Optional<UnsyncedNames> names) {
+  RunningCalls(PageCache cache, Journal journal) {
     this.cache = cache;
-    this.names = names;
+    this.journal = journal;
   }
 
   static boolean hasFailed(OptionalLong result) {
@@ -128,8 +135,9 @@ final class RunningCalls {
       case Resize(Target file, long size, boolean isSynchronous) -> {
         if (cache.beforeResize(caller, file, size)) {
           running.then(_ -> cache.afterResize(file.key()));
+          unlessFailed(running, _ -> resized(file, size));
           if (isSynchronous) {
-            unlessFailed(running, _ -> cache.synced(file.key(), 0, Long.MAX_VALUE));
+            ifSynced(running, _ -> synced(file.key(), 0, Long.MAX_VALUE));
           }
         }
       }
@@ -152,24 +160,63 @@ final class RunningCalls {
         }
       }
       case Sync(Target file, long from, long to) -> {
-        running.then(cache.beginSync(file.key(), from, to));
-        unlessFailed(running, _ -> names.ifPresent(each -> each.synced(file.key())));
+        Completion sync = cache.beginSync(file.key(), from, to);
+        running.then(result -> sync.complete(running.isCutOff ? CUT_OFF : result));
+        ifSynced(running, _ -> journal.synced(file.key()));
       }
       case SyncAll() ->
-          unlessFailed(
+          ifSynced(
               running,
               _ -> {
                 cache.noteSyncOfAll();
                 syncAll();
               });
-      case ChangeNames(List<Path> paths) when names.isPresent() -> {
-        Optional<Runnable> commit = names.get().beforeChange(paths);
-        commit.ifPresent(step -> unlessFailed(running, _ -> step.run()));
+      case ChangeNames(List<Path> paths) -> {
+        if (paths.size() == 1 && !Files.exists(paths.getFirst(), LinkOption.NOFOLLOW_LINKS)) {
+          unlessFailed(running, _ -> created(paths.getFirst()));
+        }
+        journal.beforeChange(paths).ifPresent(running::then);
       }
-      case RemoveDirectory(Path path) when names.isPresent() && names.get().follows(path) ->
-          unlessFailed(running, _ -> names.get().clear());
-      case ChangeNames _, RemoveDirectory _, AsynchronousIo _, Trace _ -> {}
+      case RemoveDirectory(Path path) when journal.follows(path) ->
+          running.then(journal::commitUnlessFailed);
+      case RemoveDirectory _, AsynchronousIo _, Trace _ -> {}
     }
+  }
+
+  private void created(Path name) {
+    try {
+      Map<String, Object> file =
+          Files.readAttributes(name, "unix:nlink,fileKey", LinkOption.NOFOLLOW_LINKS);
+      if (file.get("nlink").equals(1)) {
+        cache.created(file.get("fileKey"));
+      }
+    } catch (IOException e) {
+      // It is gone again, or its creator is.
+    }
+  }
+
+  private void resized(Target file, long size) throws IOException {
+    Optional<Contents> contents = cache.contents(file.key());
+    // Only the real size counts: fallocate can leave it as it is, a call that was killed may not
+    // have run, and another thread may have appended and synced since.
+    if (size != file.size() && contents.isPresent() && contents.get().size() != file.size()) {
+      journal.resized(file.key(), cache.resized(file.key(), contents.get().size()));
+    }
+  }
+
+  private void synced(Object key, long from, long to) throws IOException {
+    cache.synced(key, from, to);
+    journal.synced(key);
+  }
+
+  private static void ifSynced(Running running, Completion completion) {
+    unlessFailed(
+        running,
+        result -> {
+          if (!running.isCutOff) {
+            completion.complete(result);
+          }
+        });
   }
 
   private static void unlessFailed(Running running, Completion completion) {
@@ -189,9 +236,9 @@ final class RunningCalls {
     }
     Object key = write.file().key();
     cache.afterWrite(key, write.from(), to);
-    if (write.isSynchronous()) {
+    if (write.isSynchronous() && !running.isCutOff) {
       boolean isExact = write.extent() != Extent.AT_POSITION || running.isAlone();
-      cache.synced(key, isExact ? write.from() : 0, isExact ? to : Long.MAX_VALUE);
+      synced(key, isExact ? write.from() : 0, isExact ? to : Long.MAX_VALUE);
     }
   }
 
@@ -205,7 +252,7 @@ final class RunningCalls {
 
   /** Counts all files and names as synced. */
   void syncAll() throws IOException {
-    names.ifPresent(UnsyncedNames::clear);
+    journal.commit();
     cache.syncedAll();
   }
 
@@ -227,8 +274,11 @@ final class RunningCalls {
     }
   }
 
-  /** Ends all calls, after their threads have been killed. */
-  void endAll() throws IOException {
+  /** Ends all calls after a power loss. A sync that had not returned has promised nothing. */
+  void cutOff() throws IOException {
+    for (Running call : running.values()) {
+      call.isCutOff = true;
+    }
     for (int thread : List.copyOf(running.keySet())) {
       end(thread, OptionalLong.empty());
     }

@@ -31,7 +31,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -67,17 +67,13 @@ public final class Supervisor implements AutoCloseable {
   public enum Job {
     /** Faults of the disk. */
     DISK,
-    /** With {@link #DISK}: names are lost too if their directory was not synced. */
+    /** With {@link #DISK}: every power loss undoes the changes of names that were not synced. */
     NAMES,
+    /** With {@link #DISK}: also the losses that POSIX allows, but no Linux file system has. */
+    POSIX,
     /** Faults of the wall clock. */
     CLOCK
   }
-
-  /**
-   * A descriptor whose next fsync must fail. Linux reports a failed write-back once to each
-   * descriptor that was open at the time.
-   */
-  private record Unreported(long process, Path descriptor, Object file) {}
 
   private final DataFolder folder;
   private final Set<Job> jobs;
@@ -86,13 +82,13 @@ public final class Supervisor implements AutoCloseable {
   private final Consumer<String> log;
   private final Architecture architecture;
   private final PageCache cache;
-  private final UnsyncedNames names;
+  private final Journal journal;
   private final RunningCalls running;
 
   /** Read without the lock when the clock moves. */
   private final List<Tracer> launches = new CopyOnWriteArrayList<>();
 
-  private final Set<Unreported> unreported = new HashSet<>();
+  private final FailedSyncs failedSyncs = new FailedSyncs();
   private final Deque<Syncs> syncs = new ArrayDeque<>();
   private final Deque<PowerLoss> losses = new ArrayDeque<>();
   private final Set<String> unmodelled = new LinkedHashSet<>();
@@ -145,9 +141,11 @@ public final class Supervisor implements AutoCloseable {
     this.log = log;
     faults = new DiskFaults(table);
     cache = new PageCache(this.folder, this::note);
-    names = new UnsyncedNames(this.folder, this::note);
-    running = new RunningCalls(cache, has(Job.NAMES) ? Optional.of(names) : Optional.empty());
-    var _ = timer.scheduleWithFixedDelay(() -> tidy(cache::forgetUnused), 1, 1, TimeUnit.SECONDS);
+    Journal.Mode mode = has(Job.NAMES) ? Journal.Mode.STRICT : Journal.Mode.USUAL;
+    journal = new Journal(this.folder, has(Job.POSIX) ? Journal.Mode.POSIX : mode, this::note);
+    running = new RunningCalls(cache, journal);
+    Chore chore = () -> cache.forgetUnused(journal.keys());
+    var _ = timer.scheduleWithFixedDelay(() -> tidy(chore), 1, 1, TimeUnit.SECONDS);
     clock.ifPresent(each -> table.onChange(() -> moveClock(each)));
   }
 
@@ -206,8 +204,8 @@ public final class Supervisor implements AutoCloseable {
       }
       isBlind = isBlind && !launches.isEmpty();
       cache.forgetChangedByOthers();
-      names.clear();
-      unreported.clear();
+      journal.commit();
+      failedSyncs.clear();
       launches.add(launch);
     }
     return launch.start(filter());
@@ -217,7 +215,7 @@ public final class Supervisor implements AutoCloseable {
     return LongStream.concat(
             clock.stream().flatMap(_ -> ClockTracing.filter().stream()).mapToLong(Long::longValue),
             has(Job.DISK)
-                ? LongStream.of(Syscall.filter(architecture, has(Job.NAMES)))
+                ? LongStream.of(Syscall.filter(architecture, true))
                 : LongStream.of(Bpf.ALLOW))
         .toArray();
   }
@@ -253,7 +251,7 @@ public final class Supervisor implements AutoCloseable {
     }
     Optional<RandomGenerator> part =
         seed.isPresent() ? Optional.of(new SplittableRandom(seed.getAsLong())) : Optional.empty();
-    return Optional.of(cut("power loss", part, List::of));
+    return Optional.of(cut("power loss", part, _ -> List.of()));
   }
 
   /** Counts all that has been written so far as synced, like the command {@code sync}. */
@@ -282,6 +280,11 @@ public final class Supervisor implements AutoCloseable {
     }
     try {
       List<FileCall> calls = CallDecoder.decode(held, folder.path(), cache::fileOf);
+      long room = calls.isEmpty() || !faults.isFull() ? -1 : room(held, calls.getFirst());
+      if (room >= 0) {
+        faults.count(Effect.Type.FULL_DISK);
+        return room == 0 ? new Answer.Fail(Linux.ENOSPC) : shorten(held, calls, room);
+      }
       for (FileCall call : calls) {
         Optional<Answer> fault = fault(launch, held, call, mayDelay);
         if (fault.isPresent()) {
@@ -291,16 +294,33 @@ public final class Supervisor implements AutoCloseable {
       return calls.isEmpty() ? RUN : follow(held.thread(), calls);
     } catch (IOException | RuntimeException e) {
       // A call with a bad pointer or path cannot be understood, but then it fails too.
+      boolean isOfNames = journal.mode() == Journal.Mode.USUAL && changesOnlyNames(held);
       running
           .of(held.thread())
           .then(
               result -> {
-                if (result.orElse(-1) >= 0) {
+                if (isOfNames) {
+                  journal.commitUnlessFailed(result);
+                } else if (result.orElse(-1) >= 0) {
                   goBlind(e);
                 }
               });
       return new Answer.Run(true);
     }
+  }
+
+  private static boolean changesOnlyNames(Held held) {
+    return switch (held.call().orElse(null)) {
+      case null -> false;
+      case OPEN -> (held.argument(1) & Linux.O_TRUNC) == 0;
+      case OPENAT -> (held.argument(2) & Linux.O_TRUNC) == 0;
+      case Syscall call -> call.compareTo(Syscall.MKDIR) >= 0;
+    };
+  }
+
+  private Answer shorten(Held held, List<FileCall> calls, long bytes) throws IOException {
+    var _ = follow(held.thread(), calls);
+    return new Answer.Shorten(bytes);
   }
 
   private Answer follow(int thread, List<FileCall> calls) throws IOException {
@@ -348,10 +368,6 @@ public final class Supervisor implements AutoCloseable {
     if (call instanceof Trace) {
       note("it calls ptrace, which cannot work under the supervisor");
     }
-    if (faults.isFull() && grows(caller, call)) {
-      faults.count(Effect.Type.FULL_DISK);
-      return Optional.of(new Answer.Fail(Linux.ENOSPC));
-    }
     if (!syncsFolder(caller, call)) {
       return Optional.empty();
     }
@@ -364,7 +380,7 @@ public final class Supervisor implements AutoCloseable {
     Optional<RandomGenerator> part = faults.cutsPowerAtSync();
     if (part.isPresent()) {
       faults.count(Effect.Type.TORN_TAIL);
-      cut("power loss at an fsync", part, List::of);
+      cut("power loss at an fsync", part, _ -> List.of());
       return Optional.of(RUN);
     }
     Optional<Target> synced = syncedFile(call);
@@ -389,12 +405,24 @@ public final class Supervisor implements AutoCloseable {
     return call instanceof SyncAll || (file.isPresent() && cache.contains(caller, file.get()));
   }
 
-  private boolean grows(Caller caller, FileCall call) throws IOException {
-    return switch (call) {
-      case Write(Target file, _, long to, _, _) -> to > file.size() && cache.contains(caller, file);
-      case Resize(Target file, long size, _) -> size > file.size() && cache.contains(caller, file);
-      default -> false;
-    };
+  /** Returns how many bytes a full disk takes of a call, or -1 if it takes all. */
+  private long room(Held held, FileCall call) throws IOException {
+    long end =
+        switch (call) {
+          case Write write -> write.to();
+          case Resize resize -> resize.size();
+          default -> 0;
+        };
+    if (!(call instanceof FileCall.OnFile on)
+        || end <= on.file().size()
+        || !cache.contains(new Caller(held.thread()), on.file())) {
+      return -1;
+    }
+    if (call instanceof Write write && write.extent() != FileCall.Extent.WHOLE_RANGE) {
+      long room = faults.room(write.from(), end - write.from(), write.file().size());
+      return room < end - write.from() ? room : -1;
+    }
+    return faults.refuseSpace(-1);
   }
 
   /** Holds a call until a time, or until the disk is no longer slow. */
@@ -411,17 +439,9 @@ public final class Supervisor implements AutoCloseable {
    */
   private boolean fails(Caller caller, Target target) throws IOException {
     boolean fails = faults.failsSync();
-    if (!fails && unreported.isEmpty()) {
-      return false;
-    }
     Object file = target.key();
-    long own = caller.process();
     if (fails) {
-      for (long process : launches.getLast().processes()) {
-        for (Path descriptor : new Caller(process).descriptors(file)) {
-          unreported.add(new Unreported(process, descriptor.getFileName(), file));
-        }
-      }
+      failedSyncs.add(file, launches.getLast().processes());
       running.settle(file);
       // The program must learn that pages were dropped, so the fsync has to fail even if
       // dropping them throws halfway.
@@ -429,10 +449,10 @@ public final class Supervisor implements AutoCloseable {
           () -> {
             List<PowerLoss.File> lost =
                 isBlind ? List.of() : cache.lose(file, UnsyncedFile::dropPages);
-            add(PowerLoss.of("failed fsync", lost, List.of()));
+            add(PowerLoss.of("failed fsync", lost, List.of(), Set.of(Loss.FAILED_SYNC)));
           });
     }
-    return unreported.remove(new Unreported(own, target.path().getFileName(), file)) || fails;
+    return failedSyncs.report(caller, target) || fails;
   }
 
   /** Cuts the power in the middle of a write, if a fault asks for it and the write can be torn. */
@@ -452,43 +472,59 @@ public final class Supervisor implements AutoCloseable {
           long written = result.orElse(0);
           // Another call on the file may have synced or acknowledged the bytes of this one.
           if (written > 0 && call.isAlone() && !isBlind && faults.tearsWrite().isPresent()) {
-            long kept =
-                UnsyncedFile.tornLength(write.from(), written, write.file().size(), random.get());
-            if (kept > 0 && cache.mayChange(key)) {
+            long size = write.file().size();
+            Optional<TornWrite.Tear> tear =
+                TornWrite.choose(write.from(), written, size, has(Job.POSIX), random.get());
+            if (tear.isPresent() && cache.mayChange(key)) {
               faults.count(Effect.Type.TORN_TAIL);
-              cut("torn write", Optional.empty(), () -> cache.tear(key, torn, kept, written));
+              cut(
+                  "torn write",
+                  Optional.empty(),
+                  kinds -> {
+                    kinds.add(tear.get().kind());
+                    if (!has(Job.POSIX)) {
+                      journal.commit(); // The write may have left a new size, which came last.
+                    }
+                    return cache.tear(key, torn, tear.get(), written);
+                  });
             }
           }
         });
   }
 
   private interface LastWrite {
-    List<PowerLoss.File> apply() throws IOException;
+    List<PowerLoss.File> apply(Set<Loss> kinds) throws IOException;
   }
 
   private PowerLoss cut(String cause, Optional<RandomGenerator> part, LastWrite lastWrite) {
     List<PowerLoss.File> files = new ArrayList<>();
     List<String> undone = List.of();
+    Set<Loss> kinds = EnumSet.noneOf(Loss.class);
     outside.powerLost(processes());
     try {
       for (Tracer launch : launches) {
         launch.kill();
       }
-      running.endAll();
+      running.cutOff();
       if (!isBlind) {
-        files.addAll(lastWrite.apply());
-        files.addAll(
-            cache.loseAll(file -> part.isEmpty() ? file.dropAll() : file.dropSome(part.get())));
-        undone = names.lose(() -> part.map(RandomGenerator::nextBoolean).orElse(true));
+        files.addAll(lastWrite.apply(kinds));
+        boolean isAll = journal.cut(part) || part.isEmpty();
+        PageCache.Drop drop =
+            file -> isAll ? file.dropAll() : file.dropSome(part.get(), has(Job.POSIX), kinds::add);
+        if (files.addAll(cache.loseAll(drop)) && isAll) {
+          kinds.add(Loss.UNSYNCED_DATA);
+        }
+        cache.loseDeleted(journal.keys(), drop);
+        undone = journal.undo(kinds::add);
       }
     } catch (IOException e) {
       note("its files could not be restored: " + e.getMessage());
     }
     cache.clear();
-    names.clear();
+    journal.commit();
     isBlind = false;
     faults.powerLost();
-    return add(PowerLoss.of(cause, files, undone));
+    return add(PowerLoss.of(cause, files, undone, kinds));
   }
 
   private void goBlind(Exception cause) {
@@ -532,7 +568,7 @@ public final class Supervisor implements AutoCloseable {
   public synchronized void close() throws IOException {
     timer.shutdownNow();
     cache.clear();
-    names.clear();
+    journal.commit();
     for (Tracer launch : launches) {
       launch.kill();
     }

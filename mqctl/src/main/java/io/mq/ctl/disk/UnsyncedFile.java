@@ -1,10 +1,14 @@
 package io.mq.ctl.disk;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 
@@ -12,14 +16,15 @@ import java.util.random.RandomGenerator;
  * What a file may lose: its size at the last sync, and the old contents of each page that has been
  * changed since. Appending saves nothing, and no operation reads more than it changes.
  *
- * <p>Invariant: every byte that is restored had that value at or after the file's last sync.
+ * <p>Invariant: every byte that is restored had that value at or after the file's last sync, or is
+ * a zero in a part that was appended since.
  */
 final class UnsyncedFile {
 
-  static final int PAGE = 4096;
+  static final int PAGE = Loss.PAGE;
 
   /** Disks write a sector wholly or not at all, and correct programs rely on that. */
-  static final int SECTOR = 512;
+  static final int SECTOR = Loss.SECTOR;
 
   /** The most that one call may overwrite, truncate or map and still be followed. */
   static final long MAX_CHANGE_BYTES = 16 << 20;
@@ -28,6 +33,31 @@ final class UnsyncedFile {
   private static final byte[] ZEROS = new byte[PAGE];
 
   private static final int ENTRY_BYTES = 80;
+  private static final int MAX_WRITE_ENDS = 64;
+
+  /**
+   * What some changes of the size leave of a file that loses all its unsynced data.
+   *
+   * @param old how many of the synced bytes are still there; zeros follow them
+   */
+  private record Remains(long old, long size) {
+
+    Remains resized(long newSize) {
+      return new Remains(Math.min(old, newSize), newSize);
+    }
+  }
+
+  /** The changes of the size since a sync: all of them, and those that the journal has kept. */
+  private static final class Resizes {
+    Remains ofAll;
+    Remains ofKept;
+    boolean hasAny;
+
+    Resizes(long size) {
+      ofAll = new Remains(size, size);
+      ofKept = ofAll;
+    }
+  }
 
   private final Contents contents;
   private final NavigableMap<Long, byte[]> oldPages = new TreeMap<>();
@@ -36,7 +66,12 @@ final class UnsyncedFile {
   /** The smallest size since the last sync. Invariant: {@code smallestSize <= syncedSize}. */
   private long smallestSize;
 
-  /** Bytes written after {@link #syncedSize}, as opposed to space that was only allocated. */
+  private Resizes resizes;
+
+  /** Where the latest appends have ended. */
+  private final Deque<Long> writeEnds = new ArrayDeque<>();
+
+  /** Bytes written after {@link #smallestSize}, as opposed to space that was only allocated. */
   private long appended;
 
   private long memory;
@@ -66,7 +101,13 @@ final class UnsyncedFile {
    * @return false if that was more than the limit; the caller must then count the file as synced
    */
   boolean afterWrite(long from, long to) {
-    appended += Math.clamp(to - Math.max(from, syncedSize), 0, Integer.MAX_VALUE);
+    appended += Math.clamp(to - Math.max(from, smallestSize), 0, Integer.MAX_VALUE);
+    if (to > (writeEnds.isEmpty() ? resizes.ofAll.size() : writeEnds.getLast())) {
+      writeEnds.addLast(to);
+      if (writeEnds.size() > MAX_WRITE_ENDS) {
+        writeEnds.removeFirst();
+      }
+    }
     return Math.min(to, syncedSize) - from <= MAX_CHANGE_BYTES;
   }
 
@@ -91,6 +132,20 @@ final class UnsyncedFile {
     }
     smallestSize = Math.min(smallestSize, size);
     return true;
+  }
+
+  /**
+   * Notes that a call has changed the size.
+   *
+   * @return makes that change survive a power loss; changes must be kept in their order
+   */
+  Runnable resized(long size) {
+    Resizes since = resizes;
+    Remains remains = since.ofAll.resized(size);
+    since.ofAll = remains;
+    since.hasAny = true;
+    writeEnds.clear();
+    return () -> since.ofKept = remains;
   }
 
   private void save(long from, long to) throws IOException {
@@ -118,6 +173,8 @@ final class UnsyncedFile {
     appended = 0;
     syncedSize = contents.size();
     smallestSize = syncedSize;
+    resizes = new Resizes(syncedSize);
+    writeEnds.clear();
   }
 
   /**
@@ -147,17 +204,21 @@ final class UnsyncedFile {
    * Begins a sync. It takes effect at once, because it does not cover what is written while it
    * runs.
    *
-   * @return takes the sync back if it has failed, unless another one has begun since
+   * @return takes the sync back if it has failed, unless another one has begun or the file was
+   *     resized since
    */
   Runnable beginSync(long from, long to) throws IOException {
     Map<Long, byte[]> pages = new TreeMap<>(isWhole(to) ? oldPages : pages(from, to));
     long oldSyncedSize = syncedSize;
     long oldSmallestSize = smallestSize;
     long oldAppended = appended;
+    Resizes oldResizes = resizes;
     synced(from, to);
     long own = syncs;
     return () -> {
-      if (syncs == own) {
+      // The journal may already hold a resize that came after the sync.
+      if (syncs == own && (resizes.equals(oldResizes) || !resizes.hasAny)) {
+        resizes = oldResizes;
         oldPages.putAll(pages);
         memory = oldPages.values().stream().mapToLong(UnsyncedFile::memory).sum();
         syncedSize = oldSyncedSize;
@@ -172,50 +233,117 @@ final class UnsyncedFile {
     return smallestSize < syncedSize;
   }
 
-  /** Drops all that was not synced, and returns the number of bytes. */
+  /** Drops all that neither a sync nor the journal has kept, and returns the number of bytes. */
   long dropAll() throws IOException {
-    return drop(_ -> true, syncedSize);
+    return drop(_ -> true, resizes.ofKept.old(), resizes.ofKept.size());
   }
 
   /**
-   * Drops a random part of what was not synced, and returns the number of bytes: nothing, all,
-   * everything from some sector on, or some of the overwritten pages. An appended part never gets
-   * holes. A truncation is undone wholly, or it stays without all or some of the data after it.
+   * Drops a random part of what was not synced, and returns the number of bytes: nothing, all, or
+   * one of the {@link Loss losses} that the file's changes allow.
+   *
+   * @param withPosix whether losses may be chosen that no Linux file system has
+   * @param chosen receives the kind of the loss, if any byte was dropped
    */
-  long dropSome(RandomGenerator random) throws IOException {
+  long dropSome(RandomGenerator random, boolean withPosix, Consumer<Loss> chosen)
+      throws IOException {
     int choice = random.nextInt(4);
-    long size = contents.size();
-    if (choice < 2) {
-      return choice == 0 ? drop(_ -> false, size) : dropAll();
-    }
-    if (isTruncated()) {
-      long point = choice == 2 ? 0 : random.nextLong(size + 1) / SECTOR * SECTOR;
-      long kept = Math.min(size, Math.max(smallestSize, point));
-      contents.resize(kept);
+    if (choice == 0) {
       synced();
-      return size - kept;
+      return 0;
     }
-    long first = oldPages.isEmpty() ? syncedSize : oldPages.firstKey();
-    long last = size > syncedSize || oldPages.isEmpty() ? size : oldPages.lastKey() + PAGE;
-    long point = random.nextLong(first, Math.max(first, last) + 1) / SECTOR * SECTOR;
-    long newSize = Math.max(syncedSize, Math.min(point, size));
-    if (choice == 2) {
-      return drop(sector -> sector >= point, newSize);
+    Loss kind = Loss.UNSYNCED_DATA;
+    long size = contents.size();
+    if (choice > 1) {
+      resizes.ofKept = resizes.ofAll;
+      List<Loss> possible =
+          Arrays.stream(Loss.values())
+              .filter(each -> (withPosix || !each.isOnlyPosix()) && canHave(each, size))
+              .toList();
+      kind = possible.isEmpty() ? kind : possible.get(random.nextInt(possible.size()));
     }
-    Map<Long, Boolean> isLost = new TreeMap<>();
-    oldPages.keySet().forEach(page -> isLost.put(page, random.nextBoolean()));
-    return drop(sector -> isLost.get(sector - sector % PAGE), newSize);
+    long dropped = drop(kind, size, random);
+    if (dropped > 0) {
+      chosen.accept(kind);
+    }
+    return dropped;
   }
 
-  private long drop(LongPredicate isLost, long newSize) throws IOException {
+  private boolean canHave(Loss kind, long size) {
+    Remains kept = resizes.ofKept;
+    boolean isOverwritten = !oldPages.headMap(kept.old()).isEmpty();
+    return switch (kind) {
+      case LATER_PAGES -> isOverwritten || size > kept.old();
+      case ZEROED_APPEND -> size > kept.size();
+      case HOLE -> (size - 1) / PAGE > kept.old() / PAGE;
+      case OLD_PAGE, TORN_PAGE -> isOverwritten;
+      case PARTIAL_APPEND -> size > kept.size() + 1;
+      default -> false;
+    };
+  }
+
+  private long drop(Loss kind, long size, RandomGenerator random) throws IOException {
+    long old = resizes.ofKept.old();
+    long least = resizes.ofKept.size();
+    NavigableMap<Long, byte[]> overwritten = oldPages.headMap(old, false);
+    return switch (kind) {
+      case LATER_PAGES -> {
+        List<Long> ends = writeEnds.stream().filter(end -> end > least && end < size).toList();
+        if (!ends.isEmpty() && random.nextBoolean()) {
+          yield cutAt(ends.get(random.nextInt(ends.size())));
+        }
+        long first = overwritten.isEmpty() ? old : overwritten.firstKey();
+        long point = pageIn(first, size > old ? size : overwritten.lastKey() + 1, random);
+        yield drop(sector -> sector >= point, Math.max(point, old), Math.max(point, least));
+      }
+      case ZEROED_APPEND -> {
+        long point = pageIn(old, size, random);
+        yield drop(sector -> sector >= point, Math.max(point, old), size);
+      }
+      case HOLE -> {
+        long page = pageIn(old, (size - 1) / PAGE * PAGE, random);
+        long from = Math.max(page, old);
+        long zeroed = replace(from, new byte[(int) (page + PAGE - from)]);
+        yield zeroed + drop(sector -> sector / PAGE == page / PAGE, size, size);
+      }
+      case OLD_PAGE -> {
+        Map<Long, Boolean> isLost = new TreeMap<>();
+        overwritten.keySet().forEach(page -> isLost.put(page, random.nextBoolean()));
+        yield drop(sector -> isLost.get(sector - sector % PAGE), size, size);
+      }
+      case TORN_PAGE -> {
+        long end = Math.min(old, overwritten.lastKey() + PAGE);
+        long point = random.nextLong(overwritten.firstKey(), end) / SECTOR * SECTOR;
+        yield drop(sector -> sector >= point, old, least);
+      }
+      case PARTIAL_APPEND -> cutAt(random.nextLong(least + 1, size));
+      default -> dropAll();
+    };
+  }
+
+  /** Returns the start of one of the pages that {@code [from, to)} touches. */
+  private static long pageIn(long from, long to, RandomGenerator random) {
+    return random.nextLong(from / PAGE, Math.ceilDiv(to, PAGE)) * PAGE;
+  }
+
+  private long cutAt(long size) throws IOException {
+    return drop(_ -> false, size, size);
+  }
+
+  /** Restores the lost sectors, and leaves only zeros from {@code dataEnd} to the new size. */
+  private long drop(LongPredicate isLost, long dataEnd, long newSize) throws IOException {
     long size = contents.size();
-    long dropped = Math.clamp(size - newSize, 0, appended);
+    long dropped = Math.clamp(size - dataEnd, 0, appended);
     // A file that shrank unseen stays short: there is nothing to fill it with.
-    long end = isTruncated() ? newSize : Math.min(size, newSize);
+    long limit = resizes.hasAny || isTruncated() ? Long.MAX_VALUE : size;
+    long end = Math.min(dataEnd, limit);
     if (end != size) {
       contents.resize(end);
     }
-    dropped += restore(isLost, Math.min(end, syncedSize));
+    dropped += restore(isLost, resizes.ofKept.old(), end);
+    if (Math.min(newSize, limit) > end) {
+      contents.resize(Math.min(newSize, limit));
+    }
     synced();
     return dropped;
   }
@@ -226,7 +354,7 @@ final class UnsyncedFile {
    */
   long dropPages() throws IOException {
     long size = contents.size();
-    long dropped = restore(_ -> true, Math.min(size, smallestSize));
+    long dropped = restore(_ -> true, smallestSize, Math.min(size, smallestSize));
     for (long position = smallestSize; position < size; position += PAGE) {
       dropped += replace(position, new byte[(int) Math.min(PAGE, size - position)]);
     }
@@ -234,14 +362,17 @@ final class UnsyncedFile {
     return dropped;
   }
 
-  private long restore(LongPredicate isLost, long end) throws IOException {
+  /** Puts whole sectors back, up to {@code end}. What followed the old bytes in them was zeros. */
+  private long restore(LongPredicate isLost, long old, long end) throws IOException {
     long dropped = 0;
-    for (Map.Entry<Long, byte[]> page : oldPages.headMap(end).entrySet()) {
+    for (Map.Entry<Long, byte[]> page : oldPages.headMap(Math.min(old, end)).entrySet()) {
       int length = (int) Math.min(PAGE, end - page.getKey());
+      byte[] before = page.getValue().clone();
+      Arrays.fill(before, (int) Math.min(PAGE, old - page.getKey()), PAGE, (byte) 0);
       byte[] bytes = contents.read(page.getKey(), length);
       for (int at = 0; at < length; at += SECTOR) {
         if (isLost.test(page.getKey() + at)) {
-          System.arraycopy(page.getValue(), at, bytes, at, Math.min(SECTOR, length - at));
+          System.arraycopy(before, at, bytes, at, Math.min(SECTOR, length - at));
         }
       }
       dropped += replace(page.getKey(), bytes);
@@ -261,18 +392,5 @@ final class UnsyncedFile {
       different += present[i] == bytes[i] ? 0 : 1;
     }
     return different;
-  }
-
-  /**
-   * Returns how many bytes of a write reach the disk if the power fails in the middle of it, or 0
-   * if it cannot be torn. An overwrite tears only between two sectors.
-   */
-  static long tornLength(long from, long length, long fileSize, RandomGenerator random) {
-    if (from >= fileSize) {
-      return length < 2 ? 0 : random.nextLong(1, length);
-    }
-    long first = from / SECTOR + 1;
-    long last = (from + length - 1) / SECTOR;
-    return first > last ? 0 : random.nextLong(first, last + 1) * SECTOR - from;
   }
 }

@@ -17,8 +17,9 @@
  *
  * <p>{@code CallDecoder} turns the calls that {@code ctl.trace} holds into {@code FileCall}s, which
  * {@code RunningCalls} applies to the model. {@code UnsyncedFile} is the model of what one file may
- * lose, and is pure. {@code PageCache} applies it to a folder, and {@code UnsyncedNames} does the
- * same for names in directories.
+ * lose, and is pure. {@code PageCache} applies it to a folder, and {@code Journal} keeps the
+ * changes of names and sizes in their order. Both draw from the list in {@link
+ * io.mq.ctl.disk.Loss}.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code ctl.trace}, {@code ctl.clock} and {@code
  * ctl.linux}.

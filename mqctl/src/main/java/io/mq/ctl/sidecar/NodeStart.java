@@ -14,6 +14,7 @@ import java.util.Set;
  * @param log the file to which its output is appended
  * @param hasPlainDisk whether it needs no faults of the disk. Older releases never say so
  * @param hasOwnClock whether it needs faults of the clock
+ * @param isPosix whether a power loss may leave what only POSIX allows
  */
 public record NodeStart(
     List<String> command,
@@ -22,7 +23,8 @@ public record NodeStart(
     String log,
     boolean isStrict,
     boolean hasPlainDisk,
-    boolean hasOwnClock) {
+    boolean hasOwnClock,
+    boolean isPosix) {
 
   /** The name of the file. */
   public static final String FILE = "start.json";
@@ -35,6 +37,9 @@ public record NodeStart(
     Set<Job> jobs = EnumSet.noneOf(Job.class);
     if (!hasPlainDisk) {
       jobs.addAll(isStrict ? Set.of(Job.DISK, Job.NAMES) : Set.of(Job.DISK));
+    }
+    if (isPosix) {
+      jobs.add(Job.POSIX);
     }
     if (hasOwnClock) {
       jobs.add(Job.CLOCK);

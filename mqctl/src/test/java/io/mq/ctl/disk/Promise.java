@@ -14,8 +14,14 @@ final class Promise {
   private final List<byte[]> versions = new ArrayList<>();
   private boolean isPartlySynced;
 
+  /** The synced bytes after all changes of the size, and after those that the journal has kept. */
+  private byte[] resized;
+
+  private byte[] committed;
+
   Promise(byte[] synced) {
     versions.add(synced.clone());
+    sync();
   }
 
   byte[] current() {
@@ -31,12 +37,19 @@ final class Promise {
   }
 
   void resize(int size) {
+    resized = size == size() ? resized : Arrays.copyOf(resized, size);
     versions.add(Arrays.copyOf(current(), size));
   }
 
   void sync() {
     versions.subList(0, versions.size() - 1).clear();
     isPartlySynced = false;
+    resized = current();
+    commit();
+  }
+
+  void commit() {
+    committed = resized;
   }
 
   void sync(int from, int to) {
@@ -52,7 +65,8 @@ final class Promise {
   }
 
   /**
-   * Checks that all synced bytes are there, and that each other byte has had its value.
+   * Checks that all synced bytes are there, and that each other byte has had its value, or is a
+   * zero where the file once had no byte.
    *
    * @param isAllDropped whether nothing that was unsynced may be left either
    */
@@ -64,14 +78,14 @@ final class Promise {
     for (int i = 0; i < found.length; i++) {
       boolean isKnown = false;
       for (byte[] version : versions) {
-        isKnown |= i < version.length && version[i] == found[i];
+        isKnown |= found[i] == (i < version.length ? version[i] : 0);
       }
       if (!isKnown) {
         fail(context + ": byte " + i + " has not been " + found[i] + " since it was synced");
       }
     }
     if (isAllDropped && !isPartlySynced) {
-      assertArrayEquals(versions.getFirst(), found, context);
+      assertArrayEquals(committed, found, context);
     }
   }
 }

@@ -140,10 +140,12 @@ final class RandomOperationsIT {
       case 9 -> {
         // The file may be changed while it is outside the folder.
         program.run("rename(n, '../outside'); n = '../outside'");
+        commit();
         if (random.nextBoolean()) {
           write(file, at, bytes);
         }
         program.run("rename(n, 'r%d')".formatted(step));
+        commit();
         promises.put("r" + step, promises.remove(name));
       }
       default -> sync(file);
@@ -202,6 +204,7 @@ final class RandomOperationsIT {
     file.write(at, bytes);
     if (isSynchronous) {
       file.sync(at, at + bytes.length);
+      commit();
     }
   }
 
@@ -215,6 +218,7 @@ final class RandomOperationsIT {
     }
     file.write(at, bytes);
     file.sync(at, at + bytes.length);
+    commit();
   }
 
   private void resize(Promise file, int at, int length) throws IOException {
@@ -250,6 +254,7 @@ final class RandomOperationsIT {
       file.write(at, bytes);
       if (isSynced) {
         file.sync(at, at + bytes.length);
+        commit();
       }
     }
   }
@@ -266,7 +271,13 @@ final class RandomOperationsIT {
               "c('fdatasync', fd)",
               "waitpid(fork() or _exit(fsync(fd) or 0), 0)"));
       file.sync();
+      commit();
     }
+  }
+
+  /** Any sync, and a rename that cannot be undone, commits the changes of sizes before it. */
+  private void commit() {
+    promises.values().forEach(Promise::commit);
   }
 
   private void call(String flags, String statement) throws IOException {

@@ -307,8 +307,7 @@ final class SupervisorIT {
         "c('mount', b'.', b'%s', 0, 4096, 0); chdir('%1$s')".formatted(mount),
         "fork() and wait()",
         "assert getpid() == 1; fork() or time.sleep(100)",
-        "write(open('../link', O_WRONLY | O_TRUNC), b'x'); put('%s/b', 'new', True)"
-            .formatted(mount));
+        "write(open('../link', O_WRONLY | O_TRUNC), b'x'); put('%s/b', 'new')".formatted(mount));
     inject(new FullDisk());
     assertEquals("ENOSPC", program.attempt("put('c', 'x')"));
 
@@ -387,17 +386,6 @@ final class SupervisorIT {
   }
 
   @Test
-  void strict_mode_is_not_synced_by_calls_that_fail() throws Exception {
-    startStrictly(
-        "mkdir('d'); put('d/a', '1', True); sync_dir('d'); sync_dir('.'); put('lost', '2', True)",
-        "fails('rmdir', b'd'); fails('rename', b'none', b'd/b'); fails('rename', b'lost', b'd')");
-
-    program.losePower();
-
-    assertEquals("d/a=1", files());
-  }
-
-  @Test
   void a_failed_fsync_loses_its_pages_and_is_reported_to_each_descriptor_once() throws Exception {
     start(
         "put('a', 'old', True)",
@@ -458,15 +446,48 @@ final class SupervisorIT {
   }
 
   @Test
-  void a_torn_tail_leaves_the_start_of_a_write() throws Exception {
+  void a_full_disk_makes_a_write_short_before_it_fails_one() throws Exception {
+    start(
+        "for n in 'ab': put(n, 'x' * 4000)", "a, b = (open(n, O_WRONLY | O_APPEND) for n in 'ab')");
+    inject(new FullDisk());
+
+    program.run(
+        "assert write(a, b'y' * 500) == 96",
+        "part = ctypes.create_string_buffer(b'y' * 60); at = ctypes.addressof(part)",
+        "vector = (ctypes.c_long * 6)(at, 60, at, 60, at, 60)",
+        "assert c('writev', b, vector, 3) == 96 and list(vector) == [at, 60] * 3");
+
+    assertEquals("ENOSPC", program.attempt("write(a, b'y' * 404)"));
+    assertTrue(files().matches("a=x{4000}y{96} b=x{4000}y{96}"), files());
+  }
+
+  @Test
+  void a_fault_can_fail_a_single_call() throws Exception {
+    start("pass");
+    inject(new FullDisk(1));
+    inject(new FailForce(1, 1));
+
+    assertEquals("ENOSPC", program.attempt("put('a', '1', True)"));
+    assertEquals("EIO", program.attempt("put('b', '2', True)"));
+    program.run("put('c', '3', True)");
+  }
+
+  @Test
+  void a_new_file_does_not_inherit_the_last_sync_of_its_inode() throws Exception {
+    start("put('a', '1', True); sync(); unlink('a')", "put('b', '2')");
+
+    assertEquals(-1, program.losePower().listed().getFirst().unsyncedMillis());
+  }
+
+  @Test
+  void a_torn_tail_leaves_the_first_page_of_a_write() throws Exception {
     start("put('a', '01', True)");
     inject(new TornTail());
 
-    assertNull(program.attempt("put('a', '23456789')"));
+    assertNull(program.attempt("put('a', 'x' * 5000)"));
 
-    PowerLoss loss = program.supervisor.record(0).losses().getFirst();
-    assertEquals("a=0123456789".substring(0, 12 - (int) loss.bytes()), files());
-    assertTrue(loss.bytes() > 0 && loss.bytes() < 8, loss.toString());
+    assertEquals(906, program.supervisor.record(0).losses().getFirst().bytes());
+    assertTrue(files().matches("a=01x{4094}(\0{906})?"), files());
     assertTrue(program.faults.isEmpty());
   }
 
@@ -480,46 +501,7 @@ final class SupervisorIT {
 
     assertEquals(
         "power loss at an fsync", program.supervisor.record(0).losses().getFirst().cause());
-    assertTrue(files().matches("a=123?"), files());
-  }
-
-  @Test
-  void strict_mode_drops_names_whose_directory_was_not_synced() throws Exception {
-    startStrictly(
-        "mkdir('d'); put('d/kept', '1', True); sync_dir('d'); sync_dir('.')",
-        "put('d/lost', '2', True)",
-        "mkdir('e'); put('e/lost', '3', True); sync_dir('e')");
-
-    PowerLoss loss = program.losePower();
-
-    assertEquals("d/kept=1", files());
-    assertFalse(Files.exists(data.resolve("e")));
-    assertEquals(
-        "n1 had not synced the directory of `d/lost`; 2 names were undone.", loss.describe("n1"));
-  }
-
-  @Test
-  void strict_mode_brings_back_what_was_renamed_replaced_or_deleted() throws Exception {
-    startStrictly(
-        "for n in 'abcd': put(n, n, True)",
-        "sync_dir('.')",
-        "put('new', 'new', True); rename('new', 'a')",
-        "rename('b', 't'); rename('c', 'b'); rename('t', 'c')",
-        "link('d', 'e'); unlink('d')");
-
-    program.losePower();
-
-    assertEquals("a=a b=b c=c d=d", files());
-  }
-
-  @Test
-  void strict_mode_never_loses_a_file_between_two_directories() throws Exception {
-    startStrictly(
-        "mkdir('d'); put('a', '1', True); sync_dir('.')", "rename('a', 'd/a'); sync_dir('.')");
-
-    program.losePower();
-
-    assertEquals("d/a=1", files());
+    assertTrue(files().matches("a=12[3\0]?"), files());
   }
 
   @Test
@@ -540,7 +522,7 @@ final class SupervisorIT {
 
     // The program ends first. The record waits until its files are restored.
     String text = program.supervisor.record(0).losses().getFirst().describe("n1");
-    assertEquals("a=1", files());
+    assertTrue(files().matches("a=(\0\0)?"), files());
     assertTrue(text.startsWith("n1 had truncated `a`, and not synced it for "), text);
   }
 

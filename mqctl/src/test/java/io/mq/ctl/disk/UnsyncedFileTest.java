@@ -8,8 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Cases;
+import io.mq.ctl.disk.TornWrite.Tear;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -53,6 +57,7 @@ final class UnsyncedFileTest {
 
   private Memory disk;
   private UnsyncedFile file;
+  private Runnable keepSize;
 
   private void synced(byte[] bytes) throws IOException {
     disk = new Memory(bytes);
@@ -69,6 +74,7 @@ final class UnsyncedFileTest {
     file.beforeResize(size);
     disk.resize(size);
     assertTrue(file.afterResize());
+    keepSize = file.resized(size);
   }
 
   private static byte[] filled(int length, int value) {
@@ -89,7 +95,7 @@ final class UnsyncedFileTest {
       byte[] before = disk.bytes.clone();
       boolean isAllDropped = random.nextBoolean();
 
-      long dropped = isAllDropped ? file.dropAll() : file.dropSome(random);
+      long dropped = isAllDropped ? file.dropAll() : file.dropSome(random, seed % 2 == 0, _ -> {});
 
       promise.check(disk.bytes, isAllDropped, "seed " + seed);
       assertTrue(dropped == 0 || !Arrays.equals(before, disk.bytes), "seed " + seed);
@@ -106,8 +112,10 @@ final class UnsyncedFileTest {
         promise.sync();
       }
       case 1 -> {
-        resize(position);
-        promise.resize(position);
+        if (position != promise.size()) {
+          resize(position);
+          promise.resize(position);
+        }
       }
       case 8 -> {
         // A truncation and a write that both fail.
@@ -173,39 +181,93 @@ final class UnsyncedFileTest {
     assertEquals(0, disk.size());
   }
 
-  @Test
-  void a_partial_loss_keeps_a_prefix_of_what_was_appended_and_splits_no_sector()
-      throws IOException {
-    TreeSet<Long> sizes = new TreeSet<>();
-    for (int seed = 0; seed < 200; seed++) {
-      synced(filled(2 * SECTOR, 1));
-      write(0, filled(4 * SECTOR + 9, 2));
-
-      file.dropSome(new SplittableRandom(seed));
-
-      sizes.add(disk.size());
-      for (int i = 0; i < disk.size(); i++) {
-        assertEquals(i < 2 * SECTOR ? disk.bytes[i - i % SECTOR] : 2, disk.bytes[i]);
+  /** Returns the runs of equal bytes, such as {@code 100x1 412x0}. */
+  private String runs() {
+    StringBuilder text = new StringBuilder();
+    for (int from = 0, to = 0; from < disk.bytes.length; from = to) {
+      while (to < disk.bytes.length && disk.bytes[to] == disk.bytes[from]) {
+        to++;
       }
+      text.append(to - from).append('x').append(disk.bytes[from]).append(' ');
     }
-    assertEquals("[1024, 1536, 2048, 2057]", sizes.toString());
+    return text.toString().strip();
+  }
+
+  private interface Changes {
+    void make() throws IOException;
+  }
+
+  private Set<String> partialLosses(int size, boolean withPosix, Changes changes)
+      throws IOException {
+    Set<String> states = new TreeSet<>();
+    for (int seed = 0; seed < 500; seed++) {
+      synced(filled(size, 1));
+      changes.make();
+      file.dropSome(new SplittableRandom(seed), withPosix, _ -> {});
+      states.add(runs());
+    }
+    return states;
+  }
+
+  @Test
+  void appends_end_at_a_page_or_a_write_or_read_as_zeros_or_have_a_hole() throws IOException {
+    Changes appends =
+        () -> {
+          write(100, filled(900, 2));
+          write(1000, filled(4000, 3));
+        };
+
+    assertEquals(
+        Set.of(
+            "100x1",
+            "100x1 900x2",
+            "100x1 900x2 3096x3",
+            "100x1 900x2 4000x3",
+            "100x1 4900x0",
+            "100x1 900x2 3096x3 904x0",
+            "100x1 3996x0 904x3"),
+        partialLosses(100, false, appends));
+    assertTrue(partialLosses(100, true, appends).size() > 20, "POSIX lets them end at any byte");
+  }
+
+  @Test
+  void a_write_that_overwrites_and_extends_leaves_no_sector_half_old() throws IOException {
+    assertEquals(
+        Set.of("100x1", "100x1 1900x0", "2000x2"),
+        partialLosses(100, false, () -> write(0, filled(2000, 2))));
+  }
+
+  @Test
+  void an_overwrite_tears_between_sectors() throws IOException {
+    assertEquals(
+        Set.of("1024x1", "512x2 512x1", "1024x2"),
+        partialLosses(1024, false, () -> write(0, filled(1024, 2))));
   }
 
   @Test
   void a_file_that_is_rewritten_in_place_can_keep_the_truncation_and_lose_the_data()
       throws IOException {
-    TreeSet<Long> sizes = new TreeSet<>();
-    for (int seed = 0; seed < 100; seed++) {
-      synced(filled(100, 1));
-      resize(0);
-      write(0, filled(SECTOR + 200, 2));
+    Changes rewrite =
+        () -> {
+          resize(0);
+          write(0, filled(700, 2));
+        };
 
-      file.dropSome(new SplittableRandom(seed));
+    assertEquals(Set.of("100x1", "", "700x0", "700x2"), partialLosses(100, false, rewrite));
+  }
 
-      sizes.add(disk.size());
-      assertArrayEquals(filled(disk.bytes.length, disk.size() == 100 ? 1 : 2), disk.bytes);
-    }
-    assertEquals("[0, 100, 512, 712]", sizes.toString());
+  @Test
+  void a_loss_of_all_data_keeps_the_sizes_that_the_journal_has() throws IOException {
+    synced(filled(100, 1));
+    resize(40);
+    resize(60);
+    keepSize.run();
+    write(0, filled(80, 2));
+    resize(0);
+
+    file.dropAll();
+
+    assertEquals("40x1 20x0", runs());
   }
 
   @Test
@@ -219,11 +281,18 @@ final class UnsyncedFileTest {
   }
 
   @Test
-  void an_overwrite_tears_only_between_sectors() {
+  void a_torn_overwrite_ends_at_a_sector_and_a_torn_append_at_a_page_or_in_zeros() {
     SplittableRandom random = new SplittableRandom(1);
+    Set<Tear> appends = new HashSet<>();
+    for (int i = 0; i < 50; i++) {
+      appends.add(TornWrite.choose(4000, 200, 4000, false, random).orElseThrow());
+    }
 
-    assertEquals(0, UnsyncedFile.tornLength(0, SECTOR, PAGE, random));
-    assertEquals(12, UnsyncedFile.tornLength(500, 100, PAGE, random));
-    assertEquals(1, UnsyncedFile.tornLength(PAGE, 2, PAGE, random));
+    assertEquals(Optional.empty(), TornWrite.choose(0, SECTOR, PAGE, false, random));
+    assertEquals(12, TornWrite.choose(500, 100, PAGE, false, random).orElseThrow().kept());
+    assertEquals(
+        Set.of(new Tear(Loss.LATER_PAGES, 96, PAGE), new Tear(Loss.ZEROED_APPEND, 96, 4200)),
+        appends);
+    assertEquals(1, TornWrite.choose(PAGE, 2, PAGE, true, random).orElseThrow().kept());
   }
 }

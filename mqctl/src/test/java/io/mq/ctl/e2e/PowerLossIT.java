@@ -136,8 +136,7 @@ class PowerLossIT {
   @Test
   void commands_cut_the_power_and_damage_only_a_stopped_minority() throws Exception {
     mqctl
-        .run(
-            "cluster up -f " + clusterFile(3, "yes", "disk_faults: strict\nfiles: {old.log: text}"))
+        .run("cluster up -f " + clusterFile(3, "yes", "disk_faults: posix\nfiles: {old.log: text}"))
         .done();
 
     assertSays(0, "n1 had not synced the directory of `set.log`", mqctl.run("power-loss n1"));

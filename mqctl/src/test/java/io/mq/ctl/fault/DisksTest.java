@@ -46,7 +46,7 @@ class DisksTest {
     protected Optional<PowerLoss> losePowerOf(NodeId node, OptionalLong seed) {
       cut.add(node);
       waitFor("all nodes lose their power").until(() -> cut.containsAll(ALL));
-      return Optional.of(new PowerLoss(0, "power loss", 0, 0, List.of(), 0, ""));
+      return Optional.of(new PowerLoss(0, "power loss", 0, 0, List.of(), 0, "", List.of()));
     }
 
     @Override

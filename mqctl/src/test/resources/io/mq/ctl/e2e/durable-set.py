@@ -12,8 +12,11 @@ class Store:
         self.syncs = syncs
         self.file = open(path, "a+b", buffering=0)  # noqa: SIM115
         self.file.seek(0)
-        *records, torn = self.file.readall().split(b"\n")
-        self.file.truncate(self.file.tell() - len(torn))
+        # After a power loss, the last append may be incomplete, and any part of it may read as zeros.
+        *records, _ = self.file.readall().split(b"\n")
+        if records and records[-1].startswith(b"\0"):
+            records.pop()
+        self.file.truncate(sum(len(record) + 1 for record in records))
         os.fsync(self.file.fileno())
         if any(record[:8] != b"%08x" % zlib.crc32(record[8:]) for record in records):
             sys.exit("the file is damaged")

@@ -35,7 +35,9 @@ public final class FaultyDisk extends ForwardingDisk {
   private final Consumer<String> log;
   private final Runnable halt;
   private final Map<ActiveFault, RandomGenerator> generators = new ConcurrentHashMap<>();
-  private final Map<ActiveFault, Long> fsyncs = new ConcurrentHashMap<>();
+
+  /** The calls that each fault has counted. */
+  private final Map<ActiveFault, Long> counts = new ConcurrentHashMap<>();
 
   /**
    * Creates a disk that stores its files on {@code disk}.
@@ -53,7 +55,7 @@ public final class FaultyDisk extends ForwardingDisk {
     this.log = log;
     this.halt = halt;
     table.onChange(() -> generators.keySet().removeIf(fault -> !table.isActive(fault)));
-    table.onChange(() -> fsyncs.keySet().removeIf(fault -> !table.isActive(fault)));
+    table.onChange(() -> counts.keySet().removeIf(fault -> !table.isActive(fault)));
   }
 
   /** Discards all data that was not synced, and ends the process. */
@@ -87,7 +89,19 @@ public final class FaultyDisk extends ForwardingDisk {
 
   @Override
   public long usableBytes() throws IOException {
-    return table.withEffect(FullDisk.class).isEmpty() ? disk.usableBytes() : 0;
+    // A disk that is full for some calls must be tried, or it would never have space again.
+    return table.withEffect(FullDisk.class).stream().anyMatch(fault -> callsOfFull(fault) == 0)
+        ? 0
+        : disk.usableBytes();
+  }
+
+  private static long callsOfFull(ActiveFault fault) {
+    return ((FullDisk) fault.spec().effect()).calls();
+  }
+
+  /** Counts a call that a fault would fail, and returns false if it has failed enough. */
+  private boolean mayFail(ActiveFault fault, long calls) {
+    return calls == 0 || counts.merge(fault, 1L, Long::sum) <= calls;
   }
 
   private void beforeForce() throws IOException {
@@ -97,13 +111,13 @@ public final class FaultyDisk extends ForwardingDisk {
           long jitter = jitterMillis == 0 ? 0 : nextLong(fault, -jitterMillis, jitterMillis + 1);
           waitFor(fault, delayMillis + jitter);
         }
-        case FailForce(double rate) -> {
-          if (happens(fault, rate)) {
+        case FailForce(double rate, long calls) -> {
+          if (happens(fault, rate) && mayFail(fault, calls)) {
             throw new IOException("fault " + fault.id() + ": fsync failed");
           }
         }
         case TornTail(long atFsync) -> {
-          if (fsyncs.merge(fault, 1L, Long::sum) == atFsync) {
+          if (counts.merge(fault, 1L, Long::sum) == atFsync) {
             losePower();
           }
         }
@@ -194,7 +208,9 @@ public final class FaultyDisk extends ForwardingDisk {
 
     @Override
     public void resize(long size) throws IOException {
-      if (size > size() && !table.withEffect(FullDisk.class).isEmpty()) {
+      if (size > size()
+          && table.withEffect(FullDisk.class).stream()
+              .anyMatch(fault -> mayFail(fault, callsOfFull(fault)))) {
         throw new IOException("No space left on device (injected fault)");
       }
       super.resize(size);

@@ -89,16 +89,52 @@ public sealed interface Effect {
     }
   }
 
-  /** Fails some fsyncs. The node stops at the first one. */
-  record FailForce(double rate) implements DiskEffect {
-    /** Checks the range. */
+  /**
+   * Fails some fsyncs. The node stops at the first one.
+   *
+   * @param calls if not 0, how many fail at most
+   */
+  record FailForce(double rate, long calls) implements DiskEffect {
+    /** Checks the ranges. */
     public FailForce {
       checkRate(rate);
+      FaultFields.checkRange("calls", calls, 0, 1_000_000);
+    }
+
+    /** Fails fsyncs for as long as it is active. */
+    public FailForce(double rate) {
+      this(rate, 0);
+    }
+
+    /** Leaves out the default, because earlier releases reject a field that they do not know. */
+    @Override
+    public Map<String, Object> parameters() {
+      return calls == 0 ? Map.of("rate", rate) : DiskEffect.super.parameters();
     }
   }
 
-  /** Rejects writes that would make a file grow. Space already allocated can still be written. */
-  record FullDisk() implements DiskEffect {}
+  /**
+   * Rejects writes that would make a file grow. Space already allocated can still be written.
+   *
+   * @param calls if not 0, there is space again after so many have failed
+   */
+  record FullDisk(long calls) implements DiskEffect {
+    /** Checks the range. */
+    public FullDisk {
+      FaultFields.checkRange("calls", calls, 0, 1_000_000);
+    }
+
+    /** Rejects writes for as long as it is active. */
+    public FullDisk() {
+      this(0);
+    }
+
+    /** Leaves out the default, because earlier releases reject a field that they do not know. */
+    @Override
+    public Map<String, Object> parameters() {
+      return calls == 0 ? Map.of() : DiskEffect.super.parameters();
+    }
+  }
 
   /** Flips one bit in some writes. The node detects it when it reads its log again. */
   record BitFlip(double rate) implements DiskEffect {
@@ -174,8 +210,8 @@ public sealed interface Effect {
     SLOW_FORCE(
         SlowForce.class,
         in -> new SlowForce(in.number("delayMillis"), in.number("jitterMillis", 0))),
-    FAIL_FORCE(FailForce.class, in -> new FailForce(in.rate())),
-    FULL_DISK(FullDisk.class, _ -> new FullDisk()),
+    FAIL_FORCE(FailForce.class, in -> new FailForce(in.rate(), in.number("calls", 0))),
+    FULL_DISK(FullDisk.class, in -> new FullDisk(in.number("calls", 0))),
     BIT_FLIP(BitFlip.class, in -> new BitFlip(in.rate())),
     TORN_TAIL(TornTail.class, in -> new TornTail(in.number("atFsync", 0))),
     CLOCK_DRIFT(ClockDrift.class, in -> new ClockDrift(in.decimal("speed"))),
@@ -242,7 +278,7 @@ public sealed interface Effect {
       case Duplicate(double rate) -> rate < 1;
       case Reorder(double rate, _) -> rate < 1;
       case Reset(double rate) -> rate < 1;
-      case FailForce(double rate) -> rate < 1;
+      case FailForce(double rate, _) -> rate < 1;
       case BitFlip _, TornTail _ -> true;
       case Block _, Bandwidth _, FullDisk _, ClockDrift _, ClockJump _ -> false;
     };
@@ -252,7 +288,8 @@ public sealed interface Effect {
   default String describe() {
     String parameters =
         switch (this) {
-          case Block _, FullDisk _ -> "";
+          case Block _ -> "";
+          case FullDisk(long calls) -> describeCalls(calls);
           case TornTail(long atFsync) -> atFsync == 0 ? "" : " at fsync " + atFsync;
           case Delay(long delay, long jitter) -> describe(delay, jitter);
           case SlowForce(long delay, long jitter) -> describe(delay, jitter);
@@ -261,7 +298,7 @@ public sealed interface Effect {
           case Reorder(double rate, long delay) -> percent(rate) + " by " + delay + " ms";
           case Bandwidth(long bytesPerSecond) -> " " + bytesPerSecond + " B/s";
           case Reset(double rate) -> percent(rate);
-          case FailForce(double rate) -> percent(rate);
+          case FailForce(double rate, long calls) -> percent(rate) + describeCalls(calls);
           case BitFlip(double rate) -> percent(rate);
           case ClockDrift(double speed) -> percent(speed);
           case ClockJump(long jumpMillis) -> " " + jumpMillis + " ms";
@@ -271,6 +308,10 @@ public sealed interface Effect {
 
   private static String describe(long delayMillis, long jitterMillis) {
     return " " + delayMillis + " ms" + (jitterMillis > 0 ? " +-" + jitterMillis : "");
+  }
+
+  private static String describeCalls(long calls) {
+    return calls == 0 ? "" : " for " + calls + (calls == 1 ? " call" : " calls");
   }
 
   /** Formats 0.125 as 12.5%. */

@@ -29,6 +29,11 @@ final class DiskFaults {
           .orElse(0L)
           .withOption("--at-fsync", Unit.N, "Cut it at the Nth fsync instead, if not 0");
 
+  private static final Setting<Long> CALLS =
+      Setting.number("calls")
+          .orElse(0L)
+          .withOption("--calls", Unit.N, "Fail only N calls, if not 0");
+
   static final FaultKind POWER_LOSS =
       FaultKind.named("power-loss", "Kill nodes and discard the data they had not fsynced")
           .settings(DROP)
@@ -48,20 +53,21 @@ final class DiskFaults {
 
   static final FaultKind FAIL_FORCE =
       ofCalls(Effect.Type.FAIL_FORCE, "Make an fsync fail, which stops the node")
-          .settings(Effects.rate("100%", "Share of fsyncs that fail"))
+          .settings(Effects.rate("100%", "Share of fsyncs that fail"), CALLS)
           .needs(Need.PROCESSES)
           .impacts(Impact.RESTARTS, Impact.DROPS_UNSYNCED, Impact.DAMAGES)
-          .effect(given -> new FailForce(given.get(Effects.RATE)))
+          .effect(given -> new FailForce(given.get(Effects.RATE), given.get(CALLS)))
           .example("leader --rate 100%")
-          .planner(random -> random.onOneNode().with(Effects.RATE, 1.0))
+          .planner(random -> maybeOnce(random, random.onOneNode().with(Effects.RATE, 1.0)))
           .build();
 
   static final FaultKind FULL_DISK =
       ofCalls(Effect.Type.FULL_DISK, "Make the disk appear full, so that no file can grow")
+          .settings(CALLS)
           .impacts(Impact.RESTARTS_OTHER_PROGRAMS, Impact.DAMAGES)
-          .effect(_ -> new FullDisk())
+          .effect(given -> new FullDisk(given.get(CALLS)))
           .example("n3")
-          .planner(RandomFault::onNodes)
+          .planner(random -> maybeOnce(random, random.onNodes()))
           .build();
 
   static final FaultKind BIT_FLIP =
@@ -111,6 +117,13 @@ final class DiskFaults {
     return random
         .onOneOf(List.of("all", "all", random.system().nodes() < 3 ? "" : "minority", ""))
         .with(DROP, random.oneOf(List.of("all", "all", "some")));
+  }
+
+  /** A program that ignores one error goes on as if nothing had happened, which a flood hides. */
+  private static PlannedFault maybeOnce(RandomFault random, PlannedFault fault) {
+    return random.system().isMqnode() || random.generator().nextBoolean()
+        ? fault
+        : fault.with(CALLS, 1L);
   }
 
   private static PlannedFault planTornTail(RandomFault random) {

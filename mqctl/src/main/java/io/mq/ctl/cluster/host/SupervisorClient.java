@@ -62,7 +62,8 @@ public final class SupervisorClient {
             log.toAbsolutePath().toString(),
             state.disks().isStrict(),
             !state.disks().isSupervised(),
-            hasOwnClocks(state));
+            hasOwnClocks(state),
+            state.disks().isPosix());
     ClusterFolder.writePrivately(
         folder.nodeFolder(node.id()).resolve(NodeStart.FILE), Json.write(Json.fields(start)));
     try {

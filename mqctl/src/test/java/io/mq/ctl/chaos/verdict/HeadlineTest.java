@@ -74,7 +74,8 @@ class HeadlineTest {
 
   private static PowerLoss loss(int second, PowerLoss.File... files) {
     long bytes = Stream.of(files).mapToLong(PowerLoss.File::bytes).sum();
-    return new PowerLoss(second * 1_000L, "power loss", bytes, files.length, List.of(files), 0, "");
+    return new PowerLoss(
+        second * 1_000L, "power loss", bytes, files.length, List.of(files), 0, "", List.of());
   }
 
   private void n1HasLost(List<DiskRecord.Syncs> syncs, PowerLoss... losses) throws IOException {
