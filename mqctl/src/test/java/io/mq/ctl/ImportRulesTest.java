@@ -66,7 +66,7 @@ class ImportRulesTest {
   @Test
   void services_know_nothing_of_the_command_line() {
     neverUses(
-        "io.mq.ctl.[cluster|fault|trigger|sidecar|proxy|sandbox|disk|trace|clock|linux|doctor|chaos|compose|config|support|systems|launch|search|jepsen|report|ui]..",
+        "io.mq.ctl.[cluster|fault|trigger|sidecar|proxy|sandbox|disk|trace|clock|linux|doctor|chaos|crash|compose|config|support|systems|launch|search|jepsen|report|ui]..",
         resideInAnyPackage("picocli..", "org.jline..", "io.mq.ctl.cli.."));
   }
 
@@ -77,6 +77,9 @@ class ImportRulesTest {
     usesOnly("io.mq.ctl.clock", others.or(resideInAPackage("io.mq.ctl.linux")));
     usesOnly("io.mq.ctl.trace", others.or(resideInAPackage("io.mq.ctl.[clock|linux]")));
     usesOnly("io.mq.ctl.disk", others.or(resideInAPackage("io.mq.ctl.[clock|linux|trace]")));
+    usesOnly(
+        "io.mq.ctl.crash.record",
+        others.or(resideInAnyPackage("io.mq.ctl.crash.model", "io.mq.ctl.[disk|linux|trace]")));
     usesOnly("io.mq.ctl.sandbox..", others.or(resideInAPackage("io.mq.ctl.[linux|sidecar]")));
     usesOnly("io.mq.ctl.sidecar", others.or(resideInAPackage("io.mq.ctl.[clock|disk]")));
     usesOnly("io.mq.ctl.proxy", others.or(resideInAPackage("io.mq.ctl.sidecar")));

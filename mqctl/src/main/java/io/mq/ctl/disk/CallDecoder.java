@@ -84,6 +84,18 @@ public final class CallDecoder {
     return decoder.calls;
   }
 
+  /** Returns the file or directory whose permissions a call changes, if it is such a call. */
+  public static Optional<Target> targetOfChmod(Held held) throws IOException {
+    Caller caller = new Caller(held.thread());
+    return switch (held.call().orElse(null)) {
+      case CHMOD -> Caller.target(caller.path(AT_FDCWD, held.argument(0), true));
+      case FCHMOD -> caller.file(held.argument(0));
+      case FCHMODAT, FCHMODAT2 ->
+          Caller.target(caller.path(held.argument(0), held.argument(1), true));
+      case null, default -> Optional.empty();
+    };
+  }
+
   private long arg(int index) {
     return held.argument(index);
   }
@@ -122,6 +134,7 @@ public final class CallDecoder {
       case SYMLINKAT -> change(pathAt(1));
       case RENAME -> change(path(0), path(1));
       case RENAMEAT, RENAMEAT2 -> change(pathAt(0), pathAt(2));
+      case CHMOD, FCHMOD, FCHMODAT, FCHMODAT2 -> {}
     }
   }
 

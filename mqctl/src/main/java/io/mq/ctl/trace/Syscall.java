@@ -37,7 +37,7 @@ public enum Syscall {
   CREAT(85, -1),
   OPENAT(257, 56),
   OPENAT2(437, 437),
-  // From here on, calls change only names.
+  // From here on, calls change only names and permissions.
   MKDIR(83, -1),
   MKDIRAT(258, 34),
   RMDIR(84, -1),
@@ -49,7 +49,11 @@ public enum Syscall {
   SYMLINKAT(266, 36),
   RENAME(82, -1),
   RENAMEAT(264, 38),
-  RENAMEAT2(316, 276);
+  RENAMEAT2(316, 276),
+  CHMOD(90, -1),
+  FCHMOD(91, 52),
+  FCHMODAT(268, 53),
+  FCHMODAT2(452, 452);
 
   public static final int PROT_WRITE = 2;
 

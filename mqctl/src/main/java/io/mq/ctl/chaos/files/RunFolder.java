@@ -36,7 +36,12 @@ public record RunFolder(Path path) {
   /** Creates a folder in {@code runs} and points the link {@code latest} to it. */
   public static RunFolder create(Path runs, String name, long seed, LocalDateTime now)
       throws IOException {
-    String base = TIME.format(now) + "-" + name + "-seed" + seed;
+    return create(runs, name + "-seed" + seed, now);
+  }
+
+  /** Creates the folder of a run that has no seed. */
+  public static RunFolder create(Path runs, String name, LocalDateTime now) throws IOException {
+    String base = TIME.format(now) + "-" + name;
     Files.createDirectories(runs);
     Path path = runs.resolve(base);
     for (int i = 2; !createIfAbsent(path); i++) {

@@ -39,6 +39,8 @@ public final class ChaosCommand extends CommandGroup {
         new ChaosRunCommand(),
         new ChaosSearchCommand(),
         new ChaosGradeCommand(),
+        new ChaosCrashCommand(),
+        new ChaosRebuildCommand(),
         new ChaosCheckCommand(),
         new ChaosReportCommand(),
         new ChaosShrinkCommand(),

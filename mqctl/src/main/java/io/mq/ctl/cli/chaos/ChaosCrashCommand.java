@@ -1,0 +1,288 @@
+package io.mq.ctl.cli.chaos;
+
+import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.ShutdownGuard;
+import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.crash.run.CrashPlan;
+import io.mq.ctl.crash.run.CrashResult;
+import io.mq.ctl.crash.run.CrashResult.Found;
+import io.mq.ctl.crash.run.CrashResult.Verdict;
+import io.mq.ctl.crash.run.CrashRun;
+import io.mq.ctl.crash.run.CrashText;
+import io.mq.ctl.crash.run.SavedStates;
+import io.mq.ctl.disk.FileSystemKind;
+import io.mq.ctl.report.JunitFile.Case;
+import io.mq.ctl.report.JunitFile.Outcome;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code mqctl chaos crash}. */
+@Command(
+    name = "crash",
+    description = {
+      "Check every state that a crash of one command can leave",
+      "",
+      "Runs the command once and records its calls. Then runs the check on each state",
+      "that a kill, a power loss, a full disk or a failed sync can leave in DIR, with",
+      "what the command had printed until then in the file $MQ_SAID. All of them see a",
+      "copy at DIR; your folder is never changed. Needs no cluster and no root. Exit",
+      "code 4 for a violation, 5 if undecided."
+    },
+    footer = {
+      "  mqctl chaos crash --data db --check ./verify -- ./load db",
+      "  mqctl chaos crash --data d --check 'test -s d/f' -- sh -c 'date > d/f'"
+    })
+final class ChaosCrashCommand extends BaseCommand {
+
+  private static final int MAX_JOBS = 64;
+  private static final int MAX_DEFAULT_JOBS = 8;
+  private static final Duration MAX_TIME = Duration.ofHours(24);
+
+  /** The values of {@code --fs}. */
+  enum FileSystems {
+    LINUX,
+    EXT4,
+    XFS,
+    BTRFS,
+    POSIX;
+
+    Set<FileSystemKind> kinds() {
+      return this == LINUX || this == POSIX
+          ? EnumSet.allOf(FileSystemKind.class)
+          : EnumSet.of(FileSystemKind.valueOf(name()));
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  @Option(
+      names = "--data",
+      required = true,
+      paramLabel = "DIR",
+      description = "Folder in which the command keeps its files")
+  Path data;
+
+  @Option(
+      names = "--setup",
+      paramLabel = "CMD",
+      description = "Shell command that runs first; its files count as synced")
+  String setup;
+
+  @Option(
+      names = "--check",
+      required = true,
+      paramLabel = "CMD",
+      description = "Shell command that exits with 0 if a state is good")
+  String check;
+
+  @Option(
+      names = "--check-stays",
+      description =
+          "Keep the check running: it reads lines \"DIR SAID\", and answers \"= ok\" or \"="
+              + " REASON\"")
+  boolean checkStays;
+
+  @Option(
+      names = "--check-timeout",
+      paramLabel = "TIME",
+      description = "When a check hangs (default: 20 times its usual time, at least 10s)")
+  TimeSpan checkTimeout;
+
+  @Option(
+      names = "--fs",
+      paramLabel = "NAME",
+      description = "Whose states count: ${COMPLETION-CANDIDATES} (default: linux)")
+  FileSystems fileSystems = FileSystems.LINUX;
+
+  @Option(names = "--time", paramLabel = "TIME", description = "Time for the test (default: 60s)")
+  TimeSpan time = TimeSpan.parse("60s");
+
+  @Option(
+      names = "--jobs",
+      paramLabel = "N",
+      description = "Checks that run at once (default: one for each core, at most 8)")
+  Integer jobs;
+
+  @Option(
+      names = "--runs",
+      paramLabel = "DIR",
+      description = "Parent of the folder of the results (default: runs)")
+  Path runs;
+
+  @Mixin JunitOption junit;
+
+  @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "Command to test, after --")
+  List<String> command;
+
+  @Override
+  protected ExitCode run() throws Exception {
+    if (junit.path != null && Files.isDirectory(data)) {
+      requireOutside("--junit", junit.path);
+    }
+    return junit.around("chaos crash", this::test);
+  }
+
+  private ExitCode test() throws IOException, InterruptedException {
+    CrashPlan plan = plan();
+    Path parent = parentOfResults();
+    CrashResult result;
+    try (ShutdownGuard _ = new ShutdownGuard()) {
+      result = CrashRun.run(plan, progress());
+    }
+    Path folder =
+        RunFolder.create(parent, "crash", LocalDateTime.now(ZoneId.systemDefault())).path();
+    new SavedStates(folder).write(result);
+    print(result, folder);
+    addCases(result, folder);
+    return ExitCode.valueOf(result.verdict().name());
+  }
+
+  private CrashPlan plan() throws IOException {
+    if (!Files.isDirectory(data)) {
+      throw ClusterException.usage(
+          "--data must be a folder that exists; got %s. It may be empty.".formatted(data));
+    }
+    if (check.isBlank()) {
+      throw ClusterException.usage("--check is empty; give a command that fails on a bad state.");
+    }
+    int cores = Math.min(Runtime.getRuntime().availableProcessors(), MAX_DEFAULT_JOBS);
+    int workers = Objects.requireNonNullElse(jobs, cores);
+    requireRange("--jobs", workers, 1, MAX_JOBS);
+    return new CrashPlan(
+        data.toRealPath(),
+        Optional.ofNullable(setup),
+        command,
+        check,
+        checkStays,
+        Optional.ofNullable(checkTimeout).map(span -> duration("--check-timeout", span)),
+        fileSystems.kinds(),
+        fileSystems == FileSystems.POSIX,
+        duration("--time", time),
+        workers,
+        context().environment());
+  }
+
+  private static Duration duration(String option, TimeSpan span) {
+    if (span.millis() <= 0 || span.millis() > MAX_TIME.toMillis()) {
+      throw ClusterException.usage("%s must be 1ms to 24h; got %s.".formatted(option, span));
+    }
+    return Duration.ofMillis(span.millis());
+  }
+
+  /** With {@code --data .}, the usual place would be in the folder that must not change. */
+  private Path parentOfResults() throws IOException {
+    if (runs != null) {
+      return requireOutside("--runs", runs);
+    }
+    if (!isInData(Path.of("runs"))) {
+      return Path.of("runs");
+    }
+    return requireOutside("--runs", context().clusters().home().clusters().resolveSibling("runs"));
+  }
+
+  private Path requireOutside(String option, Path path) throws IOException {
+    if (isInData(path)) {
+      throw ClusterException.usage(
+          "%s lies in %s, which is never changed; choose another place with %s."
+              .formatted(path, data, option));
+    }
+    return path;
+  }
+
+  private boolean isInData(Path path) throws IOException {
+    Path absolute = path.toAbsolutePath();
+    Path existing = absolute;
+    while (!Files.exists(existing)) {
+      existing = existing.getParent();
+    }
+    Path real = existing.toRealPath().resolve(existing.relativize(absolute)).normalize();
+    return real.startsWith(data.toRealPath());
+  }
+
+  private void print(CrashResult result, Path folder) {
+    result.warnings().forEach(warning -> warn("warning: " + warning + "."));
+    if (!isTable()) {
+      Map<String, Object> record = Json.object("folder", folder.toString());
+      record.putAll(CrashText.fields(result));
+      printer().record(record);
+      return;
+    }
+    List<String> lines = lines(result, folder);
+    lines.stream().limit(isQuiet() ? 1 : lines.size()).map(style()::text).forEach(out()::println);
+  }
+
+  private static List<String> lines(CrashResult result, Path folder) {
+    List<String> lines = new ArrayList<>();
+    boolean isViolation = result.verdict() == Verdict.VIOLATION;
+    if (!isViolation) {
+      lines.add(result.verdict() + " " + result.reason());
+    }
+    for (int i = 0; i < result.findings().size(); i++) {
+      Found found = result.findings().get(i);
+      lines.addAll(lines.isEmpty() ? List.of() : List.of(""));
+      lines.add((found.isNote() ? "Note: " : "VIOLATION ") + found.title());
+      details(found, i + 1, folder).forEach(line -> lines.add("  " + line));
+    }
+    lines.addAll(result.findings().isEmpty() ? List.of() : List.of(""));
+    result.doubts().stream().skip(isViolation ? 0 : 1).forEach(d -> lines.add("Also, " + d + "."));
+    if (result.coverage().states().total() > 0) {
+      if (isViolation || !result.doubts().isEmpty()) {
+        lines.add("The test " + result.coverage().text() + ".");
+      }
+      lines.add(CrashText.scope(result));
+    }
+    lines.add("Results: " + folder);
+    return lines;
+  }
+
+  private static List<String> details(Found found, int number, Path folder) {
+    List<String> lines = new ArrayList<>(CrashText.details(found));
+    if (number <= SavedStates.MAX_STATES) {
+      lines.add("Debug: mqctl chaos rebuild " + RunSpec.quoted(folder.toString()) + " " + number);
+    }
+    return lines;
+  }
+
+  /** Adds a case for each violation, or else one for the whole test. */
+  private void addCases(CrashResult result, Path folder) throws IOException {
+    String name = String.join(" ", command);
+    if (result.verdict() != Verdict.VIOLATION) {
+      Outcome outcome = Outcome.valueOf(result.verdict().name());
+      junit.add(new Case(name, outcome, result.reason(), lines(result, folder), result.time()));
+    }
+    for (int i = 0; i < result.findings().size() && !result.findings().get(i).isNote(); i++) {
+      Found found = result.findings().get(i);
+      junit.add(
+          new Case(
+              name + " [finding " + (i + 1) + "]",
+              Outcome.VIOLATION,
+              found.title(),
+              details(found, i + 1, folder),
+              i == 0 ? result.time() : Duration.ZERO));
+    }
+  }
+}

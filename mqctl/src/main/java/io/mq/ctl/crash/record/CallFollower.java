@@ -1,0 +1,327 @@
+package io.mq.ctl.crash.record;
+
+import static io.mq.ctl.crash.model.Failure.Errno.EIO;
+import static io.mq.ctl.crash.model.Failure.Errno.ENOSPC;
+
+import io.mq.ctl.crash.model.Call;
+import io.mq.ctl.crash.model.Failure;
+import io.mq.ctl.crash.record.LiveFolder.Node;
+import io.mq.ctl.disk.CallDecoder;
+import io.mq.ctl.disk.FileCall;
+import io.mq.ctl.disk.PinnedFile;
+import io.mq.ctl.linux.Linux;
+import io.mq.ctl.trace.Caller;
+import io.mq.ctl.trace.Caller.Mapping;
+import io.mq.ctl.trace.Caller.Target;
+import io.mq.ctl.trace.Syscall;
+import io.mq.ctl.trace.Tracer.Answer;
+import io.mq.ctl.trace.Tracer.Held;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Turns the system calls of a command into those of the log, and fails the one that is to fail. */
+final class CallFollower {
+
+  /** The start of a call that concerns the folder or the output. No other such call is running. */
+  interface Step {
+    Answer begin() throws IOException;
+  }
+
+  private interface Completion {
+    void complete(OptionalLong result) throws IOException;
+  }
+
+  private record Name(Node directory, String name) {}
+
+  /** The folder is thrown away, so its syncs succeed without running. */
+  private static final Answer SKIP = new Answer.Fail(0);
+
+  private final LiveFolder folder;
+  private final Path root;
+  private final PinnedFile output;
+  private final Object outputKey;
+  private final Optional<Failure> failure;
+  private final Set<Node> mapped = new LinkedHashSet<>();
+  private final Set<Node> writable = new LinkedHashSet<>();
+  private final Set<String> refused = new LinkedHashSet<>();
+  private Completion completion;
+  private boolean hasFailed;
+
+  /** The file whose write was made short. The disk stays full for its next write. */
+  private Node full;
+
+  CallFollower(LiveFolder folder, Path root, PinnedFile output, Optional<Failure> failure)
+      throws IOException {
+    this.folder = folder;
+    this.root = root;
+    this.output = output;
+    this.failure = failure;
+    outputKey = Caller.target(output.path()).orElseThrow().key();
+  }
+
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
+  List<String> refused() {
+    return List.copyOf(refused);
+  }
+
+  /** Returns true from the start of a step until its call has returned. */
+  boolean isBusy() {
+    return completion != null;
+  }
+
+  void returned(OptionalLong result) throws IOException {
+    Completion last = completion;
+    completion = null;
+    if (last != null) {
+      last.complete(result);
+    }
+  }
+
+  /** Logs the stores to mappings since the last call. */
+  void followStores() throws IOException {
+    for (Node file : writable) {
+      folder.followPages(file, true);
+    }
+  }
+
+  /** Returns the step for a call; empty if it concerns neither the folder nor the output. */
+  Optional<Step> stepOf(Held held) throws IOException {
+    Optional<Target> chmod = CallDecoder.targetOfChmod(held);
+    if (chmod.isPresent()) {
+      return folder.find(chmod.get()).map(node -> () -> then(_ -> folder.followMode(node)));
+    }
+    List<FileCall> calls = CallDecoder.decode(held, root, this::fileOf);
+    if (calls.isEmpty()) {
+      return Optional.empty();
+    }
+    Syscall call = held.call().orElseThrow();
+    return switch (calls.getFirst()) {
+      case FileCall.Write write when write.file().key().equals(outputKey) ->
+          Optional.of(() -> print(write));
+      case FileCall.Write write -> folder.find(write.file()).map(file -> () -> write(file, write));
+      case FileCall.Resize resize ->
+          folder.find(resize.file()).map(file -> () -> resize(file, resize, held));
+      case FileCall.Shift(Target target) ->
+          folder.find(target).map(file -> () -> then(_ -> compare(file)));
+      case FileCall.Sync _ when call == Syscall.MSYNC -> Optional.of(() -> syncMappings(calls));
+      case FileCall.Sync sync -> folder.find(sync.file()).map(node -> () -> sync(node, call));
+      case FileCall.SyncAll() -> Optional.of(this::syncAll);
+      case FileCall.ChangeNames(List<Path> paths) -> changeNames(verb(call), paths);
+      case FileCall.RemoveDirectory(Path path) -> changeNames("rmdir", List.of(path));
+      case FileCall.AsynchronousIo(String name) -> Optional.of(() -> refuse(name, held));
+      case FileCall.MapShared map -> {
+        folder.find(map.file()).ifPresent(file -> noteMapping(file, map.isWritable()));
+        yield Optional.empty();
+      }
+      case FileCall.ChangeMappings(boolean makesWritable) -> {
+        if (makesWritable && writable.size() < mapped.size()) {
+          noteProtection(held);
+        }
+        yield Optional.empty();
+      }
+      case FileCall.Trace() -> Optional.empty();
+    };
+  }
+
+  private Answer then(Completion next) {
+    completion = next;
+    return new Answer.Run(true);
+  }
+
+  private Answer print(FileCall.Write write) {
+    return then(
+        result -> {
+          if (result.orElse(0) > 0) {
+            folder.printed(output, write.from(), result.getAsLong());
+          }
+        });
+  }
+
+  private Answer write(Node file, FileCall.Write write) throws IOException {
+    if (write.extent() == FileCall.Extent.WHOLE_RANGE) {
+      return then(_ -> compare(file));
+    }
+    int length = (int) Math.min(write.to() - write.from(), Integer.MAX_VALUE);
+    int room = folder.room(file, write.from(), length);
+    if (room < length && file.equals(full)) {
+      full = null;
+      return new Answer.Fail(Linux.ENOSPC);
+    }
+    if (room == length || !isDue(ENOSPC)) {
+      return then(result -> written(file, write, result));
+    }
+    int fitting = Failure.shortLength(write.from(), length, room);
+    if (fitting == 0) {
+      fail(ENOSPC, file);
+      return new Answer.Fail(Linux.ENOSPC);
+    }
+    completion =
+        result -> {
+          written(file, write, result);
+          full = file;
+          fail(ENOSPC, file);
+        };
+    return new Answer.Shorten(fitting);
+  }
+
+  private void written(Node file, FileCall.Write write, OptionalLong result) throws IOException {
+    if (result.isEmpty()) {
+      compare(file);
+    } else if (result.getAsLong() > 0) {
+      folder.wrote(file, write.from(), result.getAsLong());
+      if (write.isSynchronous()) {
+        long end = write.from() + result.getAsLong();
+        folder.add(
+            new Call.Sync("O_DSYNC", file.number, folder.path(file), write.from(), end, true));
+      }
+    }
+  }
+
+  /** Logs the effect of a call whose result does not tell what it has changed. */
+  private void compare(Node file) throws IOException {
+    folder.followSize(file);
+    folder.followPages(file, false);
+  }
+
+  private Answer resize(Node file, FileCall.Resize resize, Held held) {
+    boolean allocates = held.call().orElseThrow() == Syscall.FALLOCATE;
+    return then(
+        result -> {
+          folder.followSize(file);
+          if (allocates && result.orElse(-1) == 0) {
+            int first = LiveFolder.pages(held.argument(2) + 1) - 1;
+            file.allocated.set(first, LiveFolder.pages(held.argument(2) + held.argument(3)));
+          }
+          if (resize.isSynchronous() && allocates && result.orElse(-1) == 0) {
+            folder.add(new Call.Sync("O_DSYNC", file.number, folder.path(file), 0, 0, false));
+          }
+        });
+  }
+
+  private Answer sync(Node node, Syscall call) throws IOException {
+    if (isDue(EIO)) {
+      fail(EIO, node);
+      return new Answer.Fail(Linux.EIO);
+    }
+    String path = folder.path(node);
+    folder.add(
+        call == Syscall.FSYNC
+            ? Call.Sync.fsync(node.number, path)
+            : Call.Sync.fdatasync(node.number, path));
+    return SKIP;
+  }
+
+  private Answer syncAll() throws IOException {
+    folder.add(Call.Sync.all());
+    return SKIP;
+  }
+
+  private Answer syncMappings(List<FileCall> calls) throws IOException {
+    for (FileCall call : calls) {
+      if (call instanceof FileCall.Sync(Target target, long from, long to)) {
+        Node file = folder.find(target).orElseThrow();
+        folder.add(new Call.Sync("msync", file.number, folder.path(file), from, to, true));
+      }
+    }
+    return SKIP;
+  }
+
+  private boolean isDue(Failure.Errno errno) {
+    return !hasFailed
+        && failure.isPresent()
+        && failure.get().errno() == errno
+        && folder.failable(errno) >= failure.get().earlier();
+  }
+
+  private void fail(Failure.Errno errno, Node node) throws IOException {
+    hasFailed = true;
+    folder.add(new Call.Failed(errno, node.number, folder.path(node)));
+  }
+
+  private static String verb(Syscall call) {
+    return switch (call) {
+      case OPEN, CREAT, OPENAT, OPENAT2 -> "create";
+      default -> call.name().toLowerCase(Locale.ROOT).replaceFirst("at2?$", "");
+    };
+  }
+
+  private Optional<Step> changeNames(String verb, List<Path> paths) throws IOException {
+    List<Name> names = new ArrayList<>();
+    for (Path path : paths) {
+      Optional<Node> directory = folder.parentOf(path);
+      if (directory.isPresent()) {
+        names.add(new Name(directory.get(), FolderReader.text(path.getFileName())));
+      }
+    }
+    return names.isEmpty() ? Optional.empty() : Optional.of(() -> beginChange(verb, names));
+  }
+
+  private Answer beginChange(String verb, List<Name> names) throws IOException {
+    for (Name each : names) {
+      // Keeps an inode open that may lose its last name.
+      folder.lookUp(each.directory(), each.name());
+    }
+    String text =
+        names.stream()
+            .map(each -> folder.path(each.directory(), each.name()))
+            .collect(Collectors.joining(" to ", verb + " ", ""));
+    return then(
+        result -> {
+          List<Call.Name> changes = new ArrayList<>();
+          for (Name each : result.orElse(0) < 0 ? List.<Name>of() : names) {
+            int inode = folder.lookUp(each.directory(), each.name());
+            if (inode != folder.logged(each.directory(), each.name())) {
+              changes.add(new Call.Name(each.directory().number, each.name(), inode));
+            }
+          }
+          if (!changes.isEmpty()) {
+            folder.add(new Call.Names(text, changes));
+          }
+        });
+  }
+
+  private void noteMapping(Node file, boolean isWritable) {
+    mapped.add(file);
+    if (isWritable) {
+      writable.add(file);
+    }
+  }
+
+  private void noteProtection(Held held) throws IOException {
+    long start = held.argument(0);
+    for (Mapping mapping : new Caller(held.thread()).sharedMappings()) {
+      if (mapping.start() < start + held.argument(1) && start < mapping.end()) {
+        folder.find(mapping, mapped).ifPresent(writable::add);
+      }
+    }
+  }
+
+  private Optional<Target> fileOf(Mapping mapping) throws IOException {
+    Optional<Node> file = folder.find(mapping, mapped);
+    return file.isEmpty() ? Optional.empty() : Caller.target(file.get().pin.path());
+  }
+
+  /**
+   * Denies a way to write that bypasses the tracer, as an old kernel would. Node.js asks for a ring
+   * at every start, but by default uses it only for epoll.
+   */
+  private Answer refuse(String name, Held held) throws IOException {
+    Path program = Files.readSymbolicLink(Path.of("/proc/" + held.thread() + "/exe"));
+    if (!program.endsWith("node") || "1".equals(System.getenv("UV_USE_IO_URING"))) {
+      refused.add(name);
+    }
+    return new Answer.Fail(Linux.ENOSYS);
+  }
+}

@@ -1,0 +1,138 @@
+package io.mq.ctl.crash.record;
+
+import io.mq.ctl.crash.model.Bytes;
+import io.mq.ctl.crash.model.Folder;
+import io.mq.ctl.crash.model.Inode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Reads a real folder into the model, and changes nothing. Sockets, pipes and devices are left out.
+ */
+public final class FolderReader {
+
+  private static final int PERMISSION_BITS = 0xfff;
+  private static final int CHUNK_BYTES = 1 << 16;
+
+  private final Map<Object, Integer> numbers = new HashMap<>();
+  private final Map<Bytes, Bytes> shared = new HashMap<>();
+  private Folder folder = Folder.empty();
+  private long bytes;
+  private int entries;
+
+  /**
+   * Reads a folder.
+   *
+   * @param similar a folder whose memory is shared for the files that are the same
+   * @throws IOException with a sentence, if it is unreadable or beyond the limits
+   */
+  FolderReader(Path root, Folder similar) throws IOException {
+    for (Folder.Entry entry : similar.entries()) {
+      if (entry.inode() instanceof Inode.File file) {
+        shared.put(file.bytes(), file.bytes());
+      }
+    }
+    try {
+      add(root, 0);
+    } catch (AccessDeniedException e) {
+      throw new IOException(root.relativize(Path.of(e.getFile())) + " cannot be read", e);
+    }
+  }
+
+  /** Returns what a folder holds. */
+  public static Folder read(Path root) throws IOException {
+    return new FolderReader(root, Folder.empty()).folder();
+  }
+
+  Folder folder() {
+    return folder;
+  }
+
+  /** Returns the numbers of the inodes, by their real device and inode. */
+  Map<Object, Integer> numbers() {
+    return numbers;
+  }
+
+  private int add(Path path, int depth) throws IOException {
+    BasicFileAttributes real = attributes(path);
+    if (real.isOther()) {
+      return Folder.NONE;
+    }
+    Limits.require(entries++, Limits.FOLDER_ENTRIES, "the folder has", "entries");
+    Limits.require(depth, Limits.FOLDER_DEPTH, "the folder has", "levels");
+    if (numbers.containsKey(real.fileKey())) {
+      return numbers.get(real.fileKey());
+    }
+    int number = numbers.size();
+    numbers.put(real.fileKey(), number);
+    bytes += real.isRegularFile() ? real.size() : 0;
+    Limits.require(bytes, Limits.FOLDER_BYTES, "the files of the folder have", "bytes");
+    Limits.requireMemory(bytes);
+    Inode inode = withoutContents(path, real);
+    if (inode instanceof Inode.File file) {
+      Bytes contents = contents(path);
+      inode = new Inode.File(shared.getOrDefault(contents, contents), file.mode());
+    }
+    folder = folder.with(number, inode);
+    if (real.isDirectory()) {
+      try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
+        for (Path child : children) {
+          int added = add(child, depth + 1);
+          folder = folder.link(number, text(child.getFileName()), added);
+        }
+      }
+    }
+    return number;
+  }
+
+  static BasicFileAttributes attributes(Path path) throws IOException {
+    return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+  }
+
+  static Inode withoutContents(Path path, BasicFileAttributes real) throws IOException {
+    if (real.isSymbolicLink()) {
+      return new Inode.Symlink(text(Files.readSymbolicLink(path)));
+    }
+    return real.isDirectory()
+        ? new Inode.Directory(mode(path))
+        : new Inode.File(Bytes.EMPTY, mode(path));
+  }
+
+  static int mode(Path path) throws IOException {
+    return (Integer) Files.getAttribute(path, "unix:mode") & PERMISSION_BITS;
+  }
+
+  /** Returns a name as text, if the same name can be made from that text again. */
+  static String text(Path name) throws IOException {
+    String text = name.toString();
+    try {
+      if (text.indexOf('\uFFFD') < 0 || Path.of(text).equals(name)) {
+        return text;
+      }
+    } catch (InvalidPathException e) {
+      // It is no text in this locale.
+    }
+    throw new IOException("the name " + text + " is not valid in the encoding of the locale");
+  }
+
+  private static Bytes contents(Path file) throws IOException {
+    Bytes contents = Bytes.EMPTY;
+    try (InputStream in = Files.newInputStream(file)) {
+      for (byte[] chunk = in.readNBytes(CHUNK_BYTES);
+          chunk.length > 0;
+          chunk = in.readNBytes(CHUNK_BYTES)) {
+        contents = contents.write(contents.size(), chunk);
+      }
+    }
+    return contents;
+  }
+}

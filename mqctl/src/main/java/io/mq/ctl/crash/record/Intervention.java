@@ -1,0 +1,15 @@
+package io.mq.ctl.crash.record;
+
+import io.mq.ctl.crash.model.Failure;
+
+/** What is done to a command while it is recorded. */
+public sealed interface Intervention {
+
+  record None() implements Intervention {}
+
+  /** One call fails. */
+  record Fail(Failure failure) implements Intervention {}
+
+  /** All processes get SIGKILL once the log has this many calls, before the next one runs. */
+  record Kill(int calls) implements Intervention {}
+}

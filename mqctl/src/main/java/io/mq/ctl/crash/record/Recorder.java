@@ -1,0 +1,178 @@
+package io.mq.ctl.crash.record;
+
+import io.mq.ctl.crash.model.Failure;
+import io.mq.ctl.crash.model.Folder;
+import io.mq.ctl.crash.record.Recording.End;
+import io.mq.ctl.disk.PinnedFile;
+import io.mq.ctl.trace.Architecture;
+import io.mq.ctl.trace.Caller;
+import io.mq.ctl.trace.Syscall;
+import io.mq.ctl.trace.Tracer;
+import io.mq.ctl.trace.Tracer.Answer;
+import io.mq.ctl.trace.Tracer.Held;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Runs a command to its end, and lets one of its calls on the folder run at a time. */
+public final class Recorder implements Tracer.Handler {
+
+  /** How long the processes that a command leaves behind get to finish. */
+  private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long POLL_MILLIS = 5;
+  private static final long MAX_ERROR_BYTES = 64L << 20;
+
+  /** Whether these create a file depends on the call that is running. */
+  private static final Set<Syscall> OPENS =
+      EnumSet.of(Syscall.OPEN, Syscall.CREAT, Syscall.OPENAT, Syscall.OPENAT2);
+
+  private final LiveFolder folder;
+  private final CallFollower follower;
+  private final int killAt;
+  private volatile boolean isKillDue;
+  private volatile String gap;
+
+  private Recorder(LiveFolder folder, Path root, PinnedFile output, Intervention intervention)
+      throws IOException {
+    this.folder = folder;
+    Optional<Failure> failure =
+        intervention instanceof Intervention.Fail fail
+            ? Optional.of(fail.failure())
+            : Optional.empty();
+    follower = new CallFollower(folder, root, output, failure);
+    killAt = intervention instanceof Intervention.Kill(int calls) ? calls : Integer.MAX_VALUE;
+  }
+
+  /**
+   * Records a command.
+   *
+   * @param command with its output and its errors redirected to two files that exist
+   * @param root the real folder
+   * @param shownAt where the command sees it
+   * @param similar what the folder is expected to hold, which saves memory
+   * @param deadline by {@link System#nanoTime}
+   * @throws IOException if the folder cannot be read, or the command cannot be traced
+   */
+  public static Recording record(
+      ProcessBuilder command,
+      Path root,
+      Path shownAt,
+      Folder similar,
+      Intervention intervention,
+      long deadline)
+      throws IOException, InterruptedException {
+    try (LiveFolder folder = new LiveFolder(root, shownAt, similar);
+        PinnedFile output = new PinnedFile(command.redirectOutput().file().toPath())) {
+      return new Recorder(folder, root, output, intervention).run(command, deadline);
+    }
+  }
+
+  private Recording run(ProcessBuilder command, long deadline)
+      throws IOException, InterruptedException {
+    Architecture architecture = Architecture.named(System.getProperty("os.arch")).orElseThrow();
+    Tracer tracer = new Tracer(command, architecture, this, Optional.empty());
+    Process process = tracer.start(Syscall.filter(architecture, true));
+    End end;
+    try {
+      end = await(tracer, process, command.redirectError().file(), deadline);
+    } finally {
+      tracer.kill();
+    }
+    while (!tracer.isOver()) {
+      Thread.sleep(1);
+    }
+    return finish(end, process.waitFor());
+  }
+
+  private End await(Tracer tracer, Process process, File errors, long deadline)
+      throws InterruptedException {
+    long lastAlive = System.nanoTime();
+    while (!tracer.isOver()) {
+      long now = System.nanoTime();
+      lastAlive = process.isAlive() ? now : lastAlive;
+      if (errors.length() > MAX_ERROR_BYTES) {
+        gap = "the command printed more than 64 MiB of errors, which is the limit";
+      }
+      if (isKillDue || gap != null) {
+        return End.KILLED;
+      } else if (now - lastAlive > LINGER_NANOS) {
+        return End.LEFT_PROCESSES;
+      } else if (now - deadline > 0) {
+        return End.TIMED_OUT;
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+    return End.EXITED;
+  }
+
+  private synchronized Recording finish(End end, int exitCode) {
+    try {
+      if (gap == null) {
+        follower.followStores();
+        folder.requireExact();
+      }
+    } catch (IOException e) {
+      gap = e.getMessage();
+    }
+    boolean isHit = isKillDue || follower.hasFailed();
+    return new Recording(
+        folder.log(), end, exitCode, isHit, Optional.ofNullable(gap), follower.refused());
+  }
+
+  @Override
+  public synchronized Answer entered(Tracer tracer, Held call) {
+    Answer later = new Answer.Hold(() -> entered(tracer, call));
+    if (gap != null || (follower.isBusy() && call.call().filter(OPENS::contains).isPresent())) {
+      return later;
+    }
+    try {
+      Optional<CallFollower.Step> step = stepOf(call);
+      if (step.isEmpty()) {
+        return new Answer.Run(false);
+      }
+      if (follower.isBusy() || isKillDue) {
+        return later;
+      }
+      follower.followStores();
+      isKillDue = folder.callCount() >= killAt;
+      return isKillDue ? later : step.get().begin();
+    } catch (IOException e) {
+      gap = e.getMessage();
+      return later;
+    }
+  }
+
+  private Optional<CallFollower.Step> stepOf(Held call) throws IOException {
+    try {
+      return follower.stepOf(call);
+    } catch (NoSuchFileException e) {
+      return Optional.empty(); // The call names something that is gone, and will fail.
+    } catch (IOException e) {
+      if (new Caller(call.thread()).isEnding()) {
+        return Optional.empty();
+      }
+      throw new IOException("a call of the command cannot be followed: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public synchronized void returned(int thread, OptionalLong result) {
+    try {
+      follower.returned(result);
+    } catch (IOException e) {
+      gap = e.getMessage();
+    }
+  }
+
+  @Override
+  public void ended(Tracer tracer) {
+    // The thread that records polls for that.
+  }
+}

@@ -1,0 +1,25 @@
+package io.mq.ctl.crash.record;
+
+import io.mq.ctl.crash.model.CallLog;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One run of a command.
+ *
+ * @param exitCode valid if it has ended by itself
+ * @param isHit whether the intervention took place
+ * @param gap why the log is incomplete, so that no state may be made from it
+ * @param refused the ways to write that the command asked for and was denied, such as io_uring
+ */
+public record Recording(
+    CallLog log, End end, int exitCode, boolean isHit, Optional<String> gap, List<String> refused) {
+
+  public enum End {
+    EXITED,
+    /** The first process exited, and those that it left behind were killed. */
+    LEFT_PROCESSES,
+    KILLED,
+    TIMED_OUT
+  }
+}

@@ -1,0 +1,61 @@
+package io.mq.ctl.crash.run;
+
+import io.mq.ctl.crash.model.Folder;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Starts the check for each state. It exits with 0, or its last line is the reason. */
+final class FreshChecker implements Checker {
+
+  private final Stage stage;
+  private final String line;
+  private final Path home;
+  private final StateFolder folder;
+
+  FreshChecker(Stage stage, Path home, String line) throws IOException {
+    this.stage = stage;
+    this.home = home;
+    this.line = line;
+    folder = new StateFolder(home.resolve("state"));
+  }
+
+  @Override
+  public Optional<String> check(Folder state, byte[] said, Duration limit)
+      throws IOException, InterruptedException, Timeout {
+    folder.show(state);
+    File output = home.resolve("check.out").toFile();
+    // Truncating a file with data makes ext4 write it out, which takes longer than many checks.
+    Files.deleteIfExists(output.toPath());
+    Files.deleteIfExists(home.resolve("said"));
+    ProcessBuilder builder =
+        stage
+            .process(folder.path(), Stage.shell(line))
+            .redirectErrorStream(true)
+            .redirectOutput(output);
+    builder.environment().put("MQ_SAID", Files.write(home.resolve("said"), said).toString());
+    int code;
+    try (Job job = new Job(builder)) {
+      Job.End end = job.await(output, System.nanoTime() + limit.toNanos());
+      if (end == Job.End.TIMED_OUT) {
+        throw new Timeout();
+      } else if (end == Job.End.FLOODED) {
+        return Optional.of("the check " + Job.FLOOD);
+      }
+      code = job.process().exitValue();
+    }
+    if (code == 0) {
+      return Optional.empty();
+    }
+    String reason = Job.lastLine(output).replaceFirst("^= ", "");
+    return Optional.of(reason.isEmpty() ? "the check " + Job.exit(code, "") : reason);
+  }
+
+  @Override
+  public void close() {
+    // No process outlives its state.
+  }
+}

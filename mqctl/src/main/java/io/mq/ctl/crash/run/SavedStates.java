@@ -1,0 +1,99 @@
+package io.mq.ctl.crash.run;
+
+import io.mq.ctl.crash.model.CallLog;
+import io.mq.ctl.crash.model.Folder;
+import io.mq.ctl.crash.run.CrashResult.Found;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The folder of a crash test's results, from which the state of a finding can be rebuilt. */
+public record SavedStates(Path path) {
+
+  /** Each state is a whole copy of the folder. */
+  public static final int MAX_STATES = 10;
+
+  /** Writes the verdict, the calls, and the states of the first findings. */
+  public void write(CrashResult result) throws IOException {
+    Files.writeString(path.resolve("calls.txt"), calls(result.log()));
+    for (int number = 1; number <= Math.min(result.findings().size(), MAX_STATES); number++) {
+      Found found = result.findings().get(number - 1);
+      Path folder = Files.createDirectories(finding(number));
+      new StateFolder(folder.resolve("data")).show(found.finding().state().folder());
+      Files.write(folder.resolve("said"), found.said());
+      Files.writeString(folder.resolve("calls.txt"), calls(found.log()));
+    }
+    Files.writeString(verdict(), Json.writePretty(CrashText.fields(result)) + "\n");
+  }
+
+  private static String calls(CallLog log) {
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < log.calls().size(); i++) {
+      String call = log.calls().get(i).text().replaceAll("\\p{Cc}", "?");
+      text.append(i + 1).append("  ").append(call).append('\n');
+    }
+    return text.toString();
+  }
+
+  private Path verdict() {
+    return path.resolve("verdict.json");
+  }
+
+  private Path finding(int number) {
+    return path.resolve("findings").resolve(Integer.toString(number));
+  }
+
+  /** Returns the file with what the command had printed at the crash of a finding. */
+  public Path said(int number) {
+    return finding(number).resolve("said");
+  }
+
+  private Folder state(int number) {
+    if (!Files.isRegularFile(path.resolve("calls.txt")) || !Files.isRegularFile(verdict())) {
+      throw ClusterException.usage(path + " is not the folder of a run of mqctl chaos crash.");
+    }
+    Path data = finding(number).resolve("data");
+    if (!Files.isDirectory(data, LinkOption.NOFOLLOW_LINKS)) {
+      throw ClusterException.usage("%s has no state of a finding %d.".formatted(path, number));
+    }
+    return Worker.read(data, data.toString());
+  }
+
+  /** Writes the state of a finding into a new folder. */
+  public void copy(int number, Path into) throws IOException {
+    Folder state = state(number);
+    if (Files.exists(into, LinkOption.NOFOLLOW_LINKS)) {
+      throw ClusterException.usage(into + " exists already; name a new folder.");
+    }
+    Files.createDirectories(into.toAbsolutePath().getParent());
+    new StateFolder(into).show(state);
+  }
+
+  /**
+   * Runs a command on this terminal, with a copy of a finding's state in place of the folder that
+   * was tested. Returns its exit code.
+   */
+  public int enter(int number, List<String> command, Map<String, String> environment)
+      throws IOException, InterruptedException {
+    Folder state = state(number);
+    Path data = Path.of(Json.parse(Files.readString(verdict())).text("data"));
+    if (!Files.isDirectory(data)) {
+      throw ClusterException.usage(
+          "the folder %s no longer exists; create it, or use --into.".formatted(data));
+    }
+    try (Stage stage = Stage.open(data.toRealPath(), environment)) {
+      Path home = stage.subfolder("rebuilt");
+      StateFolder folder = new StateFolder(home.resolve("data"));
+      folder.show(state);
+      ProcessBuilder builder = stage.process(folder.path(), command).inheritIO();
+      Path said = Files.copy(said(number), home.resolve("said"));
+      builder.environment().put("MQ_SAID", said.toString());
+      return builder.start().waitFor();
+    }
+  }
+}

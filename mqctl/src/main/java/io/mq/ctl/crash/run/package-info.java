@@ -1,0 +1,12 @@
+/**
+ * Job: tests every crash of one command. {@code CrashRun} records the command, has {@code Worker}s
+ * check the states of the model and fail its calls, and returns a {@code CrashResult}.
+ *
+ * <p>The user's folder is only ever read. Each process gets a private mount namespace, in which a
+ * temporary folder covers it, so there is nothing to restore, however mqctl ends.
+ *
+ * <p>Import rule: the JDK, {@code shared}, the rest of {@code ctl.crash}, the list of losses in
+ * {@code ctl.disk}, and what starts and ends processes in {@code ctl.cluster.host}, {@code
+ * ctl.sandbox}, {@code ctl.trace}, {@code ctl.linux} and {@code ctl.support}.
+ */
+package io.mq.ctl.crash.run;

@@ -1,0 +1,254 @@
+package io.mq.ctl.e2e;
+
+import static io.mq.ctl.Waits.waitFor;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.e2e.Tool.Ended;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code mqctl chaos crash} with real commands, on a folder whose file f holds "old". */
+class CrashIT {
+
+  private static final String OLD_OR_NEW = "grep -qxE 'old|new' \"$MQ_DATA/f\"";
+  private static final String SAFE_SAVE = "echo new > t && sync t && mv t f";
+
+  /** Once the command has said "saved", only the new contents will do. */
+  private static final String AS_SAID =
+      "cd \"$MQ_DATA\"; if grep -q saved \"$MQ_SAID\"; then grep -qx new f; else %s; fi"
+          .formatted(OLD_OR_NEW);
+
+  @TempDir Path folder;
+  private Path data;
+  private Path temporary;
+  private Tool mqctl;
+
+  @BeforeEach
+  void createFolder() throws IOException {
+    data = Files.createDirectory(folder.resolve("my data"));
+    temporary = Files.createDirectory(folder.resolve("tmp"));
+    Files.writeString(data.resolve("f"), "old\n");
+    mqctl = new Tool(Map.of("TMPDIR", temporary.toString()));
+  }
+
+  @AfterEach
+  void nothing_has_changed_or_is_left() throws IOException {
+    mqctl.close();
+    assertEquals(List.of("f"), names(data));
+    assertEquals("old\n", Files.readString(data.resolve("f")));
+    assertEquals(List.of(), names(temporary));
+  }
+
+  private static List<String> names(Path directory) throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.map(each -> each.getFileName().toString()).sorted().toList();
+    }
+  }
+
+  private Ended crash(String script, String check, String... options) {
+    List<String> words = new ArrayList<>(List.of("chaos", "crash", "--data", data.toString()));
+    words.addAll(List.of("--runs", folder.resolve("runs").toString(), "--check", check));
+    words.addAll(List.of(options));
+    words.addAll(List.of("--", "sh", "-c", "cd \"$MQ_DATA\" && " + script));
+    return mqctl.run("", words.toArray(String[]::new));
+  }
+
+  private Ended crashOfPython(String program, String check) throws IOException {
+    Path file = Files.writeString(folder.resolve("program.py"), program);
+    return crash(RequiredProgram.find("python3") + " -IS " + file, check);
+  }
+
+  private static void assertSays(int status, String pattern, Ended ended) {
+    assertEquals(status, ended.status(), ended.toString());
+    assertTrue(
+        Pattern.compile(pattern, Pattern.DOTALL).matcher(ended.out() + ended.err()).find(),
+        ended.toString());
+  }
+
+  @Test
+  void overwriting_a_file_is_convicted_confirmed_and_rebuilt() throws IOException {
+    Path xml = folder.resolve("junit.xml");
+
+    Ended ended = crash("echo new > f", OLD_OR_NEW, "--junit", xml.toString());
+
+    assertSays(4, "^VIOLATION after a kill.*truncate f.*Confirmed with a real kill", ended);
+    assertTrue(Files.readString(xml).contains("<failure"));
+    String run = folder.resolve("runs/latest").toString();
+    Path copy = folder.resolve("copy");
+    mqctl.run("", "chaos", "rebuild", run, "1", "--into", copy.toString()).done();
+    assertEquals("", Files.readString(copy.resolve("f")));
+    String isEmpty = "test ! -s \"$0/f\" && rm \"$0/f\"";
+    mqctl.run("", "chaos", "rebuild", run, "1", "--", "sh", "-c", isEmpty, data.toString()).done();
+    assertSays(2, "exists already", mqctl.run("chaos rebuild " + run + " 1 --into " + copy));
+    assertSays(2, "no state of a finding 9", mqctl.run("chaos rebuild " + run + " 9"));
+  }
+
+  @Test
+  void a_rename_needs_a_sync_before_it_and_a_promise_needs_one_after_it() {
+    assertSays(
+        4, "^VIOLATION after a power loss.*Fix: sync", crash("echo new > t && mv t f", AS_SAID));
+    assertSays(0, "^OK checked \\d+ states of 4 calls, and 2 failed", crash(SAFE_SAVE, AS_SAID));
+    assertSays(4, "Fix: sync the directory", crash(SAFE_SAVE + " && echo saved", AS_SAID));
+    assertSays(0, "^OK", crash(SAFE_SAVE + " && sync . && echo saved", AS_SAID));
+  }
+
+  @Test
+  void ignored_errors_are_found_in_further_runs() throws IOException {
+    Ended ended = crash("echo new > t; sync t; mv t f", OLD_OR_NEW, "-o", "json");
+
+    assertEquals(4, ended.status(), ended.toString());
+    List<JsonObject> findings = Json.parse(ended.out()).objects("findings");
+    assertEquals(
+        List.of("failed-sync", "short-write"),
+        findings.stream().map(each -> each.text("loss", "")).sorted().toList());
+  }
+
+  @Test
+  void a_short_write_is_no_error() throws IOException {
+    String program =
+        """
+        import os
+        file = os.open("t", os.O_WRONLY | os.O_CREAT)
+        os.write(file, b"x" * 9000 + b"\\nnew\\n")
+        os.fsync(file)
+        os.rename("t", "f")
+        """;
+
+    assertSays(4, "^VIOLATION after a full disk", crashOfPython(program, OLD_OR_NEW));
+  }
+
+  @Test
+  void threads_mappings_links_and_unnamed_files_are_followed() throws IOException {
+    String program =
+        """
+        import mmap, os, threading
+        def append(name):
+            for _ in range(2):
+                os.write(log, name)
+        os.mkdir("d")
+        log = os.open("d/log", os.O_WRONLY | os.O_CREAT | os.O_APPEND)
+        threads = [threading.Thread(target=append, args=(name,)) for name in (b"a", b"b")]
+        [thread.start() for thread in threads]
+        [thread.join() for thread in threads]
+        os.chmod("d/log", 0o400)
+        os.symlink("log", "d/link")
+        unnamed = os.open("d", os.O_TMPFILE | os.O_WRONLY)
+        os.write(unnamed, b"c")
+        os.link(f"/proc/self/fd/{unnamed}", "d/named", src_dir_fd=log)
+        pages = mmap.mmap(os.open("f", os.O_RDWR), 0)
+        pages[:3] = b"new"
+        os.write(1, b"saved")
+        """;
+
+    assertSays(
+        4, "^VIOLATION after a power loss.*store 4 bytes to f", crashOfPython(program, AS_SAID));
+    String calls = Files.readString(folder.resolve("runs/latest/calls.txt"));
+    assertTrue(calls.contains("chmod d/log to 400") && calls.contains("link d/named"), calls);
+  }
+
+  @Test
+  void what_was_not_seen_or_not_checked_is_never_ok() throws IOException {
+    String ring = "import ctypes, os\nctypes.CDLL(None).syscall(425, 1, bytes(120))\nos.mkdir('d')";
+    String unseen = "import os\nos.mknod('made-without-open')";
+    String slow = "test -e \"$MQ_DATA/a\" -a -e \"$MQ_DATA/b\" || sleep 600";
+
+    assertSays(5, "^UNDECIDED the command changed nothing", crash("cat f", OLD_OR_NEW));
+    assertSays(5, "^UNDECIDED .*io_uring", crashOfPython(ring, OLD_OR_NEW));
+    assertSays(5, "made-without-open was changed in a way", crashOfPython(unseen, OLD_OR_NEW));
+    assertSays(5, "did not end within 1s", crash("sleep 600", OLD_OR_NEW, "--time", "1s"));
+    assertSays(5, "checked \\d of \\d states", crash(": > a; : > b", slow, "--time", "5s"));
+  }
+
+  @Test
+  void programs_that_fail_without_a_crash_are_refused_and_a_blind_check_gets_a_warning() {
+    assertSays(2, "check must pass.*: broken", crash(SAFE_SAVE, "echo broken; false"));
+    assertSays(2, "command must succeed.*exited with 3: no", crash("echo no >&2; exit 3", "true"));
+    assertSays(2, "setup exited with 1", crash(SAFE_SAVE, "true", "--setup", "false"));
+    assertSays(2, "never changed", crash(SAFE_SAVE, "true", "--junit", data + "/out/junit.xml"));
+    assertSays(0, "passes even on an empty folder", crash(SAFE_SAVE, "true"));
+  }
+
+  @Test
+  void a_check_that_hangs_or_floods_is_ended() {
+    assertSays(4, "printed more than 16 MiB", crash("echo new > f", OLD_OR_NEW + " || yes"));
+    assertSays(
+        2,
+        "did not end within 200ms",
+        crash("echo new > f", "sleep 600", "--check-timeout", "200ms"));
+  }
+
+  @Test
+  void a_check_that_contradicts_itself_convicts_nothing() {
+    String once = "test -s \"$MQ_DATA/f\" -o ! -e \"$MQ_DATA/f\" || ! mkdir " + folder + "/seen";
+
+    assertSays(5, "passed it when it ran alone", crash("echo new > f", once, "--jobs", "1"));
+  }
+
+  @Test
+  void a_check_that_stays_gets_each_state_at_a_new_path_and_may_damage_it() {
+    String check =
+        """
+        while read -r state said; do
+          if [ "$state" != "$last" ] && cmp -s "$state/f" "$MQ_DATA/f" && [ ! -e "$state/junk" ] &&
+            grep -qxE 'old|new' "$state/f"; then answer=ok; else answer="bad f in $state"; fi
+          last=$state
+          echo junk > "$state/f"; mkdir -p "$state/junk/more"
+          echo "= $answer"
+        done
+        """;
+
+    assertSays(0, "^OK", crash(SAFE_SAVE, check, "--check-stays"));
+    assertSays(4, "bad f in " + data + "\n", crash("echo new > f", check, "--check-stays"));
+  }
+
+  @Test
+  void an_ordinary_user_gets_verdicts_and_a_killed_mqctl_leaves_nothing() throws Exception {
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    String script =
+        """
+        mkdir data tmp && cd data
+        export TMPDIR=$HOME/tmp
+        set -- "$MQ/mqctl/bin/mqctl" chaos crash --data . --setup 'echo old > f' \\
+          --check 'grep -qxE "old|new" f && grep -q "CapEff:.0*$" /proc/self/status' --
+        "$@" sh -c 'echo new > t && mv t f' || test $? = 4
+        "$@" sh -c '%s'
+        "$@" sh -c 'echo new > f; echo $$ > ../pid; exec sleep 600' &
+        until [ -s ../pid ]; do kill -0 $!; sleep 0.1; done
+        kill -9 $!
+        """
+            .formatted(SAFE_SAVE);
+    Path launcher = Tool.root().resolve("mqctl/src/test/resources/io/mq/ctl/e2e/without-root.sh");
+    Path output = folder.resolve("output");
+    Path home = folder.resolve("home");
+
+    Process run =
+        new ProcessBuilder(launcher.toString(), Tool.root().toString(), script)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+
+    Ended ended = new Ended(run.waitFor(), Files.readString(output), "");
+    assertSays(0, "VIOLATION after a power loss.*\nOK checked", ended);
+    waitFor("the clean-up").until(() -> names(home.resolve("tmp")).isEmpty());
+    long pid = Long.parseLong(Files.readString(home.resolve("pid")).strip());
+    assertFalse(ProcessHandle.of(pid).flatMap(each -> each.info().command()).isPresent());
+    assertEquals(List.of(), names(home.resolve("data")));
+  }
+}
