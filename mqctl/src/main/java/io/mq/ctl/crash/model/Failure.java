@@ -4,8 +4,11 @@ import static io.mq.ctl.disk.Loss.PAGE;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A call to fail in a further run of the command.
@@ -44,24 +47,29 @@ public record Failure(Errno errno, int call, int earlier) {
   }
 
   /**
-   * Returns every call that can fail. Each costs a run, so those come first whose neighbours differ
-   * from the neighbours of all before them.
+   * Returns the calls to fail. Each costs a run, so of the calls with the same neighbours only a few
+   * are chosen, spread over the log. One of each kind comes before any second one.
    */
   public static List<Failure> choose(CallLog log) {
     List<Call> calls = log.calls();
     Map<Errno, Integer> counts = new HashMap<>();
-    Map<String, Integer> seen = new HashMap<>();
-    List<List<Failure>> rounds = new ArrayList<>();
+    Map<String, List<Failure>> alike = new LinkedHashMap<>();
     for (int i = 0; i < calls.size(); i++) {
       Errno errno = errnoOf(calls.get(i));
       if (errno != null) {
-        int round = seen.merge(Shapes.around(calls, i), 1, Integer::sum) - 1;
-        if (round == rounds.size()) {
-          rounds.add(new ArrayList<>());
-        }
-        rounds.get(round).add(new Failure(errno, i, counts.merge(errno, 1, Integer::sum) - 1));
+        boolean isShort =
+            calls.get(i) instanceof Call.Write write
+                && shortLength(write.offset(), write.bytes().length, write.room()) > 0;
+        alike
+            .computeIfAbsent(isShort + Shapes.around(calls, i), _ -> new ArrayList<>())
+            .add(new Failure(errno, i, counts.merge(errno, 1, Integer::sum) - 1));
       }
     }
-    return rounds.stream().flatMap(List::stream).toList();
+    Set<Failure> chosen = new LinkedHashSet<>();
+    // The first of them is often special, since nothing has been promised by then.
+    for (int thirds : List.of(1, 2, 0, 3)) {
+      alike.values().forEach(all -> chosen.add(all.get(Math.ceilDiv((all.size() - 1) * thirds, 3))));
+    }
+    return List.copyOf(chosen);
   }
 }

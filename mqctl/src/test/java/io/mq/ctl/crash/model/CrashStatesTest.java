@@ -131,20 +131,22 @@ class CrashStatesTest {
   }
 
   @Test
-  void calls_with_new_neighbours_are_failed_first() {
+  void few_calls_with_the_same_neighbours_are_failed_and_one_of_each_kind_first() {
     Program program = new Program().given("log", "").given("index", "").print("start");
-    for (int step = 0; step < 3; step++) {
+    for (int step = 0; step < 100; step++) {
       program.append("log", A).fsync("log").print("ok " + step);
     }
     program.write("log", 0, "in place").append("index", "1");
 
+    List<Failure> chosen = Failure.choose(program.log());
+
     assertEquals(
         List.of(
-            new Failure(Errno.ENOSPC, 1, 0),
-            new Failure(Errno.EIO, 2, 0),
-            new Failure(Errno.ENOSPC, 11, 3),
-            new Failure(Errno.ENOSPC, 4, 1)),
-        Failure.choose(program.log()).subList(0, 4));
+            new Failure(Errno.ENOSPC, 100, 33),
+            new Failure(Errno.EIO, 101, 33),
+            new Failure(Errno.ENOSPC, 302, 100)),
+        chosen.subList(0, 3));
+    assertEquals(9, chosen.size());
   }
 
   @Test
