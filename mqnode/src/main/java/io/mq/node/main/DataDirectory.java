@@ -74,7 +74,7 @@ record DataDirectory(
             refusal.get() + " (recorded in " + path.resolve(Refusal.FILE) + ")");
       }
       if (!SegmentedLog.isCreated(disk)) {
-        create(disk, identity, initial, bootstrap, Founding.NO_BACKUP);
+        create(disk, identity, initial, bootstrap, Founding.NO_BACKUP, settings);
         log.accept("storage created in " + path);
       }
       Origin origin = Origin.read(disk).orElseThrow(() -> originLost(identity.nodeId()));
@@ -128,10 +128,21 @@ record DataDirectory(
   static void create(
       Disk disk, Identity identity, Configuration initial, Bootstrap bootstrap, long data)
       throws IOException {
+    create(disk, identity, initial, bootstrap, data, LogSettings.DEFAULT);
+  }
+
+  private static void create(
+      Disk disk,
+      Identity identity,
+      Configuration initial,
+      Bootstrap bootstrap,
+      long data,
+      LogSettings settings)
+      throws IOException {
     SecureRandom random = new SecureRandom();
     new Origin(random.nextLong(), initial).create(disk);
     KnownPeers.create(disk, bootstrap, Founding.of(initial, data));
-    SegmentedLog.create(disk, identity, LogSettings.DEFAULT, random.nextLong());
+    SegmentedLog.create(disk, identity, settings, random.nextLong());
   }
 
   private static StartFailedException originLost(NodeId node) {

@@ -47,8 +47,8 @@ public record Failure(Errno errno, int call, int earlier) {
   }
 
   /**
-   * Returns the calls to fail. Each costs a run, so of the calls with the same neighbours only a few
-   * are chosen, spread over the log. One of each kind comes before any second one.
+   * Returns the calls to fail. Each costs a run, so of the calls with the same neighbours only a
+   * few are chosen, spread over the log. One of each kind comes before any second one.
    */
   public static List<Failure> choose(CallLog log) {
     List<Call> calls = log.calls();
@@ -68,7 +68,9 @@ public record Failure(Errno errno, int call, int earlier) {
     Set<Failure> chosen = new LinkedHashSet<>();
     // The first of them is often special, since nothing has been promised by then.
     for (int thirds : List.of(1, 2, 0, 3)) {
-      alike.values().forEach(all -> chosen.add(all.get(Math.ceilDiv((all.size() - 1) * thirds, 3))));
+      alike
+          .values()
+          .forEach(all -> chosen.add(all.get(Math.ceilDiv((all.size() - 1) * thirds, 3))));
     }
     return List.copyOf(chosen);
   }
