@@ -60,9 +60,11 @@ public final class CrashState {
     return crash.data() != Crash.Data.CACHED;
   }
 
-  /** Returns true if the command prints something, but had not yet done so. */
+  /**
+   * Returns true if nothing was promised yet: the folder began empty, and all output is to come.
+   */
   public boolean isBeforeOutput() {
-    return said() == 0 && replay.disk(replay.end()).said > 0;
+    return replay.isBeforePromises(point());
   }
 
   /** Returns the calls that are lost, wholly or in part, in order. */

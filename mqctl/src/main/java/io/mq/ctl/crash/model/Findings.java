@@ -102,7 +102,7 @@ public final class Findings {
 
   /** Such a state makes a poor example, since shrinking keeps a crash after the first output. */
   private static boolean losesBeforeOutput(CrashState state) {
-    return state.lost().stream().limit(1).anyMatch(call -> state.replay().disk(call).said == 0);
+    return state.lost().stream().limit(1).anyMatch(call -> state.replay().isBeforePromises(call));
   }
 
   private Group groupOf(CrashState state) {
@@ -152,7 +152,7 @@ public final class Findings {
         return add(wording.unfinished("Too many causes to try a fix for each."), null);
       }
       Fix fix = new Fix(smallest.replay(), call);
-      if (passesWith(fix, state) && passesWith(fix, smallest)) {
+      if (!fails(fix.again(smallest)) && passesWith(fix, state) && passesWith(fix, smallest)) {
         return add(isOutOfTime ? wording.outOfTime() : wording.ofFix(fix), fix);
       }
     }

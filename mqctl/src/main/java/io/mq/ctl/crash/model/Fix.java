@@ -16,6 +16,10 @@ final class Fix {
 
   private final Replay replay;
   private final int call;
+  private final Replay fixed;
+
+  /** For each call, its index in the log with the syncs. */
+  private final int[] moved;
 
   /** For each folder that is still possible, the state with the most output. */
   private final Map<Long, CrashState> remaining = new HashMap<>();
@@ -27,13 +31,15 @@ final class Fix {
     this.call = call;
     String place = place(call);
     List<Call> calls = new ArrayList<>();
+    moved = new int[replay.end()];
     for (int i = 0; i < replay.end(); i++) {
+      moved[i] = calls.size();
       calls.add(replay.call(i));
       if (replay.shape(i).equals(replay.shape(call)) && place(i).equals(place)) {
         calls.addAll(syncsAfter(i));
       }
     }
-    Replay fixed = new Replay(new CallLog(replay.disk(0).running, calls));
+    fixed = new Replay(new CallLog(replay.disk(0).running, calls));
     for (CrashState state :
         CrashStates.distinct(fixed, EnumSet.allOf(FileSystemKind.class), true)) {
       remainingUnderPosix.put(state.folder().identity(), state);
@@ -51,6 +57,41 @@ final class Fix {
   Optional<CrashState> remainder(CrashState state) {
     Map<Long, CrashState> states = state.isOnlyPosix() ? remainingUnderPosix : remaining;
     return Optional.ofNullable(states.get(state.folder().identity()));
+  }
+
+  /**
+   * Returns what the same crash leaves with the syncs: it loses those of the state's lost calls
+   * that they do not save. A sync that saves only some can turn one bad state into another.
+   */
+  CrashState again(CrashState state) {
+    int point = moved[state.point() - 1] + 1;
+    Disk disk = fixed.disk(point);
+    List<Integer> lost = state.lost().stream().map(index -> moved[index]).toList();
+    Map<Integer, Crash.Version> files = new HashMap<>();
+    for (int index : lost) {
+      if (fixed.call(index) instanceof Call.Write write
+          && !files.containsKey(write.inode())
+          && Disk.Pending.calls(Trie.get(disk.pending, write.inode())).contains(index)) {
+        files.put(
+            write.inode(),
+            index > disk.settledAt(write.inode())
+                ? fixed.versionBefore(index, write.inode())
+                : fixed.syncedVersion(point, write.inode()));
+      }
+    }
+    Crash crash = Crash.of(point, state.loss(), Crash.Data.WRITTEN);
+    if (state.crash().cut() != Crash.WHOLE) {
+      int first = Math.max(disk.committed, moved[state.crash().cut()]);
+      List<Integer> journal = fixed.journal(first, point);
+      if (!journal.isEmpty()) {
+        return fixed.state(crash.withCut(journal.getFirst()));
+      }
+    }
+    List<UnsyncedNames.Change> names =
+        (state.isOnlyPosix() ? disk.names.underPosix() : disk.names.onBtrfs())
+            .stream().filter(change -> lost.contains(change.call())).toList();
+    boolean isOutOfOrder = !state.crash().names().isEmpty();
+    return fixed.state(crash.withFiles(files).withNames(isOutOfOrder ? names : List.of()));
   }
 
   /** Returns what to sync, such as "the directory `.`". */

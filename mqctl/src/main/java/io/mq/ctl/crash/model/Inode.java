@@ -58,6 +58,10 @@ public sealed interface Inode {
       return Hashes.mix(sum, -2L - mode);
     }
 
+    boolean isEmpty() {
+      return children == null;
+    }
+
     /** Returns an entry, or null. */
     Child child(String name) {
       return find(Trie.get(children, bucket(name)), name);

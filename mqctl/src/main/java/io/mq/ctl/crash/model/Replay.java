@@ -61,6 +61,13 @@ final class Replay {
     return failures;
   }
 
+  /** Returns true if the folder began empty, and the command's output is all still to come. */
+  boolean isBeforePromises(int point) {
+    return disk(point).said == 0
+        && disk(end()).said > 0
+        && ((Inode.Directory) disk(0).running.inode(Folder.ROOT)).isEmpty();
+  }
+
   /** Stores to a mapping are logged in the order of their pages, so the order means nothing. */
   boolean isBetweenStores(int point) {
     return call(point - 1) instanceof Call.Write before

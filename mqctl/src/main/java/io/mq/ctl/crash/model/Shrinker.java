@@ -47,8 +47,9 @@ final class Shrinker {
     List<Integer> lost = best.lost();
     int first = lost.isEmpty() ? best.point() : lost.getFirst();
     long before = replay.disk(first).running.identity();
-    boolean isRollback = before == best.folder().identity() || best.loss() == Loss.CUT_WRITE;
-    return tryKill(best.point()) || (isRollback && tryKill(first));
+    boolean isOneFile = best.crash().data() != Data.LOST && !best.crash().losesNames();
+    return tryKill(best.point())
+        || ((isOneFile || before == best.folder().identity()) && tryKill(first));
   }
 
   private boolean tryKill(int point) {
@@ -147,7 +148,7 @@ final class Shrinker {
   /** A failure after the first output stays one, since it breaks a promise. */
   private int earliestWithOutput() {
     int point = 0;
-    while (best.said() > 0 && replay.disk(point).said == 0) {
+    while (!best.isBeforeOutput() && replay.isBeforePromises(point)) {
       point++;
     }
     return point;

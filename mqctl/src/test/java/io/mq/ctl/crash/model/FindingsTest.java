@@ -24,8 +24,8 @@ class FindingsTest {
   }
 
   @Test
-  void a_file_that_is_truncated_and_written_is_not_saved_atomically() {
-    Program program = new Program().given("f", "v0").truncate("f", 0).append("f", "v1").fsync("f");
+  void a_file_that_is_truncated_and_written_needs_atomicity_and_a_sync_after_the_write() {
+    Program program = new Program().given("f", "v0").truncate("f", 0).append("f", "v1").print("ok");
 
     assertEquals(
         """
@@ -33,8 +33,13 @@ class FindingsTest {
         1 truncate f to 0 bytes: the command is killed after this
         2 write 2 bytes to f at 0: not reached
         No sync helps: calls 1 and 2 must be atomic.
+        a power loss on ext4, XFS or btrfs
+        1 truncate f to 0 bytes: lost
+        2 write 2 bytes to f at 0: lost
+        3 print "ok": the power fails after this
+        Fix: sync the file `f` between 2 and 3.
         """,
-        text(findings(program, FindingsTest::hasVersion).subList(0, 1)));
+        text(findings(program, FindingsTest::hasVersion)));
   }
 
   @Test
@@ -42,9 +47,9 @@ class FindingsTest {
     assertEquals(
         """
         a power loss on ext4, XFS or btrfs
-        6 write 2 bytes to tmp2 at 0: lost
-        7 rename tmp2 to f: the power fails after this
-        Fix: sync the file `tmp2` between 6 and 7.
+        2 write 2 bytes to tmp1 at 0: lost
+        3 rename tmp1 to f: the power fails after this
+        Fix: sync the file `tmp1` between 2 and 3.
         a power loss on ext4, XFS or btrfs
         11 rename tmp3 to f: lost
         12 print "ok": the power fails after this
