@@ -201,6 +201,24 @@ class CrashIT {
   }
 
   @Test
+  void checks_that_disturb_each_other_take_turns() {
+    // The second run keeps the lock until the third one, on the other worker, has met it.
+    String check =
+        """
+        cd %s
+        if ! mkdir first; then
+          mkdir lock || { mkdir met; exit 1; }
+          until [ -e met ]; do sleep 0.02; done
+          rmdir lock
+        fi
+        %s
+        """
+            .formatted(folder, OLD_OR_NEW);
+
+    assertSays(0, "^OK.*one runs at a time", crash(SAFE_SAVE, check, "--jobs", "2"));
+  }
+
+  @Test
   void a_check_that_stays_gets_each_state_at_a_new_path_and_may_damage_it() {
     String check =
         """

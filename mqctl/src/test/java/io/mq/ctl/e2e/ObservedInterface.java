@@ -59,6 +59,7 @@ final class ObservedInterface {
       bench put|-d 100ms --warmup 0s
       chaos run|--schedule STATE/schedule.yaml --runs STATE/runs -- true
       chaos run|--schedule STATE/schedule.yaml -c 2 --rate 20 --runs STATE/runs
+      chaos crash|--data STATE/saved --runs STATE/crashes --check test${IFS}-s${IFS}$MQ_DATA/f -- sh -c date>$MQ_DATA/f
       chaos check|STATE/fixture/run/history.jsonl
       """;
 
@@ -116,6 +117,7 @@ final class ObservedInterface {
     Files.writeString(
         tool.state().resolve("schedule.yaml"),
         "duration: 1s\nfaults: [{kind: pause, nodes: n1, for: 50ms}]\n");
+    Files.writeString(Files.createDirectory(tool.state().resolve("saved")).resolve("f"), "old");
     for (String line : COMMANDS.lines().toList()) {
       String words = "-o json " + line.replace('|', ' ').replace("STATE", tool.state().toString());
       fields("output mqctl " + line.split("\\|")[0], mqctl.run(words).out());

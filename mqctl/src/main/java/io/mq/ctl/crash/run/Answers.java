@@ -4,16 +4,18 @@ import io.mq.ctl.crash.model.CrashState;
 import io.mq.ctl.crash.model.Findings.Answer;
 import io.mq.ctl.crash.model.Folder;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** What the check says of states, each asked once, whichever run has left it. Thread-safe. */
 final class Answers {
 
-  private record Question(long folder, ByteBuffer said) {}
+  private record Question(long folder, String said) {}
 
   private final Map<Question, Answer> known = new ConcurrentHashMap<>();
   private final Duration limit;
@@ -30,8 +32,7 @@ final class Answers {
   /** Returns the answer for a state, which is unknown if the deadline comes first. */
   Answer of(Worker worker, CrashState state, byte[] output, long deadline)
       throws IOException, InterruptedException {
-    Question question =
-        new Question(state.folder().identity(), ByteBuffer.wrap(output, 0, state.said()));
+    Question question = new Question(state.folder().identity(), digest(output, state.said()));
     Answer answer = known.get(question);
     if (answer == null) {
       answer = ask(worker, state.folder(), Arrays.copyOf(output, state.said()), deadline);
@@ -40,6 +41,16 @@ final class Answers {
       }
     }
     return answer;
+  }
+
+  private static String digest(byte[] bytes, int length) {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      digest.update(bytes, 0, length);
+      return HexFormat.of().formatHex(digest.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /** Runs the check, even if it has seen the state before. */

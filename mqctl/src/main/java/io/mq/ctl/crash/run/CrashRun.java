@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** One test of a command: records it, searches its states, and explains what the check rejects. */
 public final class CrashRun {
@@ -87,7 +88,14 @@ public final class CrashRun {
     progress.note(
         "Recorded %d calls; checking %d states and %d failed calls."
             .formatted(all.calls(), all.states().total(), all.failedCalls().total()));
-    search(search, answers.get(), log);
+    keepOneWorkerIfChecksCollide(answers.get(), log);
+    onAllWorkers(
+        worker -> {
+          if (worker.equals(first)) {
+            tryEmptyFolder(worker, answers.get(), log);
+          }
+          search.work(worker);
+        });
     workers.stream().skip(1).forEach(Worker::close);
     long explainNanos = Math.max(deadline - System.nanoTime(), plan.time().toNanos() / 4);
     Explainer explainer =
@@ -163,17 +171,33 @@ public final class CrashRun {
         new Answers(plan.checkTimeout().orElse(Collections.max(List.of(patience, MIN_HANG)))));
   }
 
-  private void search(Search search, Answers answers, CallLog log)
+  /** Checks that share a port or a file would fail for no fault of the state, or pass for none. */
+  private void keepOneWorkerIfChecksCollide(Answers answers, CallLog log)
       throws IOException, InterruptedException {
+    if (workers.size() == 1) {
+      return;
+    }
+    Folder last = log.last();
+    AtomicBoolean collides = new AtomicBoolean();
+    onAllWorkers(
+        worker -> {
+          if (answers.ask(worker, last, log.output(), deadline).reason().isPresent()) {
+            collides.set(true);
+          }
+        });
+    if (collides.get()) {
+      workers.forEach(Worker::close);
+      workers.subList(1, workers.size()).clear();
+      warnings.add("checks that run at once disturb each other, so one runs at a time");
+    }
+  }
+
+  private void onAllWorkers(Worker.Task work) throws IOException, InterruptedException {
     List<Callable<Boolean>> tasks = new ArrayList<>();
     for (Worker worker : workers) {
-      boolean triesEmpty = tasks.isEmpty();
       tasks.add(
           () -> {
-            if (triesEmpty) {
-              tryEmptyFolder(worker, answers, log);
-            }
-            search.work(worker);
+            work.run(worker);
             return true;
           });
     }

@@ -11,6 +11,7 @@ import io.mq.ctl.crash.record.Intervention;
 import io.mq.ctl.crash.record.Recording;
 import io.mq.ctl.crash.run.CrashResult.Count;
 import io.mq.ctl.crash.run.CrashResult.Coverage;
+import io.mq.ctl.crash.run.Worker.Task;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,15 +32,13 @@ import java.util.stream.IntStream;
  */
 final class Search {
 
-  /** The logs of runs with a failed call that are kept to be explained. */
-  private static final int MAX_FAILED_LOGS = 100;
+  /** How much the logs with a failed call that are kept to be explained may hold in all. */
+  private static final long MAX_KEPT_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+  private static final int BYTES_OF_CALL = 200;
 
   /** A log, and those of its states that the check has rejected, with the reasons. */
   record Rejected(CallLog log, Map<CrashState, String> states) {}
-
-  private interface Task {
-    void run(Worker worker) throws IOException, InterruptedException;
-  }
 
   private final CrashPlan plan;
   private final Answers answers;
@@ -61,6 +60,7 @@ final class Search {
   private int statesAfterFailures;
   private long stateNanos;
   private long failureNanos;
+  private long keptBytes;
   private boolean hasViolation;
 
   /**
@@ -199,8 +199,11 @@ final class Search {
 
   private synchronized void reject(Rejected run) {
     hasViolation = true;
-    if (rejected.size() <= MAX_FAILED_LOGS) {
+    if (keptBytes < MAX_KEPT_BYTES) {
       rejected.add(run);
+      for (Call call : run.log().calls()) {
+        keptBytes += BYTES_OF_CALL + (call instanceof Call.Write write ? write.bytes().length : 0);
+      }
     }
   }
 

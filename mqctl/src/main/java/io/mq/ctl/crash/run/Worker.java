@@ -15,6 +15,10 @@ import java.nio.file.Path;
 /** The folders in which one thread runs the user's programs. Not thread-safe. */
 final class Worker implements AutoCloseable {
 
+  interface Task {
+    void run(Worker worker) throws IOException, InterruptedException;
+  }
+
   private final CrashPlan plan;
   private final Stage stage;
   private final Path home;
