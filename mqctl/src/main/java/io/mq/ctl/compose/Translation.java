@@ -174,6 +174,9 @@ final class Translation {
                 || Stream.of(Fields.READY, Fields.PORT, Fields.CLIENT)
                     .map(Field::name)
                     .anyMatch(extension.fields()::containsKey));
+    boolean usesDns =
+        !service.servesDns(image)
+            && mounts.stream().noneMatch(mount -> mount.target().equals("/etc/resolv.conf"));
     // Only one replica can have a given port of this machine.
     List<Container.Port> fixed =
         service.tcpPorts().stream().filter(port -> port.published() > 0).toList();
@@ -191,7 +194,7 @@ final class Translation {
               service.dependencies(),
               health,
               usesReady,
-              !service.servesDns(image),
+              usesDns,
               role,
               Mounts.data(mounts, data)));
       nodes.add(

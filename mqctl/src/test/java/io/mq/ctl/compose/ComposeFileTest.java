@@ -56,7 +56,7 @@ class ComposeFileTest {
       """
       [{"Id": "sha256:%s", "Config": {"Entrypoint": ["/entry"], "Cmd": ["serve"], "User": "app",
         "Env": ["PATH=/bin", "MODE=slow"], "WorkingDir": "/srv", "StopSignal": "SIGINT",
-        "ExposedPorts": {"53/udp": {}, "5432/tcp": {}}}}]
+        "ExposedPorts": {"514/udp": {}, "5432/tcp": {}}}}]
       """
           .formatted("a".repeat(64));
 
@@ -332,6 +332,22 @@ class ComposeFileTest {
     assertEquals(List.of("web", "p-web-1"), all.get(2).names());
     assertTrue(all.getLast().names().getFirst().matches("[0-9a-f]{12}"));
     assertTrue(all.getLast().names().contains(longName));
+  }
+
+  @Test
+  void a_service_with_its_own_name_server_or_resolver_gets_none_of_ours() throws Exception {
+    var _ = write("resolv.conf", "");
+
+    List<Container> all =
+        containers(
+            """
+            services:
+              a: {image: app, expose: [53/udp]}
+              b: {image: app, volumes: ["./resolv.conf:/etc/resolv.conf"]}
+              c: {image: app}
+            """);
+
+    assertEquals(List.of(false, false, true), all.stream().map(Container::usesDns).toList());
   }
 
   @Test
