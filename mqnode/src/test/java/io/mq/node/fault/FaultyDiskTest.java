@@ -114,6 +114,16 @@ final class FaultyDiskTest {
   }
 
   @Test
+  void a_disk_can_be_full_for_a_single_call() throws Exception {
+    add(new FullDisk(1));
+
+    assertThrows(IOException.class, () -> file.resize(11));
+    file.resize(11);
+
+    assertEquals(11, file.size());
+  }
+
+  @Test
   void bit_flip_changes_one_bit_chosen_by_the_seed() throws Exception {
     byte[] right = "abcdefghij".getBytes(StandardCharsets.US_ASCII);
     byte[] first = flipped(right);

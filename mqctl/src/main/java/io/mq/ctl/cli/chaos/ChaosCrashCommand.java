@@ -14,6 +14,7 @@ import io.mq.ctl.crash.run.CrashRun;
 import io.mq.ctl.crash.run.CrashText;
 import io.mq.ctl.crash.run.SavedStates;
 import io.mq.ctl.disk.FileSystemKind;
+import io.mq.ctl.report.CrashPage;
 import io.mq.ctl.report.JunitFile.Case;
 import io.mq.ctl.report.JunitFile.Outcome;
 import io.mq.ctl.support.ClusterException;
@@ -156,6 +157,7 @@ final class ChaosCrashCommand extends BaseCommand {
     Path folder =
         RunFolder.create(parent, "crash", LocalDateTime.now(ZoneId.systemDefault())).path();
     new SavedStates(folder).write(result);
+    CrashPage.write(result, folder);
     print(result, folder);
     addCases(result, folder);
     return ExitCode.valueOf(result.verdict().name());
@@ -255,7 +257,7 @@ final class ChaosCrashCommand extends BaseCommand {
       }
       lines.add(CrashText.scope(result));
     }
-    lines.add("Results: " + folder);
+    lines.add("Report: " + folder.resolve("report.html"));
     return lines;
   }
 

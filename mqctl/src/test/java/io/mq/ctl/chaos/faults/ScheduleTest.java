@@ -99,6 +99,22 @@ class ScheduleTest {
   }
 
   @Test
+  void random_errors_of_the_disk_sometimes_fail_a_single_call() {
+    Traits program = new Traits(3, FakeSystem.OFFERS.with(Need.DISKS), false);
+    for (String kind : List.of("disk-fail", "disk-full")) {
+      Schedule schedule = ScheduleGenerator.generate(1, List.of(kind), program, 1_000, 60_000);
+
+      assertEquals(
+          List.of("1", "all"),
+          schedule.faults().stream()
+              .map(fault -> fault.settings().written().getOrDefault("calls", "all"))
+              .distinct()
+              .sorted()
+              .toList());
+    }
+  }
+
+  @Test
   void faults_overlap_if_they_may_last_longer_than_the_interval() {
     Schedule schedule = ScheduleGenerator.generate(1, List.of("kill"), FIVE, 5_000, 20_000, 60_000);
 

@@ -1,0 +1,78 @@
+package io.mq.ctl.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.e2e.Tool.Ended;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The guide to {@code chaos crash}, and the report that it mentions. */
+@EnabledOnOs(OS.LINUX)
+class CrashGuideIT {
+
+  private static final Path SHELL = Path.of("/bin/sh");
+
+  private static List<MatchResult> find(String pattern, String text) {
+    return Pattern.compile(pattern, Pattern.DOTALL).matcher(text).results().toList();
+  }
+
+  @Test
+  void the_commands_of_the_guide_have_its_verdicts() throws Exception {
+    String guide = Files.readString(Tool.root().resolve("docs/testing/crashes.md"));
+    List<Integer> codes = new ArrayList<>();
+    try (Tool mqctl = new Tool()) {
+      mqctl.runProgram(SHELL, "-c", find("Start with `(.*?)`", guide).getFirst().group(1)).done();
+      Files.writeString(
+          mqctl.state().resolve("check.sh"), find("```sh\n(.*?)```", guide).getFirst().group(1));
+
+      for (MatchResult block : find("```console\n\\$ mqctl ([^\n]*)\n(\\w+) ", guide)) {
+        Ended run =
+            mqctl.runProgram(SHELL, "-c", "\"$0\" " + block.group(1), mqctl.launcher().toString());
+
+        assertTrue(run.out().startsWith(block.group(2) + " "), run.toString());
+        codes.add(run.status());
+      }
+
+      assertEquals(List.of(4, 4, 0), codes);
+      assertEquals("old\n", Files.readString(mqctl.state().resolve("d/f")));
+      assertTrue(Files.exists(mqctl.state().resolve("runs/latest/report.html")));
+    }
+  }
+
+  @Test
+  void the_report_marks_the_lost_call_and_keeps_text_as_text(@TempDir Path folder)
+      throws Exception {
+    Path data = Files.createDirectory(folder.resolve("d"));
+    try (Tool mqctl = new Tool()) {
+      Ended run =
+          mqctl.run(
+              "",
+              "chaos",
+              "crash",
+              "--data=" + data,
+              "--runs=" + folder.resolve("runs"),
+              "--check=test ! -s \"$MQ_SAID\" || test -s \"$MQ_DATA/<b>\" || ! echo '<b>gone'",
+              "--",
+              "sh",
+              "-c",
+              "echo x > \"$MQ_DATA/<b>\" && echo '<b>saved'");
+      assertEquals(4, run.status(), run.toString());
+    }
+
+    String page = Files.readString(folder.resolve("runs/latest/report.html"));
+
+    assertTrue(page.contains("<rect class=\"lost\"") && page.contains("<line class=\"crash\""));
+    assertTrue(page.contains("&lt;b>gone") && page.contains("write 2 bytes to &lt;b> at 0"));
+    assertFalse(page.contains("<b>"));
+  }
+}
