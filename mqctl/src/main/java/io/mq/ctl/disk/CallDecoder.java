@@ -84,12 +84,13 @@ public final class CallDecoder {
     return decoder.calls;
   }
 
-  /** Returns the file or directory whose permissions a call changes, if it is such a call. */
+  /** Returns the file or directory whose permissions a call may change, if it is such a call. */
   public static Optional<Target> targetOfChmod(Held held) throws IOException {
     Caller caller = new Caller(held.thread());
     return switch (held.call().orElse(null)) {
-      case CHMOD -> Caller.target(caller.path(AT_FDCWD, held.argument(0), true));
-      case FCHMOD -> caller.file(held.argument(0));
+      case CHMOD, SETXATTR, LSETXATTR ->
+          Caller.target(caller.path(AT_FDCWD, held.argument(0), true));
+      case FCHMOD, FSETXATTR -> caller.file(held.argument(0));
       case FCHMODAT, FCHMODAT2 ->
           Caller.target(caller.path(held.argument(0), held.argument(1), true));
       case null, default -> Optional.empty();
@@ -134,7 +135,7 @@ public final class CallDecoder {
       case SYMLINKAT -> change(pathAt(1));
       case RENAME -> change(path(0), path(1));
       case RENAMEAT, RENAMEAT2 -> change(pathAt(0), pathAt(2));
-      case CHMOD, FCHMOD, FCHMODAT, FCHMODAT2 -> {}
+      case CHMOD, FCHMOD, FCHMODAT, FCHMODAT2, SETXATTR, LSETXATTR, FSETXATTR -> {}
     }
   }
 

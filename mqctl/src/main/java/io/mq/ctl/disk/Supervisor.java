@@ -215,7 +215,7 @@ public final class Supervisor implements AutoCloseable {
     return LongStream.concat(
             clock.stream().flatMap(_ -> ClockTracing.filter().stream()).mapToLong(Long::longValue),
             has(Job.DISK)
-                ? LongStream.of(Syscall.filter(architecture, true))
+                ? LongStream.of(Syscall.filter(architecture, false))
                 : LongStream.of(Bpf.ALLOW))
         .toArray();
   }

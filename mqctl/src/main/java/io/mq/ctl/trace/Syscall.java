@@ -50,10 +50,14 @@ public enum Syscall {
   RENAME(82, -1),
   RENAMEAT(264, 38),
   RENAMEAT2(316, 276),
+  // From here on, calls change only permissions. An access control list includes them.
   CHMOD(90, -1),
   FCHMOD(91, 52),
   FCHMODAT(268, 53),
-  FCHMODAT2(452, 452);
+  FCHMODAT2(452, 452),
+  SETXATTR(188, 5),
+  LSETXATTR(189, 6),
+  FSETXATTR(190, 7);
 
   public static final int PROT_WRITE = 2;
 
@@ -94,9 +98,9 @@ public enum Syscall {
    * Returns the seccomp filter. It also reports all calls of other ABIs, such as those of 32-bit
    * programs, so that their syncs cannot go unnoticed.
    *
-   * @param withNames whether to report changes of directories too
+   * @param withModes whether to report changes of permissions too
    */
-  public static long[] filter(Architecture architecture, boolean withNames) {
+  public static long[] filter(Architecture architecture, boolean withModes) {
     List<Long> code = new ArrayList<>();
     code.add(Bpf.LOAD_ARCHITECTURE);
     code.addAll(List.of(Bpf.ifEqual(architecture.abi(), 1, 0), TRACE));
@@ -104,7 +108,7 @@ public enum Syscall {
     code.addAll(List.of(Bpf.ifAtLeast(X32, 0, 1), TRACE));
     for (Syscall call : ALL) {
       if (call.number(architecture) >= 0) {
-        List<Long> decision = call.decision(withNames);
+        List<Long> decision = call.decision(withModes);
         code.add(Bpf.ifEqual(call.number(architecture), 0, decision.size()));
         code.addAll(decision);
       }
@@ -113,8 +117,8 @@ public enum Syscall {
     return code.stream().mapToLong(Long::longValue).toArray();
   }
 
-  private List<Long> decision(boolean withNames) {
-    int openFlags = withNames ? Linux.O_TRUNC | Linux.O_CREAT : Linux.O_TRUNC;
+  private List<Long> decision(boolean withModes) {
+    int openFlags = Linux.O_TRUNC | Linux.O_CREAT;
     return switch (this) {
       case OPEN -> traceIfAnyBit(1, openFlags);
       case OPENAT -> traceIfAnyBit(2, openFlags);
@@ -127,7 +131,7 @@ public enum Syscall {
               Bpf.ifEqual(FICLONERANGE, 0, 1),
               TRACE,
               Bpf.ALLOW);
-      default -> List.of(withNames || compareTo(MKDIR) < 0 ? TRACE : Bpf.ALLOW);
+      default -> List.of(withModes || compareTo(CHMOD) < 0 ? TRACE : Bpf.ALLOW);
     };
   }
 

@@ -49,6 +49,30 @@ class CrashGuideIT {
     }
   }
 
+  /** GNU sed copies the permissions as an access control list, and never syncs. */
+  @Test
+  void sed_in_place_is_convicted(@TempDir Path folder) throws Exception {
+    Path data = Files.createDirectory(folder.resolve("d"));
+    Path file = Files.writeString(data.resolve("f"), "old\n");
+    try (Tool mqctl = new Tool()) {
+      Ended run =
+          mqctl.run(
+              "",
+              "chaos",
+              "crash",
+              "--data=" + data,
+              "--runs=" + folder.resolve("runs"),
+              "--check=test -s \"$MQ_DATA/f\"",
+              "--",
+              "sed",
+              "-i",
+              "s/old/new/",
+              file.toString());
+
+      assertTrue(run.out().startsWith("VIOLATION after a power loss"), run.toString());
+    }
+  }
+
   @Test
   void the_report_marks_the_lost_call_and_keeps_text_as_text(@TempDir Path folder)
       throws Exception {

@@ -44,13 +44,15 @@ final class SyscallTest {
 
     assertTrue(reports(filter, ARM64, 82, 0), "fsync");
     assertTrue(reports(filter, ARM64, 56, Linux.O_TRUNC), "openat");
-    assertFalse(reports(filter, ARM64, 56, Linux.O_CREAT), "openat");
+    assertTrue(reports(filter, ARM64, 56, Linux.O_CREAT), "openat");
+    assertFalse(reports(filter, ARM64, 56, 0), "openat");
     assertTrue(reports(filter, ARM64, 29, Syscall.FICLONE), "ioctl");
     assertTrue(reports(filter, ARM64, 29, Syscall.FICLONERANGE), "ioctl");
     assertFalse(reports(filter, ARM64, 29, 0x5421), "ioctl");
     assertFalse(reports(filter, ARM64, 63, 0), "read");
-    assertFalse(reports(filter, ARM64, 276, 0), "renameat2");
-    assertTrue(reports(Syscall.filter(Architecture.ARM64, true), ARM64, 276, 0), "renameat2");
+    assertTrue(reports(filter, ARM64, 276, 0), "renameat2");
+    assertFalse(reports(filter, ARM64, 52, 0), "fchmod");
+    assertTrue(reports(Syscall.filter(Architecture.ARM64, true), ARM64, 52, 0), "fchmod");
     assertEquals(Optional.of(Syscall.FSYNC), Syscall.of(Architecture.ARM64, ARM64, 82));
   }
 
