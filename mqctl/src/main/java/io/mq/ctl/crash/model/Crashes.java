@@ -10,14 +10,17 @@ import io.mq.ctl.crash.model.Crash.Version;
 import io.mq.ctl.disk.FileSystemKind;
 import io.mq.ctl.disk.Loss;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Chooses the crashes to try at one point. Unsynced changes can be lost in any subset, and nearly
+ * Chooses the crashes to try. Unsynced changes can be lost in any subset, and nearly
  * all subsets fail for the same reasons. So each point gets a kill, a cut write and the loss of all
  * unsynced data. Finer losses are tried only where the program may rely on what it has done: before
  * a sync, around a change of a name, after it has printed, and at the end.
@@ -25,6 +28,9 @@ import java.util.stream.IntStream;
 final class Crashes {
 
   private static final Set<FileSystemKind> IN_PLACE = Set.of(EXT4, XFS);
+
+  /** Each such point has up to a hundred states, and all of them are kept in memory. */
+  private static final int MAX_FINE_POINTS = 2_000;
 
   /** With more dirty pages than this, single pages are lost at fewer points. */
   private static final int MANY_PAGES = 256;
@@ -43,28 +49,54 @@ final class Crashes {
     this.disk = replay.disk(point);
   }
 
-  static List<Crash> at(Replay replay, int point) {
-    return replay.isBetweenStores(point) ? List.of() : new Crashes(replay, point).choose();
+  /** Passes on the crashes of a log, in the order of their points. */
+  static void forEach(Replay replay, Consumer<Crash> action) {
+    Set<Integer> fine = finePoints(replay);
+    for (int point = 0; point <= replay.end(); point++) {
+      if (!replay.isBetweenStores(point)) {
+        new Crashes(replay, point).choose(fine.contains(point)).forEach(action);
+      }
+    }
   }
 
-  private List<Crash> choose() {
+  /** Returns where to try finer losses. In a long log, the kinds of points share the limit. */
+  private static Set<Integer> finePoints(Replay replay) {
+    List<Integer> points =
+        IntStream.range(0, replay.end())
+            .filter(point -> isTurn(replay, point) || replay.call(point - 1) instanceof Call.Print)
+            .boxed()
+            .sorted(Comparator.comparingLong(point -> Hashes.mix(0, point)))
+            .toList();
+    Map<String, Integer> ofShape = new HashMap<>();
+    Map<Integer, Integer> rounds = new HashMap<>();
+    for (int point : points) {
+      rounds.put(point, ofShape.merge(replay.shape(point - 1) + replay.shape(point), 1, Integer::sum));
+    }
+    Set<Integer> chosen = new HashSet<>(List.of(replay.end()));
+    points.stream().sorted(Comparator.comparing(rounds::get)).limit(MAX_FINE_POINTS).forEach(chosen::add);
+    return chosen;
+  }
+
+  private static boolean isTurn(Replay replay, int point) {
+    return point == replay.end()
+        || replay.call(point) instanceof Call.Sync
+        || replay.call(point) instanceof Call.Names
+        || replay.call(point - 1) instanceof Call.Names;
+  }
+
+  private List<Crash> choose(boolean isFine) {
     crashes.add(Crash.kill(point));
     if (replay.call(point - 1) instanceof Call.Write write) {
       cut(write);
       tear(write);
     }
     crashes.add(Crash.of(point, Loss.UNSYNCED_DATA, Data.LOST));
-    boolean isTurn =
-        point == replay.end()
-            || replay.call(point) instanceof Call.Sync
-            || replay.call(point) instanceof Call.Names
-            || replay.call(point - 1) instanceof Call.Names;
-    if (isTurn || replay.call(point - 1) instanceof Call.Print) {
+    if (isFine) {
       loseJournal();
       loseNamesOutOfOrder();
       for (int inode : disk.recent) {
         loseFile(inode);
-        if (isTurn || Trie.get(disk.pending, inode).written() <= MANY_PAGES * PAGE) {
+        if (isTurn(replay, point) || Trie.get(disk.pending, inode).written() <= MANY_PAGES * PAGE) {
           losePages(inode);
         }
       }

@@ -39,8 +39,10 @@ public final class Findings {
     }
   }
 
-  /** Each fix that is tried replays the whole log. */
+  /** Each fix that is tried replays the whole log, and keeps its states. */
   private static final int MAX_FIXES = 24;
+
+  private static final int MAX_REPLAYED_CALLS = 50_000;
 
   /** How far to look for the end of a row of calls between which a kill does harm. */
   private static final int MAX_ATOMIC_CALLS = 256;
@@ -148,9 +150,10 @@ public final class Findings {
       return known;
     }
     for (int call : placesForSync(smallest)) {
-      if (fixes++ >= MAX_FIXES) {
+      if (fixes >= MAX_FIXES || fixes * smallest.replay().end() > MAX_REPLAYED_CALLS) {
         return add(wording.unfinished("Too many causes to try a fix for each."), null);
       }
+      fixes++;
       Fix fix = new Fix(smallest.replay(), call);
       if (!fails(fix.again(smallest)) && passesWith(fix, state) && passesWith(fix, smallest)) {
         return add(isOutOfTime ? wording.outOfTime() : wording.ofFix(fix), fix);

@@ -150,6 +150,21 @@ class CrashStatesTest {
   }
 
   @Test
+  void a_long_log_gets_every_kill_but_finer_losses_only_at_some_points_of_each_kind() {
+    Program program = new Program().given("f", "").given("rare", "").unlink("rare").print("gone");
+    for (int step = 0; step < 3_000; step++) {
+      program.append("f", "x").fsync("f");
+    }
+
+    Map<Loss, Long> counts =
+        states(program).stream().collect(Collectors.groupingBy(CrashState::loss, Collectors.counting()));
+
+    assertEquals(3_002, counts.get(Loss.KILL));
+    assertTrue(counts.get(Loss.ZEROED_APPEND) <= 2_000, counts::toString);
+    assertTrue(counts.containsKey(Loss.LATEST_NAMES), counts::toString);
+  }
+
+  @Test
   void each_state_comes_once_and_the_notes_come_last() {
     for (int seed = 0; seed < 40; seed++) {
       List<CrashState> states = states(Program.random(seed, 40));
