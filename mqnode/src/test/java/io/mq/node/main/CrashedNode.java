@@ -167,9 +167,9 @@ public final class CrashedNode implements AutoCloseable {
     Result peeked =
         whenLeading(() -> loop.query(new Query.Peek(TOPIC, 100), AnswerMemory.UNLIMITED));
     List<Body> bodies = new ArrayList<>();
-    ((Result.Messages) peeked)
-        .messages()
-        .forEach(each -> bodies.add(each.stored().message().body()));
+    if (peeked instanceof Result.Messages(List<Result.Delivered> messages)) {
+      messages.forEach(each -> bodies.add(each.stored().message().body()));
+    }
     if (!bodies.equals(IntStream.range(0, bodies.size()).mapToObj(CrashedNode::body).toList())) {
       throw new IllegalStateException("the messages are not those that were put");
     }

@@ -44,12 +44,18 @@ public final class CrashStates {
 
   static List<CrashState> distinct(Replay replay, Set<FileSystemKind> wanted, boolean withPosix) {
     Map<Long, List<CrashState>> byFolder = new LinkedHashMap<>();
-    Crashes.forEach(replay, crash -> {
+    Crashes.forEach(
+        replay,
+        crash -> {
           CrashState state = replay.state(crash);
-          if (state.isOnlyPosix() ? withPosix : !Collections.disjoint(state.fileSystems(), wanted)) {
-            add(byFolder.computeIfAbsent(state.folder().identity(), _ -> new ArrayList<>(1)), state);
+          if (state.isOnlyPosix()
+              ? withPosix
+              : !Collections.disjoint(state.fileSystems(), wanted)) {
+            add(
+                byFolder.computeIfAbsent(state.folder().identity(), _ -> new ArrayList<>(1)),
+                state);
           }
-    });
+        });
     return byFolder.values().stream().flatMap(List::stream).toList();
   }
 

@@ -20,10 +20,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Chooses the crashes to try. Unsynced changes can be lost in any subset, and nearly
- * all subsets fail for the same reasons. So each point gets a kill, a cut write and the loss of all
- * unsynced data. Finer losses are tried only where the program may rely on what it has done: before
- * a sync, around a change of a name, after it has printed, and at the end.
+ * Chooses the crashes to try. Unsynced changes can be lost in any subset, and nearly all subsets
+ * fail for the same reasons. So each point gets a kill, a cut write and the loss of all unsynced
+ * data. Finer losses are tried only where the program may rely on what it has done: before a sync,
+ * around a change of a name, after it has printed, and at the end.
  */
 final class Crashes {
 
@@ -70,10 +70,14 @@ final class Crashes {
     Map<String, Integer> ofShape = new HashMap<>();
     Map<Integer, Integer> rounds = new HashMap<>();
     for (int point : points) {
-      rounds.put(point, ofShape.merge(replay.shape(point - 1) + replay.shape(point), 1, Integer::sum));
+      rounds.put(
+          point, ofShape.merge(replay.shape(point - 1) + replay.shape(point), 1, Integer::sum));
     }
     Set<Integer> chosen = new HashSet<>(List.of(replay.end()));
-    points.stream().sorted(Comparator.comparing(rounds::get)).limit(MAX_FINE_POINTS).forEach(chosen::add);
+    points.stream()
+        .sorted(Comparator.comparing(rounds::get))
+        .limit(MAX_FINE_POINTS)
+        .forEach(chosen::add);
     return chosen;
   }
 

@@ -157,7 +157,8 @@ class CrashStatesTest {
     }
 
     Map<Loss, Long> counts =
-        states(program).stream().collect(Collectors.groupingBy(CrashState::loss, Collectors.counting()));
+        states(program).stream()
+            .collect(Collectors.groupingBy(CrashState::loss, Collectors.counting()));
 
     assertEquals(3_002, counts.get(Loss.KILL));
     assertTrue(counts.get(Loss.ZEROED_APPEND) <= 2_000, counts::toString);
