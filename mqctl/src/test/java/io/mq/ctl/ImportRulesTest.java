@@ -103,8 +103,9 @@ class ImportRulesTest {
         "io.mq.ctl.chaos..",
         resideInAnyPackage(
                 "java..",
+                "javax.xml.stream",
                 "io.mq.shared..",
-                "io.mq.ctl.[chaos|clock|cluster|config|fault|disk|support|trigger]..")
+                "io.mq.ctl.[chaos|clock|cluster|config|fault|disk|sidecar|support|trigger]..")
             .and(not(belongToAnyOf(Cluster.class, AdminClient.class))));
   }
 

@@ -32,6 +32,7 @@ public final class Testbed implements AutoCloseable {
 
   private final SystemUnderTest system;
   private final Optional<Cluster> cluster;
+  private final Optional<ClusterTests> tests;
   private final List<String> texts;
   private final Runnable remove;
   private boolean wasUsed;
@@ -46,6 +47,7 @@ public final class Testbed implements AutoCloseable {
   Testbed(SystemUnderTest system, Optional<Cluster> cluster, List<String> texts, Runnable remove) {
     this.system = system;
     this.cluster = cluster;
+    this.tests = cluster.map(ClusterTests::new);
     this.texts = texts;
     this.remove = remove;
   }
@@ -57,9 +59,9 @@ public final class Testbed implements AutoCloseable {
    */
   public RunResult run(Trial trial, Consumer<String> log) throws IOException {
     Schedule schedule = draw(trial, system.traits());
-    Optional<TestHost> testHost = cluster.map(ClusterTests::new);
+    Optional<TestHost> testHost = tests.map(TestHost.class::cast);
     testHost.ifPresent(
-        host -> trial.driver().tests().ifPresent(tests -> host.requireFolder(tests.directory())));
+        host -> trial.driver().tests().ifPresent(plan -> host.requireFolder(plan.directory())));
     Site site = new Site(system, testHost, wasUsed || !trial.system().isTemporary());
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, Witness.ALL, log);
@@ -113,6 +115,7 @@ public final class Testbed implements AutoCloseable {
   @Override
   public void close() {
     try {
+      tests.ifPresent(ClusterTests::close);
       system.close();
     } finally {
       remove.run();

@@ -1,12 +1,12 @@
 package io.mq.ctl.sandbox;
 
-import io.mq.ctl.sidecar.Hosts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.SocketChannel;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -20,13 +20,18 @@ final class PortForwarder implements Closeable {
 
   private static final int CONNECT_TIMEOUT_MILLIS = 30_000;
 
+  /** Opens a socket on the clients' machine. */
+  interface Inside {
+    SocketChannel openSocket() throws IOException;
+  }
+
   private final ServerSocket server;
   private final Semaphore slots = new Semaphore(MAX_CONNECTIONS);
   private final InetSocketAddress target;
-  private final Hosts sandbox;
+  private final Inside sandbox;
 
   /** Listens with an unbound socket, which may belong to the network of another machine. */
-  PortForwarder(ServerSocket server, int port, InetSocketAddress target, Hosts sandbox)
+  PortForwarder(ServerSocket server, int port, InetSocketAddress target, Inside sandbox)
       throws IOException {
     this.server = server;
     this.sandbox = sandbox;

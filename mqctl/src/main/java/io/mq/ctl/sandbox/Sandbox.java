@@ -6,6 +6,7 @@ import io.mq.ctl.sandbox.net.Addresses;
 import io.mq.ctl.sandbox.net.PacketSwitch;
 import io.mq.ctl.sidecar.FaultTables;
 import io.mq.ctl.sidecar.Hosts;
+import io.mq.ctl.sidecar.Hosts.Starter;
 import io.mq.ctl.sidecar.Network;
 import io.mq.ctl.sidecar.SidecarConfig;
 import io.mq.shared.id.NodeId;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
@@ -30,6 +32,7 @@ public final class Sandbox implements Hosts {
   private final Map<NodeId, Machine> machines = new ConcurrentHashMap<>();
   private final Map<Port, PortForwarder> forwarders = new HashMap<>();
   private final List<PortForwarder> onClients = new ArrayList<>();
+  private final Probes probes = new Probes();
   private final List<NameServer> nameServers = new ArrayList<>();
 
   /** Creates the sandbox of the cluster in a folder. {@link #open} starts it. */
@@ -39,7 +42,7 @@ public final class Sandbox implements Hosts {
 
   /** Creates the network and its machines, boots that of the clients, and publishes the ports. */
   public Network open(SidecarConfig config, FaultTables faults) throws IOException {
-    PacketSwitch network = new PacketSwitch(faults);
+    PacketSwitch network = new PacketSwitch(faults, probes::have);
     List<NodeId> ids = new ArrayList<>(List.of(NodeId.CLIENT));
     config.nodes().forEach(node -> ids.add(node.id()));
     for (NodeId id : ids) {
@@ -54,24 +57,33 @@ public final class Sandbox implements Hosts {
     for (Port port : wanted.onClients()) {
       forwardOnClients(port);
     }
-    serveNames(wanted.names());
+    serveNames(wanted.names(), network);
     new SandboxConfig(published, wanted.onClients(), wanted.names()).write(folder);
     return network;
   }
 
-  private synchronized void serveNames(List<Names> all) throws IOException {
-    Zone zone = new Zone(all, each -> machines.get(each.node()).isUp(Path.of(each.stopped())));
+  private synchronized void serveNames(List<Names> all, PacketSwitch network) throws IOException {
     for (Names each : all) {
       if (each.hasServer()) {
+        Zone zone = new Zone(all, wanted -> resolves(each.node(), wanted, network));
         nameServers.add(new NameServer(machines.get(each.node()), zone));
       }
     }
   }
 
+  private boolean resolves(NodeId asker, Names wanted, PacketSwitch network) {
+    boolean isUp = machines.get(wanted.node()).isUp(Path.of(wanted.stopped()));
+    if (!isUp) {
+      network.noteRefusal(asker, wanted.node());
+    }
+    return isUp;
+  }
+
   private synchronized InetSocketAddress forward(Port port) throws IOException {
     if (!forwarders.containsKey(port)) {
       forwarders.put(
-          port, new PortForwarder(new ServerSocket(), port.outside(), target(port), this));
+          port,
+          new PortForwarder(new ServerSocket(), port.outside(), target(port), this::openSocket));
     }
     return forwarders.get(port).address();
   }
@@ -81,7 +93,8 @@ public final class Sandbox implements Hosts {
         machines
             .get(NodeId.CLIENT)
             .inNetwork(() -> ServerSocketChannel.open(StandardProtocolFamily.INET));
-    onClients.add(new PortForwarder(server.socket(), port.outside(), target(port), this));
+    onClients.add(
+        new PortForwarder(server.socket(), port.outside(), target(port), this::openClientSocket));
   }
 
   private static InetSocketAddress target(Port port) {
@@ -95,7 +108,16 @@ public final class Sandbox implements Hosts {
   }
 
   @Override
+  public void noteProbe(Process command) {
+    probes.add(command);
+  }
+
+  @Override
   public SocketChannel openSocket() throws IOException {
+    return openClientSocket().setOption(StandardSocketOptions.IP_TOS, PacketSwitch.OWN_TRAFFIC);
+  }
+
+  private SocketChannel openClientSocket() throws IOException {
     return machines
         .get(NodeId.CLIENT)
         .inNetwork(() -> SocketChannel.open(StandardProtocolFamily.INET));

@@ -36,6 +36,7 @@ public final class ClientProgram implements AutoCloseable {
   private final Map<String, Object> addresses;
   private final Consumer<String> errors;
   private final Map<String, String> variables = new LinkedHashMap<>();
+  private volatile Consumer<Process> onStart = _ -> {};
   private volatile Process process;
   private long lastId;
 
@@ -84,6 +85,7 @@ public final class ClientProgram implements AutoCloseable {
     builder.environment().put(SidecarConfig.CLIENT_VARIABLE, name);
     builder.environment().putAll(variables);
     Process started = builder.start();
+    onStart.accept(started);
     process = started;
     read(started.getInputStream(), this::receive, () -> ended(started));
     read(started.getErrorStream(), errors.andThen(line -> lastError = line), () -> {});
@@ -193,5 +195,11 @@ public final class ClientProgram implements AutoCloseable {
       process.destroyForcibly();
       process = null;
     }
+  }
+
+  /** Names what is told of each process that is started from now on. */
+  ClientProgram onStart(Consumer<Process> listener) {
+    onStart = listener;
+    return this;
   }
 }

@@ -117,6 +117,10 @@ final class ControlServer implements AutoCloseable {
         long since = number(exchange, "since").orElse(0);
         respond(exchange, 200, Json.fields(disks.of(node, Job.DISK).record(since)));
       }
+      case "GET contacts", "GET client-contacts" -> {
+        ContactLog log = sidecar.contactsOf(action.equals("GET contacts") ? node : NodeId.CLIENT);
+        respond(exchange, 200, Json.fields(log.since(number(exchange, "since").orElse(0))));
+      }
       case "GET clock" ->
           respond(exchange, 200, Json.fields(disks.of(node, Job.CLOCK).clockRecord()));
       default -> throw new Refusal("nodes that run another program do not support this");

@@ -42,6 +42,9 @@ public interface Hosts extends Closeable {
   Process start(NodeId node, ProcessBuilder command, Optional<Starter> supervisor)
       throws IOException;
 
+  /** Takes a command of mqctl's own, whose connections to the nodes are not those of a test. */
+  default void noteProbe(Process command) {}
+
   /** Returns an unconnected socket that reaches the nodes as their clients do. */
   SocketChannel openSocket() throws IOException;
 

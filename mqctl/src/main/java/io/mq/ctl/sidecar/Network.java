@@ -33,6 +33,15 @@ public interface Network extends Closeable {
   void requireSupported(List<FaultSpec> faults) throws Refusal;
 
   /**
+   * Returns the contacts that a host has opened. They are recorded from the first call on.
+   *
+   * @throws Refusal if this kind of network does not carry the traffic of clients
+   */
+  default ContactLog contactsOf(NodeId host) throws Refusal {
+    throw new Refusal("only a sandbox sees the connections of clients");
+  }
+
+  /**
    * Waits until the network has looked for traffic that escapes the active faults of a node.
    *
    * @return false if it has not yet, so that their evidence may lack a doubt

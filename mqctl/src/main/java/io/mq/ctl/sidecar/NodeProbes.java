@@ -69,7 +69,7 @@ public record NodeProbes(String host, List<String> ready, List<String> leader, i
     }
     Matcher url = URL.matcher(probe.getFirst());
     if (isCommand(probe)) {
-      run(probe);
+      run(probe, hosts);
     } else if (url.matches()) {
       get(url, http);
     } else {
@@ -102,7 +102,7 @@ public record NodeProbes(String host, List<String> ready, List<String> leader, i
     }
   }
 
-  private void run(List<String> command) throws IOException {
+  private void run(List<String> command, Hosts hosts) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectInput(new File("/dev/null"))
@@ -110,6 +110,7 @@ public record NodeProbes(String host, List<String> ready, List<String> leader, i
             .redirectOutput(Redirect.DISCARD);
     builder.environment().put(SidecarConfig.CLIENT_VARIABLE, "mqctl");
     Process process = builder.start();
+    hosts.noteProbe(process);
     String line = String.join(" ", command.subList(launcherWords, command.size()));
     try {
       if (!process.waitFor(COMMAND_MILLIS, TimeUnit.MILLISECONDS)) {

@@ -68,7 +68,10 @@ public final class Sidecar implements AutoCloseable {
     }
     Consumer<String> errors =
         line -> log.accept("client for the status of " + node.id() + ": " + line);
-    return WatchedNode.of(node, ClientProgram.of("mqctl", config.client(), config.nodes(), errors));
+    return WatchedNode.of(
+        node,
+        ClientProgram.of("mqctl", config.client(), config.nodes(), errors)
+            .onStart(hosts::noteProbe));
   }
 
   Optional<WatchedNode> node(NodeId id) {
@@ -125,6 +128,10 @@ public final class Sidecar implements AutoCloseable {
                         view.remainingMillis(),
                         view.evidence().map(known -> known.plus(doubt))))
             .toList();
+  }
+
+  ContactLog contactsOf(NodeId host) throws Refusal {
+    return network.contactsOf(host);
   }
 
   SupervisedDisks disks() {

@@ -106,6 +106,39 @@ public final class Sockets {
         .map(Entry::localPort);
   }
 
+  /** Returns true if a process has a TCP or UDP socket with that local port open. */
+  public static boolean hasPort(Path process, int port) {
+    return of(process).anyMatch(socket -> socket.localPort() == port);
+  }
+
+  /** Returns the ports to which a process is connected. */
+  public static Stream<Integer> remotePorts(Path process) {
+    return of(process).map(Entry::remotePort).filter(port -> port != 0);
+  }
+
+  private static Stream<Entry> of(Path process) {
+    List<String> files = openFiles(process);
+    return Stream.of("tcp", "tcp6", "udp", "udp6")
+        .filter(_ -> files.stream().anyMatch(file -> file.startsWith("socket:")))
+        .flatMap(table -> entries(process + "/net/" + table).stream())
+        .filter(socket -> files.contains(socket.file()));
+  }
+
+  /**
+   * Returns a process and its descendants. Is much quicker than {@link Process#descendants}, which
+   * reads all processes of the machine.
+   */
+  public static Stream<Path> tree(long pid) {
+    Path process = PROC.resolve(Long.toString(pid));
+    return Stream.concat(
+        Stream.of(process),
+        files(process.resolve("task")).stream()
+            .flatMap(thread -> lines(thread.resolve("children")).stream())
+            .flatMap(SPACES::splitAsStream)
+            .filter(child -> !child.isBlank())
+            .flatMap(child -> tree(Long.parseLong(child))));
+  }
+
   /** Returns the TCP sockets that some process has open. */
   public static List<Entry> all() {
     return entries("net/tcp", "net/tcp6");

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The user's own commands as the workload, on real clusters. */
 class YourTestsIT {
@@ -122,6 +124,62 @@ class YourTestsIT {
       assertEquals(
           List.of("sometimes \"full\""),
           Json.parse(Files.readString(folder.resolve("latest/verdict.json"))).texts("not_tested"));
+    }
+  }
+
+  /** Kills a server that takes a moment for each answer, and allows tests to get none. */
+  private Ended killedDuringARequest(String more, String test) throws Exception {
+    Files.writeString(
+        folder.resolve("server.py"),
+        """
+        import http.server, sys, time
+        class Slow(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                time.sleep(0.3); self.send_response(200); self.end_headers()
+        http.server.ThreadingHTTPServer((sys.argv[1], int(sys.argv[2])), Slow).serve_forever()
+        """);
+    Path cluster =
+        Files.writeString(
+            folder.resolve("cluster.yaml"),
+            "{nodes: 1, command: [python3, '{folder}/server.py', '{ip}', '{port}'], ready: '{port}', keeps_data: true%s}"
+                .formatted(more));
+    Path schedule =
+        Files.writeString(
+            folder.resolve("schedule.yaml"),
+            "{duration: 3s, faults: [{at: 2s, kind: kill, nodes: n1, for: 1s}]}");
+    try (Tool mqctl = new Tool()) {
+      String run =
+          "chaos run -f %s --schedule %s --runs %s --availability 0 -- sh -c "
+              .formatted(cluster, schedule, folder);
+      return mqctl.run("", (run + test).split(" ", 14));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ", sandbox: true"})
+  void a_lost_connection_is_known_without_a_word_from_the_test(String sandbox) throws Exception {
+    Ended run = killedDuringARequest(sandbox, "curl --noproxy '*' -s $MQ_N1_URL");
+
+    assertSays(0, "OK", run);
+    assertTrue(Files.readString(folder.resolve("latest/history.jsonl")).contains("unreachable: "));
+  }
+
+  @Test
+  void tests_that_send_nothing_prove_nothing_although_mqctl_probes_the_node() throws Exception {
+    assertSays(
+        5,
+        "no test was seen to reach a node",
+        killedDuringARequest(
+            ", sandbox: true, leader: [curl, --noproxy, '*', 'http://{ip}:{port}']", "sleep 0.2"));
+  }
+
+  @Test
+  void a_pattern_that_excuses_everything_is_refused() throws Exception {
+    try (Tool mqctl = new Tool()) {
+      for (String pattern : List.of("Busy|", "\\w")) {
+        Ended run = mqctl.run("", "chaos", "run", "--tolerate", pattern, "--", "true");
+        assertTrue(run.toString().contains("would excuse every failure"), run.toString());
+      }
     }
   }
 }

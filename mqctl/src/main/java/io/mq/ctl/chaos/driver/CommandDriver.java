@@ -1,12 +1,16 @@
 package io.mq.ctl.chaos.driver;
 
 import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.faults.FaultCatalog;
+import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.tests.Outage;
 import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.tests.TestRun;
@@ -14,9 +18,11 @@ import io.mq.ctl.chaos.trial.Driver;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /** Runs the user's own tests. */
@@ -71,9 +77,24 @@ public final class CommandDriver implements Driver {
 
   @Override
   public void work(Nemesis nemesis) throws InterruptedException {
+    tests.watch(() -> nemesis.spans().stream().map(this::outage).toList());
     tests.start();
     nemesis.run((_, _) -> tests.isOver());
     tests.stop();
+  }
+
+  private Outage outage(Nemesis.Span span) {
+    long startMillis = run.clock().start().toEpochMilli();
+    FaultKind kind = span.kind();
+    return new Outage(
+        span.victims().stream().map(NodeId::toString).toList(),
+        startMillis + TimeUnit.NANOSECONDS.toMillis(span.fromNanos()),
+        span.toNanos() == Long.MAX_VALUE
+            ? Long.MAX_VALUE
+            : startMillis + TimeUnit.NANOSECONDS.toMillis(span.toNanos()),
+        FaultCatalog.has(
+                kind.name(), Impact.RESTARTS, Impact.RESTARTS_OTHER_PROGRAMS, Impact.CLIENT_LINKS)
+            || kind.needs().contains(Need.PAUSE));
   }
 
   /** Commands cannot be aimed at one node, so the final test shows whether the system serves. */
@@ -92,6 +113,7 @@ public final class CommandDriver implements Driver {
               .map(limit -> clearedMillis + limit - run.clock().millis())
               .orElseGet(run::convergeMillis));
     }
+    tests.noteGaps();
     run.evidence()
         .add(new Course.Drain(run.clock().nanos(), 0, "")); // Tests leave nothing to read.
   }

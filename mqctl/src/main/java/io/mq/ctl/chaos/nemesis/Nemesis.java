@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.nemesis;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Injected;
 import io.mq.ctl.chaos.faults.PlannedFault;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -45,6 +47,14 @@ public final class Nemesis {
      */
     boolean isDue(long disturbedMillis, boolean hasFaultsLeft);
   }
+
+  /**
+   * When a fault was active, on the clock of the run.
+   *
+   * @param victims empty while it is being injected
+   * @param toNanos {@link Long#MAX_VALUE} while it lasts
+   */
+  public record Span(FaultKind kind, List<NodeId> victims, long fromNanos, long toNanos) {}
 
   private record Active(
       PlannedFault plan,
@@ -72,6 +82,9 @@ public final class Nemesis {
 
   /** Why servers escaped the faults that stopped them, by the number of the fault. */
   private final Map<Long, String> escapes = new HashMap<>();
+
+  /** By their beginnings. Other threads read them. */
+  private final Map<Long, Span> spans = new ConcurrentHashMap<>();
 
   /** The numbers of the faults whose victims were all still starting. */
   private final Set<Long> early = new HashSet<>();
@@ -161,6 +174,11 @@ public final class Nemesis {
     return !escapes.isEmpty();
   }
 
+  /** Returns the faults that have begun. Thread-safe. */
+  public List<Span> spans() {
+    return List.copyOf(spans.values());
+  }
+
   /** Returns the outcome of each fault that has ended. */
   public List<FaultOutcome> results() {
     return List.copyOf(results);
@@ -218,8 +236,10 @@ public final class Nemesis {
     long beganNanos = clock.nanos();
     List<NodeId> behind =
         plan.kind().has(Impact.RESTARTS) ? target.catchUp().unconfirmed() : List.of();
+    spans.put(beganNanos, new Span(plan.kind(), List.of(), beganNanos, Long.MAX_VALUE));
     try {
       Injected injected = plan.inject(target);
+      spans.put(beganNanos, new Span(plan.kind(), injected.victims(), beganNanos, Long.MAX_VALUE));
       String nodes = names(injected.victims());
       if (injected.victims().isEmpty()) {
         log.accept(plan.describe() + " had no effect");
@@ -270,6 +290,9 @@ public final class Nemesis {
   }
 
   private void add(FaultOutcome outcome) {
+    spans.computeIfPresent(
+        outcome.time(),
+        (_, span) -> new Span(span.kind(), span.victims(), span.fromNanos(), clock.nanos()));
     results.add(outcome);
     evidence.add(outcome);
   }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 
 /**
  * Follows a file to which a test or a node writes JSON lines. The SDKs empty the file whenever a
@@ -28,6 +29,10 @@ final class AssertionFile {
 
   /** So many of the last bytes that were read must be unchanged to continue after them. */
   private static final int MAX_SEAM_BYTES = 64 * 1024;
+
+  private static final Pattern PLAIN =
+      Pattern.compile(
+          "true|false|null|-?(0|[1-9][0-9]{0,17})(\\.[0-9]{1,30})?([eE][-+]?[0-9]{1,2})?");
 
   /** Receives what the lines say. */
   interface Listener {
@@ -118,7 +123,7 @@ final class AssertionFile {
       return;
     }
     try {
-      JsonObject json = Json.parse(line);
+      JsonObject json = Json.parse(withPlainNumbers(line));
       if (json.has("antithesis_assert")) {
         Assertion.read(json.object("antithesis_assert")).ifPresent(listener::assertion);
       } else if (json.has("antithesis_setup")
@@ -131,5 +136,35 @@ final class AssertionFile {
         listener.unreadable(OutputTail.name(e.getMessage()) + ", in " + OutputTail.name(line));
       }
     }
+  }
+
+  /**
+   * Puts quotes around the values that JSON lacks or that are too large for it, such as {@code
+   * NaN}, {@code -Infinity} and {@code 1e999}, which SDKs copy into the details of an assertion.
+   */
+  private static String withPlainNumbers(String line) {
+    StringBuilder plain = new StringBuilder();
+    int at = 0;
+    while (at < line.length()) {
+      int end = at + 1;
+      if (line.charAt(at) == '"') {
+        while (end < line.length() && line.charAt(end) != '"') {
+          end += line.charAt(end) == '\\' ? 2 : 1;
+        }
+        end = Math.min(end + 1, line.length());
+      }
+      while (isInWord(line.charAt(at)) && end < line.length() && isInWord(line.charAt(end))) {
+        end++;
+      }
+      String token = line.substring(at, end);
+      boolean isForeign = isInWord(line.charAt(at)) && !PLAIN.matcher(token).matches();
+      plain.append(isForeign ? '"' + token + '"' : token);
+      at = end;
+    }
+    return plain.toString();
+  }
+
+  private static boolean isInWord(char c) {
+    return c > ' ' && "{}[]:,\"\\".indexOf(c) < 0;
   }
 }

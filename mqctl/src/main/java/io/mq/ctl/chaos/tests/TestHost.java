@@ -20,6 +20,31 @@ public interface TestHost {
   /** Returns the variables in which commands find the current nodes. */
   Map<String, String> variables();
 
+  /** Does the same for a client that runs one command at a time, just before it starts one. */
+  default Map<String, String> variables(String client) {
+    return variables();
+  }
+
+  /**
+   * Returns what the network has seen of a client since a time, in milliseconds since the epoch.
+   */
+  default Traffic traffic(String client, long sinceMillis) {
+    return Traffic.UNKNOWN;
+  }
+
+  /**
+   * Returns true if a command is connected to a node just now, on a way that {@link #traffic}
+   * misses.
+   */
+  default boolean isConnected(long pid) {
+    return false;
+  }
+
+  /** Returns true if {@link #traffic} cannot tell the clients apart. */
+  default boolean mixesClients() {
+    return false;
+  }
+
   /** Returns a private folder that commands see at the same path as mqctl. */
   Path folder();
 

@@ -81,6 +81,10 @@ final class TestProcess {
     return code;
   }
 
+  long pid() {
+    return process.pid();
+  }
+
   OutputTail output() {
     return output;
   }

@@ -68,7 +68,7 @@ final class TestRecorder {
               clock.nanos(), test.op(), isEvidence ? String.join("\n", tail) : null, null, 0);
       case CANCELLED ->
           history.info(clock.nanos(), test.op(), null, 0, end.error(result.detail(), tail));
-      case FAILED, TOLERATED, UNREACHABLE, HUNG, UNSTARTABLE ->
+      case FAILED, TOLERATED, UNREACHABLE, UNCLEAR, SKIPPED, HUNG, UNSTARTABLE ->
           history.fail(clock.nanos(), test.op(), null, 0, end.error(result.detail(), tail));
     }
     if (keepsOutput && (log.length() < MAX_LOG_CHARS || end == TestEnd.FAILED)) {
@@ -166,6 +166,21 @@ final class TestRecorder {
 
   synchronized boolean has(TestEnd end) {
     return counts.containsKey(end);
+  }
+
+  /** Returns true if a command has run, if only to be cancelled. */
+  synchronized boolean hasBegun(String name) {
+    return alike.keySet().stream().anyMatch(key -> key.getFirst().equals(name));
+  }
+
+  /** Returns true if a command has ended by itself at least once. */
+  synchronized boolean hasEnded(String name) {
+    return alike.keySet().stream()
+        .anyMatch(
+            key ->
+                key.getFirst().equals(name)
+                    && !key.contains(TestEnd.CANCELLED)
+                    && !key.contains(TestEnd.HUNG));
   }
 
   synchronized boolean hasFailedAssertion() {

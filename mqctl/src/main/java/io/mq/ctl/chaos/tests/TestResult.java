@@ -1,9 +1,11 @@
 package io.mq.ctl.chaos.tests;
 
+import io.mq.ctl.chaos.tests.TestCase.Status;
 import io.mq.ctl.chaos.workload.TestEnd;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The result of one run of a command.
@@ -19,50 +21,103 @@ record TestResult(TestEnd end, String detail, List<String> output) {
   private static final int NOT_EXECUTABLE = 126;
   private static final int NOT_FOUND = 127;
 
-  /** The end of the output that is shown, and searched for a connection error. */
+  /** The end of the output that is shown. */
   static final int LAST_LINES = 40;
 
-  /** How common clients say that they got no answer. */
-  private static final String NO_ANSWER =
-      "connection ?(refused|reset|closed|aborted|error|failed|lost)|closed (the )?connection"
-          + "|(failed|unable|could ?n.t|could not|cannot|can't) (to )?connect|connectexception"
-          + "|broken ?pipe|no route to host|(host|network) is unreachable|empty reply"
-          + "|socket hang up|remotedisconnected|unexpected eof|timed out|i/o timeout"
-          + "|timeout(error|exception)|(read|connect) ?timeout|deadline.?exceeded|unavailable"
-          + "|no leader|clusterdown|econn(refused|reset)|etimedout|ehostunreach";
-
-  /** How common test runners say that an answer was wrong. */
-  private static final String FAILED_CHECK =
-      "assertion|\\bassert\\b|\\bexpected\\b|\\bwant\\b|mismatch|not equal";
+  /** The ways in which a case can fail, from the least to the most telling. */
+  private static final List<TestEnd> WEIGHTS =
+      List.of(TestEnd.TOLERATED, TestEnd.UNREACHABLE, TestEnd.UNCLEAR, TestEnd.FAILED);
 
   /**
-   * The last clue counts, since a test may log its retries before it fails a check. This is a
-   * guess, so it never acquits by itself: it only turns a violation into an undecided run.
+   * All that is known of a command that has ended by itself.
+   *
+   * @param cases those of its report, if it has one
+   * @param fromMillis its start, since the epoch
    */
-  private static final Pattern CLUE = Pattern.compile("(?i)(" + NO_ANSWER + ")|" + FAILED_CHECK);
+  record Ended(
+      int exitCode,
+      List<String> output,
+      List<TestCase> cases,
+      Traffic traffic,
+      List<Outage> outages,
+      long fromMillis,
+      long toMillis) {}
 
-  /** Interprets the exit code and output of a command that has ended by itself. */
-  static TestResult of(int exitCode, List<String> output, Optional<Pattern> tolerated) {
-    return new TestResult(end(exitCode, output, tolerated), "exit code " + exitCode, output);
+  /** Judges each failed case by itself. The command has the end of the worst one. */
+  static TestResult of(Ended run, Optional<Pattern> tolerated) {
+    String code = "exit code " + run.exitCode();
+    List<TestCase> ran =
+        run.cases().stream().filter(each -> each.status() != Status.SKIPPED).toList();
+    if (ran.stream().anyMatch(TestCase::hasFailed)) {
+      return ofFailures(run, ran, tolerated);
+    }
+    return switch (run.exitCode()) {
+      case 0 ->
+          ran.isEmpty() && !run.cases().isEmpty()
+              ? new TestResult(
+                  TestEnd.SKIPPED, "all " + run.cases().size() + " of its cases", run.output())
+              : new TestResult(TestEnd.PASSED, code, run.output());
+      case NOT_EXECUTABLE, NOT_FOUND -> new TestResult(TestEnd.UNSTARTABLE, code, run.output());
+      default ->
+          ofFailures(
+              run,
+              List.of(new TestCase("", Status.FAILED, "", List.of(), Optional.empty())),
+              tolerated);
+    };
   }
 
-  private static TestEnd end(int exitCode, List<String> output, Optional<Pattern> tolerated) {
-    if (exitCode == 0) {
-      return TestEnd.PASSED;
+  private static TestResult ofFailures(
+      Ended run, List<TestCase> cases, Optional<Pattern> tolerated) {
+    FailureJudge judge =
+        new FailureJudge(cases, run.traffic(), run.outages(), run.fromMillis(), run.toMillis());
+    long failures = cases.stream().filter(TestCase::hasFailed).count();
+    TestEnd worst = null;
+    TestCase blamed = null;
+    for (int i = 0; i < cases.size() && worst != TestEnd.FAILED; i++) {
+      TestCase each = cases.get(i);
+      if (!each.hasFailed()) {
+        continue;
+      }
+      List<String> words = words(each, run.output());
+      boolean isCheck = each.status() == Status.FAILED_CHECK;
+      // What the command has printed belongs to a case only if no other has failed.
+      List<String> excuses =
+          failures == 1 && !isCheck ? concat(words, ListedSource.without(run.output())) : words;
+      TestEnd end =
+          tolerated.filter(pattern -> excuses.stream().anyMatch(pattern.asPredicate())).isPresent()
+              ? TestEnd.TOLERATED
+              : judge.judge(i, words);
+      if (run.exitCode() == TEMPORARY_FAILURE && !(isCheck && end == TestEnd.FAILED)) {
+        end = TestEnd.TOLERATED;
+      }
+      if (worst == null || WEIGHTS.indexOf(end) > WEIGHTS.indexOf(worst)) {
+        worst = end;
+        blamed = each;
+      }
     }
-    if (exitCode == NOT_EXECUTABLE || exitCode == NOT_FOUND) {
-      return TestEnd.UNSTARTABLE;
+    return new TestResult(worst, detail(run.exitCode(), blamed, failures), run.output());
+  }
+
+  /** A failed check is about its message, and not about the errors that the test has handled. */
+  private static List<String> words(TestCase failed, List<String> output) {
+    if (failed.name().isEmpty()) {
+      return ListedSource.without(output);
     }
-    if (exitCode == TEMPORARY_FAILURE
-        || tolerated
-            .filter(pattern -> output.stream().anyMatch(pattern.asPredicate()))
-            .isPresent()) {
-      return TestEnd.TOLERATED;
+    List<String> message = failed.message().lines().toList();
+    return failed.status() == Status.FAILED_CHECK && !message.isEmpty()
+        ? message
+        : concat(ListedSource.withoutInReport(failed.details()), message);
+  }
+
+  private static List<String> concat(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+
+  private static String detail(int exitCode, TestCase blamed, long failures) {
+    if (blamed.name().isEmpty()) {
+      return "exit code " + exitCode;
     }
-    return CLUE.matcher(String.join("\n", last(output, LAST_LINES)))
-        .results()
-        .map(clue -> clue.group(1) == null ? TestEnd.FAILED : TestEnd.UNREACHABLE)
-        .reduce(TestEnd.FAILED, (_, later) -> later);
+    return blamed.name() + (failures > 1 ? ", one of " + failures + " failed cases" : "");
   }
 
   static List<String> last(List<String> lines, int count) {

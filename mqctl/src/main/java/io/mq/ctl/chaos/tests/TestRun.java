@@ -23,6 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Decides which of the user's commands run when. One thread calls {@link #prepare}, {@link #start},
@@ -146,6 +148,11 @@ public final class TestRun implements AutoCloseable {
     return end.isUnavailable() || (awaitsReturn && end == TestEnd.FAILED);
   }
 
+  /** Names the faults that have begun, by which a lost connection is told from a closed one. */
+  public void watch(Supplier<List<Outage>> outages) {
+    runner.watch(outages);
+  }
+
   /** Starts the drivers and the {@code anytime_} commands. */
   public void start() {
     int drivers = template.drivers().isEmpty() ? 0 : template.isSingleton() ? 1 : clients;
@@ -256,6 +263,25 @@ public final class TestRun implements AutoCloseable {
       recorder.doubt(last.get().name() + " did not run, because a test had to be killed");
     } else {
       var _ = runAlone(last.get(), Phase.AFTER, patienceMillis);
+    }
+  }
+
+  /** Records what the run has left untested, once all commands have ended. */
+  public void noteGaps() {
+    if (hasFailed()) {
+      return;
+    }
+    Stream.concat(template.drivers().stream(), template.anytime().stream())
+        .map(Command::name)
+        .filter(name -> !recorder.hasEnded(name))
+        .forEach(
+            name ->
+                recorder.skip(
+                    name + (recorder.hasBegun(name) ? " (never ended)" : " (never ran)")));
+    if (!runner.mayHaveReachedNode()) {
+      recorder.doubt(
+          "no test was seen to reach a node; without sandbox: true, tests should take their"
+              + " addresses from MQ_N1_URL and the like");
     }
   }
 

@@ -21,17 +21,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs single commands, and follows their assertions and those of the nodes. Thread-safe. */
 final class TestRunner implements AutoCloseable {
 
-  /** Shorter than the start of most programs, which empties the file of the one before. */
+  /** A program that opens the file of the SDKs waits for up to so long; see {@link SdkFiles}. */
   private static final long POLL_MILLIS = 10;
 
   private static final long LISTING_MILLIS = 60_000;
+
+  /** The jobs of one mqctl share a working directory, and so the reports in it. */
+  private static final Overlaps IN_DIRECTORY = new Overlaps();
+
+  private final Overlaps onHost = new Overlaps();
+  private final Set<TestProcess> running = ConcurrentHashMap.newKeySet();
+  private final Reports reports;
+
+  /** The cases of each command that passed before the faults. */
+  private final Map<String, Set<String>> passedBefore = new ConcurrentHashMap<>();
+
+  private volatile Supplier<List<Outage>> outages = List::of;
+  private volatile boolean mayHaveReachedNode;
 
   private final TestPlan plan;
   private final TestHost host;
@@ -42,7 +59,7 @@ final class TestRunner implements AutoCloseable {
   private final Optional<Pattern> tolerated;
 
   /** Guarded by this object. */
-  private final List<AssertionFile> followed = new ArrayList<>();
+  private final List<SdkFiles> followed = new ArrayList<>();
 
   private final Thread poller =
       Thread.ofPlatform().daemon().name("assertions").unstarted(this::poll);
@@ -52,6 +69,7 @@ final class TestRunner implements AutoCloseable {
       TestPlan plan, Map<String, String> options, TestHost host, TestRecorder recorder, long seed) {
     this.plan = plan;
     this.host = host;
+    this.reports = new Reports(plan.directory());
     this.recorder = recorder;
     this.seed = seed;
     this.timeout = options.getOrDefault(TestPlan.TIMEOUT, TestPlan.DEFAULT_TIMEOUT);
@@ -65,6 +83,15 @@ final class TestRunner implements AutoCloseable {
     } catch (ConfigException e) {
       throw ClusterException.usage(option + ": " + e.getMessage() + ".");
     }
+  }
+
+  void watch(Supplier<List<Outage>> faults) {
+    outages = faults;
+  }
+
+  /** Returns false if it is known that no command has reached a node. */
+  boolean mayHaveReachedNode() {
+    return mayHaveReachedNode;
   }
 
   /** Begins to read assertions. */
@@ -86,7 +113,7 @@ final class TestRunner implements AutoCloseable {
       return Template.of(plan.command());
     }
     String folder = plan.template().get();
-    TestProcess listing = start(Template.listing(folder), Map.of());
+    TestProcess listing = start(Template.listing(folder), host.variables());
     int exitCode = listing.await(LISTING_MILLIS).orElse(-1);
     if (exitCode == Template.NO_FOLDER) {
       throw ClusterException.usage("--tests: " + folder + " is not a folder where the tests run.");
@@ -109,13 +136,12 @@ final class TestRunner implements AutoCloseable {
     AssertionFolder folder =
         new AssertionFolder(host.folder().resolve(UUID.randomUUID().toString())).create();
     Begun test = recorder.begin(client, command.name(), phase);
-    List<AssertionFile> files =
-        follow(folder, recorder.listener(client, OptionalLong.of(test.op())));
-    TestResult result = execute(command, folder);
+    SdkFiles files = follow(folder, recorder.listener(client, OptionalLong.of(test.op())));
+    TestResult result = execute(client, command, phase, folder);
     boolean isCancelled = Thread.interrupted(); // It would also interrupt the reading of files.
     synchronized (this) {
-      followed.removeAll(files);
-      files.forEach(file -> file.poll(true));
+      followed.remove(files);
+      files.poll(true);
     }
     delete(folder.path());
     recorder.end(test, result);
@@ -125,44 +151,99 @@ final class TestRunner implements AutoCloseable {
     return result.end();
   }
 
-  private TestResult execute(Command command, AssertionFolder folder) {
+  private TestResult execute(String client, Command command, Phase phase, AssertionFolder folder) {
     TestProcess process;
-    try {
-      process = start(command.words(), folder.variables());
-    } catch (IOException | ClusterException e) {
-      return new TestResult(TestEnd.UNSTARTABLE, OutputTail.name(e.getMessage()), List.of());
-    }
-    try {
-      OptionalInt code = process.await(timeoutMillis);
+    long fromMillis;
+    try (Overlaps.Visit inDirectory = IN_DIRECTORY.enter();
+        Overlaps.Visit here = onHost.enter()) {
+      try {
+        Map<String, String> variables = new HashMap<>(host.variables(client));
+        variables.putAll(folder.variables());
+        variables.putAll(Reports.variables(folder.path(), command.words()));
+        fromMillis = System.currentTimeMillis();
+        process = start(command.words(), variables);
+      } catch (IOException | ClusterException e) {
+        return new TestResult(TestEnd.UNSTARTABLE, OutputTail.name(e.getMessage()), List.of());
+      }
+      OptionalInt code;
+      running.add(process);
+      try {
+        code = process.await(timeoutMillis);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return new TestResult(TestEnd.CANCELLED, "killed", process.output().lines());
+      } finally {
+        running.remove(process);
+      }
       List<String> output = process.output().lines();
-      return code.isPresent()
-          ? TestResult.of(code.getAsInt(), output, tolerated)
-          : new TestResult(TestEnd.HUNG, "killed after " + timeout, output);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return new TestResult(TestEnd.CANCELLED, "killed", process.output().lines());
+      Traffic traffic = host.traffic(client, fromMillis);
+      if (traffic.mayHaveReachedNode()) {
+        mayHaveReachedNode = true;
+      }
+      if (code.isEmpty()) {
+        return new TestResult(TestEnd.HUNG, "killed after " + timeout, output);
+      }
+      TestResult.Ended ended =
+          new TestResult.Ended(
+              code.getAsInt(),
+              output,
+              reports.read(
+                  command.words(), folder.path(), fromMillis, inDirectory.wasAlone(), output),
+              here.wasAlone() || !host.mixesClients() ? traffic : traffic.mixed(),
+              outages.get(),
+              fromMillis,
+              System.currentTimeMillis());
+      return inPhase(TestResult.of(ended, tolerated), ended.cases(), command, phase);
     }
   }
 
-  private TestProcess start(List<String> command, Map<String, String> more) throws IOException {
-    Map<String, String> variables = new HashMap<>(host.variables());
-    variables.putAll(more);
+  private TestResult inPhase(
+      TestResult result, List<TestCase> cases, Command command, Phase phase) {
+    if (phase == Phase.DURING) {
+      return result;
+    }
+    // Nodes that are ready may still answer that they have no leader, so this is tried again.
+    if (result.end() == TestEnd.FAILED
+        && plan.template().isEmpty()
+        && cases.stream().noneMatch(each -> each.status() == TestCase.Status.FAILED_CHECK)
+        && Clue.last(ListedSource.without(result.output())) == Clue.NO_ANSWER) {
+      return new TestResult(TestEnd.UNCLEAR, result.detail(), result.output());
+    }
+    if (phase == Phase.BEFORE) {
+      passedBefore.put(
+          command.name(), names(cases, TestCase.Status.PASSED).collect(Collectors.toSet()));
+    }
+    return names(cases, TestCase.Status.SKIPPED)
+        .filter(_ -> phase == Phase.AFTER && result.end() == TestEnd.PASSED)
+        .filter(passedBefore.getOrDefault(command.name(), Set.of())::contains)
+        .findFirst()
+        .map(name -> new TestResult(TestEnd.SKIPPED, name + ", which had passed", result.output()))
+        .orElse(result);
+  }
+
+  private static Stream<String> names(List<TestCase> cases, TestCase.Status status) {
+    return cases.stream().filter(each -> each.status() == status).map(TestCase::name);
+  }
+
+  private TestProcess start(List<String> command, Map<String, String> given) throws IOException {
+    Map<String, String> variables = new HashMap<>(given);
     variables.put("MQ_SEED", Long.toString(seed));
     return new TestProcess(
         host.commandLine(command), variables, plan.directory(), UUID.randomUUID().toString());
   }
 
-  private synchronized List<AssertionFile> follow(
-      AssertionFolder folder, AssertionFile.Listener listener) {
-    List<AssertionFile> files =
-        folder.files().stream().map(file -> new AssertionFile(file, listener)).toList();
-    followed.addAll(files);
+  private synchronized SdkFiles follow(AssertionFolder folder, AssertionFile.Listener listener) {
+    SdkFiles files = new SdkFiles(folder, listener);
+    followed.add(files);
     return files;
   }
 
   private void poll() {
     while (!isClosed) {
       readAll(false);
+      if (!mayHaveReachedNode && running.stream().anyMatch(each -> host.isConnected(each.pid()))) {
+        mayHaveReachedNode = true;
+      }
       Threads.sleep(POLL_MILLIS);
     }
     readAll(true);

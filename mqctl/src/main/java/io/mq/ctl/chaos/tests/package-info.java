@@ -3,12 +3,14 @@
  * which assertions they and the nodes report.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code chaos.load}, {@code chaos.workload}, {@code
- * ctl.config}, {@code ctl.support}, {@code ctl.cluster.host} and {@code ctl.cluster.state}; nothing
- * of faults.
+ * ctl.config}, {@code ctl.support}, {@code ctl.cluster.host}, {@code ctl.cluster.state} and the
+ * contacts of {@code ctl.sidecar}; nothing of faults but their times.
  *
  * <p>{@link io.mq.ctl.chaos.tests.TestRun} decides what runs when, and a {@link
  * io.mq.ctl.chaos.tests.TestHost} where. The prefixes of a {@link io.mq.ctl.chaos.tests.Template}
  * and the lines of an {@link io.mq.ctl.chaos.tests.AssertionFile} follow the public conventions of
- * Antithesis.
+ * Antithesis. A failed command is split into the cases of its {@code Reports}, and {@code
+ * FailureJudge} decides from the command's {@link io.mq.ctl.chaos.tests.Traffic} what each of them
+ * shows.
  */
 package io.mq.ctl.chaos.tests;

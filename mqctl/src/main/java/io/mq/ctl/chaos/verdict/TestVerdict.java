@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Words the verdict on a run in which one of the user's tests or assertions failed. mqctl cannot
- * see which nodes a test has used, so the headline says only which faults came before the failure.
- * A control run without faults tells whether they were needed.
+ * Words the verdict on a run in which one of the user's tests or assertions failed. A node that a
+ * test has not used may still be the cause, so the headline says only which faults came before the
+ * failure. A control run without faults tells whether they were needed.
  */
 public final class TestVerdict {
 
@@ -125,8 +125,8 @@ public final class TestVerdict {
         history.evidence(),
         mayBeOutage
             ? List.of(
-                "If the test failed only because it got no answer, let it exit with 75 then, or"
-                    + " name its error with --tolerate")
+                "If the system may answer like that during faults, let the test exit with 75 then,"
+                    + " or name the error with --tolerate")
             : List.of());
   }
 

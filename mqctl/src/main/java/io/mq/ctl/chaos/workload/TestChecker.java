@@ -109,7 +109,12 @@ final class TestChecker {
 
   private void checkDuring(Operation test) {
     switch (TestEnd.of(test)) {
-      case PASSED, CANCELLED, TOLERATED -> {}
+      case PASSED, CANCELLED, TOLERATED, SKIPPED -> {}
+      case UNCLEAR ->
+          doubt(
+              test,
+              activeFaults(test)
+                  + "; if that is why, let it exit with 75, or name its error with --tolerate");
       case FAILED -> violation(test, "");
       case UNSTARTABLE -> doubt(test, "");
       case UNREACHABLE, HUNG -> {
@@ -152,14 +157,15 @@ final class TestChecker {
   private void checkAfter(Operation test) {
     String when =
         backWithin.map(limit -> " for " + limit).orElse("") + " after all faults were cleared";
-    if (backWithin.isPresent() && TestEnd.of(test) == TestEnd.TOLERATED) {
+    if (backWithin.isPresent()
+        && List.of(TestEnd.TOLERATED, TestEnd.SKIPPED).contains(TestEnd.of(test))) {
       violation(test, when);
       return;
     }
     switch (TestEnd.of(test)) {
       case PASSED -> {}
-      case FAILED, UNREACHABLE -> violation(test, when);
-      case UNSTARTABLE, CANCELLED, TOLERATED -> doubt(test, when);
+      case FAILED, UNREACHABLE, UNCLEAR -> violation(test, when);
+      case UNSTARTABLE, CANCELLED, TOLERATED, SKIPPED -> doubt(test, when);
       case HUNG -> {
         // Only an earlier run of the same command shows that the limit is long enough.
         if (passed(tests).anyMatch(earlier -> earlier.topic().equals(test.topic()))

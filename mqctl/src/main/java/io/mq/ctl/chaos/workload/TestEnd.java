@@ -18,8 +18,14 @@ public enum TestEnd {
   /** It failed in a way that the user has declared to be no violation. */
   TOLERATED("could not decide"),
 
-  /** It failed, and its output ends with a connection error or a timeout. */
+  /** It failed after it had lost a connection, or had waited in vain for an answer. */
   UNREACHABLE("could not reach the system"),
+
+  /** It failed, and its connections do not tell whether it got a wrong answer or none. */
+  UNCLEAR("failed, perhaps for lack of an answer"),
+
+  /** It skipped all its cases, or after the faults one that had passed before them. */
+  SKIPPED("was skipped"),
 
   /** It was killed at the time limit. */
   HUNG("did not end"),
@@ -48,9 +54,13 @@ public enum TestEnd {
     };
   }
 
-  /** Returns true if the test got no answer, as opposed to a wrong one. */
+  /** Returns true if the test did not pass, but is not known to have got a wrong answer. */
   public boolean isUnavailable() {
-    return this == TOLERATED || this == UNREACHABLE || this == HUNG;
+    return this == TOLERATED
+        || this == UNREACHABLE
+        || this == UNCLEAR
+        || this == SKIPPED
+        || this == HUNG;
   }
 
   public String word() {

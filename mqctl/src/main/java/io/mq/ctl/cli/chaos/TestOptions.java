@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import picocli.CommandLine.Option;
@@ -19,6 +20,12 @@ final class TestOptions {
 
   /** Each is a process, with a buffer for its output. */
   static final int MAX_CLIENTS = 64;
+
+  /** A pattern that is found in both of these is found in any output. */
+  private static final List<String> UNRELATED =
+      List.of(
+          "The quick brown fox jumps over the lazy dog: 1.",
+          "Pack my box with five dozen liquor jugs: 2.");
 
   @Parameters(
       paramLabel = "COMMAND",
@@ -102,7 +109,12 @@ final class TestOptions {
     addTime(given, TestPlan.AWAIT_SETUP, awaitSetup);
     if (tolerate != null) {
       try {
-        var _ = Pattern.compile(tolerate);
+        Predicate<String> excuses = Pattern.compile(tolerate).asPredicate();
+        if (excuses.test("") || UNRELATED.stream().allMatch(excuses)) {
+          throw ClusterException.usage(
+              "--tolerate \"%s\" would excuse every failure; name the error, such as ConnectionError."
+                  .formatted(tolerate));
+        }
       } catch (PatternSyntaxException e) {
         throw ClusterException.usage(
             "--tolerate must be a regular expression; got \"%s\": %s."

@@ -8,6 +8,7 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.disk.DiskRecord;
 import io.mq.ctl.disk.PowerLoss;
+import io.mq.ctl.sidecar.ContactLog;
 import io.mq.ctl.sidecar.NodeStart;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Http;
@@ -109,6 +110,23 @@ public final class SupervisorClient {
       return ask(state, node, "GET", "disk?since=" + sinceMillis).as(DiskRecord.class);
     } catch (IOException e) {
       throw failed("ask about the disk of", node, e);
+    }
+  }
+
+  /**
+   * Returns the contacts that a host of a sandbox has opened since a time. The switch records them
+   * from the first call on. Empty if the sidecar has ended, or is that of an earlier release.
+   */
+  public static Optional<ContactLog.Report> contacts(
+      ClusterState state, NodeId host, long sinceMillis) {
+    boolean isClient = host.equals(NodeId.CLIENT);
+    String route = (isClient ? "client-contacts" : "contacts") + "?since=" + sinceMillis;
+    try {
+      return Optional.of(
+          ask(state, isClient ? state.nodeIds().getFirst() : host, "GET", route)
+              .as(ContactLog.Report.class));
+    } catch (IOException e) {
+      return Optional.empty();
     }
   }
 

@@ -42,6 +42,11 @@ public record AssertionFolder(Path path) {
     }
   }
 
+  /** Returns false for a data folder, in which mqctl must not create files of its own. */
+  public boolean isOnlyForAssertions() {
+    return path.endsWith("assertions") || path.getParent().endsWith("tests");
+  }
+
   /** Returns the file that scripts append to, and the one that SDKs empty when they start. */
   public List<Path> files() {
     return List.of(path.resolve("sdk.jsonl"), path.resolve("sdk-local.jsonl"));

@@ -12,6 +12,12 @@ final class Packet {
   static final int PROTOCOL_AT = 9;
   static final int DESTINATION_AT = 16;
 
+  // The flags of TCP.
+  static final int FIN = 0x01;
+  static final int SYN = 0x02;
+  static final int RST = 0x04;
+  static final int ACK = 0x10;
+
   private static final int LENGTH_AT = 2;
   private static final int ID_AT = 4;
   private static final int FRAGMENT_AT = 6;
@@ -28,8 +34,6 @@ final class Packet {
   private static final int DATA_OFFSET_AT = 12;
   private static final int FLAGS_AT = 13;
   private static final int TCP_CHECKSUM_AT = 16;
-  private static final int RST = 0x04;
-  private static final int ACK = 0x10;
 
   private final byte[] array;
   private final ByteBuffer bytes;
@@ -68,6 +72,26 @@ final class Packet {
 
   private byte protocol() {
     return bytes.get(PROTOCOL_AT);
+  }
+
+  int source() {
+    return bytes.getInt(SOURCE_AT);
+  }
+
+  int typeOfService() {
+    return Byte.toUnsignedInt(bytes.get(1));
+  }
+
+  boolean isTcp() {
+    return protocol() == TCP;
+  }
+
+  /** Returns true for a TCP segment with one of these flags. */
+  boolean has(int flags) {
+    return isTcp()
+        && !isLaterFragment()
+        && size() >= headerBytes() + TCP_BYTES
+        && (bytes.get(headerBytes() + FLAGS_AT) & flags) != 0;
   }
 
   /** Returns true if it comes from or goes to that TCP or UDP port. */

@@ -2,6 +2,8 @@ package io.mq.ctl.sandbox.net;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
+import io.mq.ctl.sidecar.Contact;
+import io.mq.ctl.sidecar.ContactLog;
 import io.mq.ctl.sidecar.FaultTables;
 import io.mq.ctl.sidecar.Network;
 import io.mq.shared.fault.Effect.NetworkEffect;
@@ -15,8 +17,10 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 
 /**
  * The network of a sandbox. It carries IPv4 packets between its hosts and nowhere else, with a
@@ -33,15 +37,28 @@ public final class PacketSwitch implements Network {
    */
   private static final byte IGMP = 2;
 
+  /** The type of service that marks mqctl's own connections, which are no contacts of tests. */
+  public static final int OWN_TRAFFIC = 0x04;
+
+  /** Enough for the longest headers of IP and TCP, and one byte of data. */
+  private static final int HEADER_BYTES = 121;
+
   private record Host(NodeId id, Cable cable) {}
 
   private final Map<Integer, Host> hosts = new ConcurrentHashMap<>();
+  private final Map<NodeId, ContactTracker> trackers = new ConcurrentHashMap<>();
+  private final IntPredicate isOwnPort;
   private final FaultyLinks links;
   private final MissedPackets missed;
   private volatile boolean isClosed;
 
-  /** Creates a switch without hosts. The tables must have each node before it is plugged in. */
-  public PacketSwitch(FaultTables faults) {
+  /**
+   * Creates a switch without hosts. The tables must have each node before it is plugged in.
+   *
+   * @param isOwnPort whether a port of the clients' host belongs to a program of mqctl's own
+   */
+  public PacketSwitch(FaultTables faults, IntPredicate isOwnPort) {
+    this.isOwnPort = isOwnPort;
     links = new FaultyLinks(faults, this::deliver);
     missed = new MissedPackets(faults, this::kernelDrops);
   }
@@ -76,8 +93,12 @@ public final class PacketSwitch implements Network {
         }
         MemorySegment bytes = buffer.asSlice(0, length);
         for (Host receiver : receivers(sender, bytes.get(ADDRESS, Packet.DESTINATION_AT))) {
+          ContactTracker tracker = trackers.get(sender.id());
+          if (tracker != null && !Addresses.isForAll(bytes.get(ADDRESS, Packet.DESTINATION_AT))) {
+            tracker.sent(receiver.id(), headers(bytes));
+          }
           if (links.isClear(sender.id(), receiver.id())) {
-            receiver.cable().send(bytes);
+            deliver(receiver, bytes);
           } else {
             Packet packet = fragments.withPorts(new Packet(bytes.toArray(JAVA_BYTE)));
             links.carry(sender.id(), receiver.id(), packet);
@@ -102,7 +123,36 @@ public final class PacketSwitch implements Network {
   }
 
   private void deliver(NodeId to, Packet packet) {
-    hosts.get(Addresses.bits(to)).cable().send(MemorySegment.ofArray(packet.array()));
+    deliver(hosts.get(Addresses.bits(to)), MemorySegment.ofArray(packet.array()));
+  }
+
+  private void deliver(Host receiver, MemorySegment bytes) {
+    ContactTracker tracker = trackers.get(receiver.id());
+    if (tracker != null) {
+      tracker.received(headers(bytes));
+    }
+    receiver.cable().send(bytes);
+  }
+
+  private static Packet headers(MemorySegment bytes) {
+    return new Packet(
+        bytes.asSlice(0, Math.min(bytes.byteSize(), HEADER_BYTES)).toArray(JAVA_BYTE));
+  }
+
+  /**
+   * Records a contact that has failed without a packet, because the node's name did not resolve.
+   */
+  public void noteRefusal(NodeId host, NodeId node) {
+    Optional.ofNullable(trackers.get(host))
+        .ifPresent(tracker -> tracker.log().open(node).end(Contact.End.BROKEN));
+  }
+
+  @Override
+  public ContactLog contactsOf(NodeId host) {
+    return trackers
+        .computeIfAbsent(
+            host, _ -> new ContactTracker(host.equals(NodeId.CLIENT) ? isOwnPort : _ -> false))
+        .log();
   }
 
   private Map<NodeId, Long> kernelDrops() {

@@ -103,4 +103,17 @@ class AssertionFileTest implements AssertionFile.Listener {
     assertEquals(
         List.of("unreadable", "unreadable", "unreadable", "always a failed", "unreadable"), heard);
   }
+
+  @Test
+  void a_failure_counts_whatever_its_details_have_for_a_number() throws IOException {
+    String details =
+        ",\"details\":{\"a\":NaN,\"b\":[-Infinity,+Inf,1e999,"
+            + "9".repeat(2_000)
+            + "],\"c\":\"\\\"x\"}}}";
+    Files.writeString(path, line("always", true, true, false).replace("}}", details));
+
+    file.poll(true);
+
+    assertEquals(List.of("always a failed"), heard);
+  }
 }

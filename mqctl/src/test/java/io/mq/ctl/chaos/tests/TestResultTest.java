@@ -3,35 +3,198 @@ package io.mq.ctl.chaos.tests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.tests.TestCase.Status;
+import io.mq.ctl.chaos.tests.TestCase.Window;
+import io.mq.ctl.chaos.tests.Traffic.View;
 import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.sidecar.Contact;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class TestResultTest {
 
-  private static TestEnd end(int exitCode, String... output) {
-    return TestResult.of(exitCode, List.of(output), Optional.of(Pattern.compile("^busy$"))).end();
+  private static final Outage KILL = new Outage(List.of("n1"), 400, 600, true);
+
+  /** A request at some time that is answered at once. */
+  private static Contact answered(long millis) {
+    return new Contact(
+        "n1", millis, true, millis + 1, millis + 1, 0, millis + 2, Contact.End.BY_TEST);
+  }
+
+  private static Contact refused(long millis) {
+    return new Contact("n1", millis, false, 0, 0, 0, millis, Contact.End.BROKEN);
+  }
+
+  private static TestCase failed(String message, long fromMillis, long toMillis) {
+    return new TestCase(
+            message, Status.ofFailure("", message), message, List.of(), Optional.empty())
+        .during(new Window(fromMillis, toMillis - 20, toMillis));
+  }
+
+  private static TestEnd end(
+      int exitCode, String output, List<TestCase> cases, View view, Contact... contacts) {
+    Traffic traffic = new Traffic(List.of(contacts), view);
+    return TestResult.of(
+            new TestResult.Ended(
+                exitCode, output.lines().toList(), cases, traffic, List.of(KILL), 1, 1_000),
+            Optional.of(Pattern.compile("Busy")))
+        .end();
+  }
+
+  private static TestEnd end(int exitCode, String output, Contact... contacts) {
+    return end(exitCode, output, List.of(), View.EXACT, contacts);
+  }
+
+  private static TestEnd end(List<TestCase> cases, Contact... contacts) {
+    return end(1, "", cases, View.EXACT, contacts);
   }
 
   @Test
-  void the_exit_code_and_the_users_pattern_come_before_any_guess() {
-    assertEquals(TestEnd.PASSED, end(0, "Connection refused"));
+  void the_exit_code_and_the_users_pattern_come_first() {
+    assertEquals(TestEnd.PASSED, end(0, "Connection refused", refused(500)));
     assertEquals(TestEnd.TOLERATED, end(75, "AssertionError"));
-    assertEquals(TestEnd.TOLERATED, end(1, "busy", "bye"));
-    assertEquals(TestEnd.UNSTARTABLE, end(127));
-    assertEquals(TestEnd.FAILED, end(1));
+    assertEquals(TestEnd.TOLERATED, end(1, "Busy\nbye"));
+    assertEquals(TestEnd.UNSTARTABLE, end(127, ""));
+    assertEquals(TestEnd.FAILED, end(1, ""));
   }
 
   @Test
-  void the_last_clue_tells_a_missing_answer_from_a_wrong_one() {
-    assertEquals(TestEnd.UNREACHABLE, end(1, "assert get() == 1", "E ConnectionError", "1 failed"));
-    assertEquals(TestEnd.UNREACHABLE, end(7, "curl: (7) Failed to connect to 127.0.0.1"));
-    assertEquals(TestEnd.FAILED, end(1, "timed out, retrying", "AssertionError: charged twice"));
-    assertEquals(TestEnd.FAILED, end(1, "FAILED test_when_unavailable - assert 2 == 1"));
+  void the_connections_tell_a_missing_answer_from_a_wrong_one_whatever_the_words() {
+    assertEquals(TestEnd.UNREACHABLE, end(1, "Verbindung abgelehnt", answered(100), refused(500)));
+    assertEquals(TestEnd.UNREACHABLE, end(1, "expected 200, got 000", refused(500)));
+    assertEquals(TestEnd.FAILED, end(1, "the order has timed out", answered(100), answered(700)));
+    assertEquals(TestEnd.FAILED, end(1, "the key is gone", refused(500), answered(700)));
+  }
+
+  @Test
+  void a_goodbye_is_no_request_and_a_long_wait_is_a_loss() {
+    Contact goodbye = new Contact("n1", 100, true, 110, 110, 120, 121, Contact.End.BY_TEST);
+    Contact timeout = new Contact("n1", 100, true, 110, 110, 120, 390, Contact.End.BY_TEST);
+
+    assertEquals(TestEnd.FAILED, end(1, "", goodbye));
+    assertEquals(TestEnd.UNREACHABLE, end(1, "", timeout));
+  }
+
+  @Test
+  void what_the_connections_leave_open_neither_convicts_nor_acquits() {
+    Contact idle = new Contact("n1", 100, true, 110, 110, 0, 410, Contact.End.BY_NODE);
+
+    assertEquals(TestEnd.UNCLEAR, end(1, "", idle));
+    assertEquals(TestEnd.UNCLEAR, end(1, "ConnectionError", refused(500), answered(700)));
+    assertEquals(
+        TestEnd.UNCLEAR, end(1, "AssertionError\nConnectionError", answered(100), refused(500)));
+    assertEquals(TestEnd.UNCLEAR, end(1, "", List.of(), View.MIXED, answered(100), refused(500)));
+    assertEquals(
+        TestEnd.UNCLEAR, end(1, "ConnectionError", List.of(), View.PARTIAL, answered(100)));
+  }
+
+  @Test
+  void one_lost_connection_excuses_one_case_and_no_failed_check() {
+    TestCase lost = failed("OSError: gone", 450, 550);
+
+    assertEquals(TestEnd.UNREACHABLE, end(List.of(lost), answered(100), refused(500)));
+    assertEquals(
+        TestEnd.FAILED,
+        end(List.of(failed("assert 9 == 1", 1, 520), lost), answered(100), refused(500)));
+    assertEquals(
+        TestEnd.FAILED,
+        end(List.of(lost, failed("assert 9 == 1", 490, 900)), refused(500), answered(700)));
+    assertEquals(
+        TestEnd.FAILED,
+        end(List.of(lost, failed("KeyError: 'id'", 650, 900)), refused(500), answered(700)));
+    assertEquals(
+        TestEnd.UNCLEAR, end(List.of(lost, failed("assert 9 == 1", 490, 900)), refused(500)));
+    assertEquals(
+        TestEnd.FAILED,
+        end(List.of(failed("Busy", 1, 90), failed("assert 9 == 1", 90, 900)), answered(100)));
+  }
+
+  @Test
+  void the_users_pattern_does_not_match_listed_source() {
+    String pytest =
+        "____ test_a ____\n    except Busy:\n>   assert total == 1\nE   %s\n=== 1 failed ===";
+
+    assertEquals(TestEnd.FAILED, end(1, pytest.formatted("assert 9 == 1")));
+    assertEquals(TestEnd.TOLERATED, end(1, pytest.formatted("shop.Busy")));
+    assertEquals(
+        TestEnd.FAILED, end(1, "  File \"t.py\", line 3, in a\n    retry(Busy)\nKeyError: 1"));
+    assertEquals(
+        TestEnd.FAILED, end(1, "Expected: 1\n  12 | } catch (Busy) {\n> 13 | expect(total)"));
+  }
+
+  @Test
+  void tap_is_read_with_its_subtests_and_directives() {
+    List<String> tap =
+        """
+        TAP version 13
+            ok 1 - reads # SKIP no server
+            not ok 2 - adds up
+              ---
+              code: 'ERR_ASSERTION'
+              ...
+            1..2
+        not ok 1 - shop
+        ok 2 writes
+        not ok 3 - later # TODO
+        not ok 4
+        1..4
+        """
+            .lines()
+            .toList();
+
+    assertEquals(
+        List.of(
+            "reads SKIPPED",
+            "adds up FAILED_CHECK",
+            "writes PASSED",
+            "later SKIPPED",
+            "test 4 FAILED"),
+        TapReport.read(tap).stream().map(each -> each.name() + " " + each.status()).toList());
+    assertEquals(List.of(), TapReport.read(List.of("not ok, says the server")));
+    assertEquals(
+        TestEnd.SKIPPED, end(0, "", TapReport.read(List.of("1..0 # SKIP no server")), View.EXACT));
+  }
+
+  @Test
+  void junit_xml_is_found_where_a_runner_has_just_written_it(@TempDir Path folder)
+      throws IOException {
+    Path reports = Files.createDirectories(folder.resolve("target/surefire-reports"));
+    Path old =
+        Files.writeString(
+            reports.resolve("old.xml"), "<testsuite><testcase name='old'/></testsuite>");
+    Files.setLastModifiedTime(old, FileTime.fromMillis(1));
+    Files.writeString(reports.resolve("broken.xml"), "<testsuite><testcase");
+    Files.writeString(
+        folder.resolve("own.xml"),
+        "<testsuites name='chaos run'><testcase name='seed'/></testsuites>");
+    Files.writeString(
+        reports.resolve("TEST-Shop.xml"),
+        """
+        <testsuite time="3"><testcase classname="Shop" name="a" time="1"><system-out>x</system-out></testcase>
+          <testcase name="b" time="1"><failure type="org.opentest4j.AssertionFailedError" message="9"/></testcase>
+          <testcase name="c" time="1"><error type="java.io.EOFException">at x</error></testcase>
+          <testcase name="d" time="0"><skipped/></testcase></testsuite>
+        """);
+    Path none = folder.resolve("none");
+
+    List<TestCase> cases = new Reports(folder).read(List.of("mvn"), none, 2, true, List.of());
+
+    assertEquals(
+        List.of("Shop.a PASSED", "b FAILED_CHECK", "c FAILED", "d SKIPPED"),
+        cases.stream().map(each -> each.name() + " " + each.status()).toList());
+    assertTrue(
+        cases.get(0).window().orElseThrow().toMillis()
+            < cases.get(2).window().orElseThrow().fromMillis());
+    assertEquals(List.of(), new Reports(folder).read(List.of("mvn"), none, 2, false, List.of()));
   }
 
   @Test

@@ -49,7 +49,7 @@ class TestRunTest implements TestHost {
 
   @Override
   public Path folder() {
-    return folder;
+    return new AssertionFolder(folder.resolve("tests")).create().path();
   }
 
   @Override
@@ -197,5 +197,49 @@ class TestRunTest implements TestHost {
     }
 
     assertTrue(verdict().endsWith("the assertion always \"sum\" failed in n1"), verdict());
+  }
+
+  @Test
+  void no_assertion_is_lost_to_the_next_program_that_empties_the_file() throws Exception {
+    script(
+        "singleton_driver_a",
+        """
+        for id in 1 2 3 4 5; do
+          echo '{"antithesis_assert":{"assert_type":"reachability","id":"'$id'"}}' > "$ANTITHESIS_SDK_LOCAL_OUTPUT"
+        done
+        """);
+
+    try (TestRun run = run()) {
+      assertTrue(run.prepare(0));
+      run.start();
+      waitFor("the driver").until(run::isOver);
+      run.await();
+    }
+
+    assertEquals(5, history.build().operations().stream().filter(TestsWorkload.ASSERT::is).count());
+  }
+
+  @Test
+  void drivers_that_never_ran_or_never_ended_are_named() throws Exception {
+    script("serial_driver_a", "echo >> began; exec sleep 600");
+    script("serial_driver_b", "echo >> began; exec sleep 600");
+    script("eventually_c", "true");
+
+    try (TestRun run = run()) {
+      assertTrue(run.prepare(0));
+      run.start();
+      waitFor("a driver").until(() -> lines("began") == 1);
+      run.stop();
+      run.await();
+      run.noteGaps();
+    }
+
+    assertEquals(
+        List.of("(never ended)", "(never ran)"),
+        history.build().operations().stream()
+            .filter(TestsWorkload.SKIP::is)
+            .map(skip -> skip.topic().split(" ", 2)[1])
+            .sorted()
+            .toList());
   }
 }

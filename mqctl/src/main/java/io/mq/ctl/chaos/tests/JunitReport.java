@@ -1,0 +1,157 @@
+package io.mq.ctl.chaos.tests;
+
+import io.mq.ctl.chaos.tests.TestCase.Status;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamConstants;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
+
+/** Reads a file of JUnit XML. */
+final class JunitReport {
+
+  private static final int MAX_MESSAGE_CHARS = 4_000;
+  private static final int MAX_DETAIL_LINES = 200;
+
+  /** Allows for rounded durations, and for the coarse clock that gives files their times. */
+  private static final long SLACK_MILLIS = 10;
+
+  private static final long WRITING_MILLIS = 200;
+
+  private final List<TestCase> cases = new ArrayList<>();
+  private final List<Double> durations = new ArrayList<>();
+  private final List<Double> suites = new ArrayList<>();
+
+  private JunitReport() {}
+
+  /**
+   * Returns the cases in a file; none if it is no such report, or one that mqctl has written.
+   *
+   * @param startMillis when the command that wrote it began
+   */
+  static List<TestCase> read(Path file, long startMillis) {
+    XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+    factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+    // As text, because the parser prints its complaints about bytes to the standard error.
+    try (Reader in = new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8)) {
+      XMLStreamReader xml = factory.createXMLStreamReader(in);
+      xml.nextTag();
+      if (!xml.getLocalName().startsWith("testsuite")
+          || attribute(xml, "name").matches("(mqctl )?chaos \\w+")) {
+        return List.of();
+      }
+      JunitReport report = new JunitReport();
+      report.readAll(xml);
+      return report.withWindows(startMillis, Files.getLastModifiedTime(file).toMillis());
+    } catch (IOException | XMLStreamException e) {
+      return List.of(); // The command is then judged as a whole.
+    }
+  }
+
+  private void readAll(XMLStreamReader xml) throws XMLStreamException {
+    for (; xml.hasNext(); xml.next()) {
+      if (xml.isStartElement() && xml.getLocalName().equals("testsuite")) {
+        suites.add(millis(xml));
+      } else if (xml.isStartElement() && xml.getLocalName().equals("testcase")) {
+        durations.add(millis(xml));
+        cases.add(readCase(xml));
+      }
+    }
+  }
+
+  private static TestCase readCase(XMLStreamReader xml) throws XMLStreamException {
+    String group = attribute(xml, "classname");
+    String name = OutputTail.name((group.isEmpty() ? "" : group + ".") + attribute(xml, "name"));
+    TestCase found = new TestCase(name, Status.PASSED, "", List.of(), Optional.empty());
+    while (xml.next() != XMLStreamConstants.END_ELEMENT) {
+      if (!xml.isStartElement()) {
+        continue;
+      }
+      String element = xml.getLocalName();
+      String type = attribute(xml, "type");
+      String message = attribute(xml, "message");
+      String text = text(xml);
+      if (element.matches("failure|error") && !found.hasFailed()) {
+        List<String> details = TestResult.last(text.strip().lines().toList(), MAX_DETAIL_LINES);
+        String said =
+            (type.matches("\\w+\\.[\\w.$]+|\\w+(Error|Exception)") && !message.startsWith(type)
+                    ? type + ": "
+                    : "")
+                + message;
+        found =
+            new TestCase(
+                name,
+                Status.ofFailure(type, message.isEmpty() ? text : message),
+                said.substring(0, Math.min(said.length(), MAX_MESSAGE_CHARS)),
+                List.copyOf(details),
+                Optional.empty());
+      } else if (element.equals("skipped") && !found.hasFailed()) {
+        found = new TestCase(name, Status.SKIPPED, "", List.of(), Optional.empty());
+      }
+    }
+    return found;
+  }
+
+  /** Reads to the end of an element. */
+  private static String text(XMLStreamReader xml) throws XMLStreamException {
+    StringBuilder text = new StringBuilder();
+    for (int depth = 1; depth > 0; ) {
+      switch (xml.next()) {
+        case XMLStreamConstants.START_ELEMENT -> depth++;
+        case XMLStreamConstants.END_ELEMENT -> depth--;
+        case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA -> text.append(xml.getText());
+        default -> {}
+      }
+    }
+    return text.toString();
+  }
+
+  private static String attribute(XMLStreamReader xml, String name) {
+    return Objects.requireNonNullElse(xml.getAttributeValue(null, name), "");
+  }
+
+  private static double millis(XMLStreamReader xml) {
+    String seconds = attribute(xml, "time");
+    return seconds.matches("[0-9]{1,9}(\\.[0-9]{1,20})?")
+        ? 1_000 * Double.parseDouble(seconds)
+        : Double.NaN;
+  }
+
+  /**
+   * Places the cases of a single suite that ran one after the other: it ended when its file was
+   * written. The time between the cases is not reported, and may lie anywhere.
+   */
+  private List<TestCase> withWindows(long startMillis, long writtenMillis) {
+    double total = durations.stream().mapToDouble(Double::doubleValue).sum();
+    double slack = SLACK_MILLIS + cases.size() / 2.0;
+    boolean isSerial = suites.size() == 1 && total <= suites.getFirst() + slack;
+    if (!isSerial) {
+      return cases;
+    }
+    // Writing the report takes time too, by which the suite began earlier than this says.
+    double begin =
+        Math.max((double) startMillis, writtenMillis - suites.getFirst() - WRITING_MILLIS);
+    double free = writtenMillis - begin - total;
+    List<TestCase> placed = new ArrayList<>();
+    for (int i = 0; i < cases.size(); i++) {
+      double end = begin + durations.get(i);
+      placed.add(
+          cases
+              .get(i)
+              .during(
+                  new TestCase.Window(
+                      (long) (begin - slack), (long) (end - slack), (long) (end + free + slack))));
+      begin = end;
+    }
+    return placed;
+  }
+}

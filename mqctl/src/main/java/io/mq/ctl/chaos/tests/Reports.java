@@ -1,0 +1,150 @@
+package io.mq.ctl.chaos.tests;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the reports that one run of a command has written. Thread-safe. */
+final class Reports {
+
+  /** The variable with a folder for reports that belongs to one run of a command. */
+  static final String FOLDER = "MQ_TEST_REPORTS";
+
+  private static final int MAX_DEPTH = 5;
+  private static final int MAX_ENTRIES = 20_000;
+  private static final int MAX_FILES = 1_000;
+  private static final long MAX_FILE_BYTES = 32 << 20;
+
+  private static final Pattern REPORT = Pattern.compile("(?s).*\\.(xml|tap)");
+  private static final Pattern NO_REPORTS =
+      Pattern.compile(
+          "(?s)\\..*|node_modules|site-packages|__pycache__|vendor|src|runs|(test-)?classes");
+
+  private final Path directory;
+
+  /** Where each command has left reports before, which is quicker than to search again. */
+  private final Map<List<String>, Set<Path>> usual = new ConcurrentHashMap<>();
+
+  Reports(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Returns the variables that make runners write to a folder. The user's own options win. */
+  static Map<String, String> variables(Path folder, List<String> command) {
+    String own = System.getenv().getOrDefault("PYTEST_ADDOPTS", "");
+    if ((own + command).contains("no:junitxml")) {
+      return Map.of(FOLDER, folder.toString());
+    }
+    String option =
+        "'--junitxml=" + folder.resolve("pytest.xml").toString().replace("'", "'\\''") + "'";
+    return Map.of(
+        FOLDER,
+        folder.toString(),
+        "MQ_PYTEST_OPTIONS",
+        option,
+        "PYTEST_ADDOPTS",
+        option + " " + own);
+  }
+
+  /**
+   * Returns the cases of a run: from its own folder, else from files that it has left in the
+   * working directory, else from its output.
+   *
+   * @param wasAlone whether no other command can have written to the working directory
+   */
+  List<TestCase> read(
+      List<String> command, Path folder, long startMillis, boolean wasAlone, List<String> output) {
+    List<TestCase> cases =
+        read(search(List.of(folder), 0, 0), startMillis).values().stream()
+            .flatMap(List::stream)
+            .toList();
+    if (cases.isEmpty() && wasAlone) {
+      Set<Path> known = usual.get(command);
+      Map<Path, List<TestCase>> found =
+          read(
+              known == null
+                  ? search(roots(command), MAX_DEPTH, startMillis)
+                  : search(known, 0, startMillis),
+              startMillis);
+      usual.putIfAbsent(
+          command, found.keySet().stream().map(Path::getParent).collect(Collectors.toSet()));
+      cases = found.values().stream().flatMap(List::stream).toList();
+    }
+    if (cases.isEmpty()) {
+      return TapReport.read(output);
+    }
+    // The durations of cases that several workers share say nothing about their order.
+    return output.stream()
+            .anyMatch(line -> line.matches("(gw0|[0-9]+ workers|bringing up nodes).*"))
+        ? cases.stream().map(TestCase::atAnyTime).toList()
+        : cases;
+  }
+
+  /** Returns the reports that the command names, and the working directory. */
+  private List<Path> roots(List<String> command) {
+    return Stream.concat(
+            command.stream()
+                .filter(word -> REPORT.matcher(word).matches() && !word.contains("\0"))
+                .map(word -> directory.resolve(word.substring(word.lastIndexOf('=') + 1))),
+            Stream.of(directory))
+        .toList();
+  }
+
+  private static SortedSet<Path> search(Collection<Path> roots, int maxDepth, long sinceMillis) {
+    SortedSet<Path> found = new TreeSet<>();
+    List<File> level = roots.stream().map(Path::toFile).toList();
+    int entries = 0;
+    for (int depth = 0; depth <= maxDepth + 1; depth++) {
+      List<File> next = new ArrayList<>();
+      for (File each : level) {
+        if (++entries > MAX_ENTRIES || found.size() == MAX_FILES) {
+          return found;
+        }
+        if (REPORT.matcher(each.getName()).matches() && each.isFile()) {
+          if (each.lastModified() >= sinceMillis && each.length() <= MAX_FILE_BYTES) {
+            found.add(each.toPath().normalize());
+          }
+        } else if (depth == 0
+            || (depth <= maxDepth && !NO_REPORTS.matcher(each.getName()).matches())) {
+          Optional.ofNullable(each.listFiles()).map(List::of).ifPresent(next::addAll);
+        }
+      }
+      level = next;
+    }
+    return found;
+  }
+
+  private static Map<Path, List<TestCase>> read(SortedSet<Path> files, long startMillis) {
+    Map<Path, List<TestCase>> reports = new LinkedHashMap<>();
+    for (Path file : files) {
+      reports.put(
+          file, file.toString().endsWith(".xml") ? JunitReport.read(file, startMillis) : tap(file));
+    }
+    reports.values().removeIf(List::isEmpty);
+    return reports;
+  }
+
+  private static List<TestCase> tap(Path file) {
+    OutputTail text = new OutputTail();
+    try {
+      text.drain(Files.newInputStream(file));
+      return TapReport.read(text.lines());
+    } catch (IOException e) {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.mq.ctl.chaos.tests;
+
+import io.mq.ctl.sidecar.Contact;
+import java.util.List;
+
+/**
+ * What the network has seen of one run of a command.
+ *
+ * @param view how far that can be relied on
+ */
+public record Traffic(List<Contact> contacts, View view) {
+
+  /** Is all that is known where mqctl does not carry the traffic. */
+  public static final Traffic UNKNOWN = new Traffic(List.of(), View.NONE);
+
+  /** How the contacts relate to those that the command has really made. */
+  public enum View {
+    EXACT,
+    /** It may have made more, on a way that mqctl does not see. */
+    PARTIAL,
+    /** Some may be those of another program that ran beside it. */
+    MIXED,
+    NONE
+  }
+
+  /**
+   * Returns false if nothing of the command is known to have reached a node, although it would be.
+   */
+  boolean mayHaveReachedNode() {
+    return view == View.NONE || contacts.stream().anyMatch(Contact::isAccepted);
+  }
+
+  /** Returns the same, for a command beside which another one ran. */
+  Traffic mixed() {
+    return view == View.EXACT ? new Traffic(contacts, View.MIXED) : this;
+  }
+}

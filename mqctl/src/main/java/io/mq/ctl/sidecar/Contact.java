@@ -1,0 +1,46 @@
+package io.mq.ctl.sidecar;
+
+/**
+ * One connection of a test to a node, or one flow of datagrams. Times are milliseconds since the
+ * epoch, and 0 if there is none.
+ *
+ * @param isAccepted whether it has reached the node
+ * @param askedMillis since when the test has waited for an answer to what it sent last
+ * @param endedMillis if it is still open, the time of the report
+ */
+public record Contact(
+    String node,
+    long openedMillis,
+    boolean isAccepted,
+    long firstAnswerMillis,
+    long lastAnswerMillis,
+    long askedMillis,
+    long endedMillis,
+    End end) {
+
+  /** Clients send a goodbye, such as that of TLS, and close without waiting for an answer. */
+  static final long GOODBYE_MILLIS = 100;
+
+  /** Which side has ended it first. */
+  public enum End {
+    OPEN,
+    BY_TEST,
+    BY_NODE,
+    /** It was refused or reset. */
+    BROKEN,
+    /** No connection, but a period in which the port was closed, so that none could be seen. */
+    UNSEEN
+  }
+
+  /** Returns true if the test has certainly tried to get an answer here, and got none. */
+  public boolean isLost() {
+    if (end == End.UNSEEN) {
+      return false;
+    }
+    return !isAccepted
+        || (askedMillis != 0
+            && (end == End.BROKEN
+                || lastAnswerMillis == 0
+                || endedMillis - askedMillis >= GOODBYE_MILLIS));
+  }
+}

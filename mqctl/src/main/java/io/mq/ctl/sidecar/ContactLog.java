@@ -1,0 +1,138 @@
+package io.mq.ctl.sidecar;
+
+import io.mq.shared.id.NodeId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The latest {@link Contact contacts} of the tests on one host. Bounded and thread-safe. */
+public final class ContactLog {
+
+  private static final int MAX_OPEN = 10_000;
+
+  /** Of those that have ended well, and again of those that have not. */
+  private static final int MAX_ENDED = 2_000;
+
+  /**
+   * The contacts since some time.
+   *
+   * @param isComplete false if one that was lost may have been forgotten
+   */
+  public record Report(List<Contact> contacts, boolean isComplete) {}
+
+  private final SequencedSet<Flow> open = new LinkedHashSet<>();
+  private final Deque<Contact> served = new ArrayDeque<>();
+  private final Deque<Contact> lost = new ArrayDeque<>();
+  private long forgottenMillis;
+
+  /** A contact that is being followed. What happens after its end is ignored. */
+  public final class Flow {
+
+    private final String node;
+    private final long openedMillis = System.currentTimeMillis();
+    private boolean isAccepted;
+    private long firstAnswerMillis;
+    private long lastAnswerMillis;
+    private long askedMillis;
+    private long closedMillis;
+
+    private Flow(NodeId node) {
+      this.node = node.toString();
+    }
+
+    public void accepted() {
+      synchronized (ContactLog.this) {
+        isAccepted = true;
+      }
+    }
+
+    /** Notes data of the test. */
+    public void asked() {
+      synchronized (ContactLog.this) {
+        askedMillis = askedMillis == 0 ? System.currentTimeMillis() : askedMillis;
+      }
+    }
+
+    /** Notes data of the node. */
+    public void answered() {
+      synchronized (ContactLog.this) {
+        if (closedMillis != 0
+            && askedMillis != 0
+            && closedMillis - askedMillis >= Contact.GOODBYE_MILLIS) {
+          return; // The test has waited for this, and has given up.
+        }
+        lastAnswerMillis = System.currentTimeMillis();
+        firstAnswerMillis = firstAnswerMillis == 0 ? lastAnswerMillis : firstAnswerMillis;
+        askedMillis = 0;
+      }
+    }
+
+    /**
+     * Notes that the test sends no more. If it does so right after a request, it may still read the
+     * answer.
+     */
+    public void closedByTest() {
+      synchronized (ContactLog.this) {
+        closedMillis = closedMillis == 0 ? System.currentTimeMillis() : closedMillis;
+      }
+    }
+
+    public void end(Contact.End how) {
+      synchronized (ContactLog.this) {
+        if (open.remove(this)) {
+          add(contact(how));
+        }
+      }
+    }
+
+    private Contact contact(Contact.End how) {
+      boolean isClosed = closedMillis != 0;
+      return new Contact(
+          node,
+          openedMillis,
+          isAccepted,
+          firstAnswerMillis,
+          lastAnswerMillis,
+          askedMillis,
+          isClosed ? closedMillis : System.currentTimeMillis(),
+          isClosed ? Contact.End.BY_TEST : how);
+    }
+  }
+
+  /** Begins to follow a contact. */
+  public synchronized Flow open(NodeId node) {
+    if (open.size() == MAX_OPEN) {
+      open.getFirst().end(Contact.End.OPEN);
+    }
+    Flow flow = new Flow(node);
+    open.add(flow);
+    return flow;
+  }
+
+  private void add(Contact contact) {
+    Deque<Contact> ended = contact.isLost() ? lost : served;
+    ended.addLast(contact);
+    if (ended.size() > MAX_ENDED) {
+      Contact oldest = ended.removeFirst();
+      forgottenMillis =
+          oldest.isLost() ? Math.max(forgottenMillis, oldest.openedMillis()) : forgottenMillis;
+    }
+  }
+
+  /** Returns the contacts that were opened at that time or later. */
+  public synchronized Report since(long millis) {
+    return new Report(
+        Stream.of(
+                served.stream(),
+                lost.stream(),
+                open.stream().map(flow -> flow.contact(Contact.End.OPEN)))
+            .flatMap(Function.identity())
+            .filter(contact -> contact.openedMillis() >= millis)
+            .toList(),
+        forgottenMillis < millis);
+  }
+}
