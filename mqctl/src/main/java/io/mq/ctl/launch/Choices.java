@@ -213,7 +213,7 @@ public final class Choices {
       return FAULTS;
     }
     if (containers.stream().anyMatch(each -> each.role() == Container.Role.TESTS)) {
-      return List.of("kill", "pause", "reset");
+      return List.of("kill", "pause", "drop");
     }
     return program().filter(OtherProgram::isSandboxed).isPresent()
         ? List.of("kill", "pause", "client-cut")

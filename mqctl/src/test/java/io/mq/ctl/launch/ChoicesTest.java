@@ -2,13 +2,19 @@ package io.mq.ctl.launch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.schedule.ScheduleGenerator;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.trial.SchedulePlan;
 import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.workload.QueueWorkload;
 import io.mq.ctl.config.ClusterFileReader;
 import io.mq.ctl.config.ClusterSource;
+import io.mq.ctl.systems.Systems;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ChoicesTest {
@@ -20,6 +26,17 @@ class ChoicesTest {
             new ClusterFileReader(_ -> {}).parse(file, false));
     Choices choices = new Choices(system, () -> null);
     return ((SchedulePlan.Seeded) choices.trial(Path.of("runs"), "chaos").schedule()).kinds();
+  }
+
+  @Test
+  void no_fault_of_a_single_node_picks_its_empty_minority() {
+    Traits one = Systems.traits(1, Optional.empty(), QueueWorkload.QUEUE);
+
+    List<PlannedFault> faults =
+        ScheduleGenerator.generate(1, List.of("kill", "pause"), one, 1_000, 100_000).faults();
+
+    assertEquals(
+        List.of(), faults.stream().filter(each -> each.nodes().equals("minority")).toList());
   }
 
   @Test

@@ -87,9 +87,9 @@ public record RandomFault(
     return chance < 95 ? "majority" : "all";
   }
 
-  /** The minority of two nodes is empty, so a fault of it would do nothing. */
+  /** The minority of one or two nodes is empty, so a fault of it would do nothing. */
   private String minority() {
-    return system.nodes() == 2 ? "random" : "minority";
+    return system.nodes() <= 2 ? "random" : "minority";
   }
 
   /** Returns the leader or any node. */
