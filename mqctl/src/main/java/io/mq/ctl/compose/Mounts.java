@@ -207,6 +207,11 @@ final class Mounts {
     if (holders.isEmpty()) {
       return declared.isPresent() ? Data.NONE : Data.UNKNOWN;
     }
+    if (declared.isEmpty() && holders.stream().anyMatch(Mount::isPrivate)) {
+      // A folder of the user's that several services mount has scripts or settings, even without
+      // :ro. If a service does write there, the supervisor names the files.
+      holders = holders.stream().filter(mount -> mount.kind() == Kind.VOLUME).toList();
+    }
     return holders.stream().allMatch(Mount::isPrivate) ? Data.IN_OWN_VOLUMES : Data.SHARED;
   }
 }

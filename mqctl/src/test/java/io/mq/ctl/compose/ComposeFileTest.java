@@ -182,8 +182,8 @@ class ComposeFileTest {
         containers(
             """
             services:
-              a: {image: app, volumes: ["own:/data", "./app.conf:/app.conf"]}
-              b: {image: app, volumes: ["./app.conf:/app.conf"]}
+              a: {image: app, volumes: ["own:/data", "./app.conf:/app.conf", "./bin:/scripts"]}
+              b: {image: app, volumes: ["./app.conf:/app.conf", "./bin:/scripts:ro"]}
               c: {image: app, volumes: ["both:/in", "./missing:/data"]}
               d: {image: app, volumes: ["both:/out"]}
               e: {image: app}
