@@ -185,6 +185,26 @@ class CrashIT {
   }
 
   @Test
+  void the_folder_and_the_log_have_limits() {
+    assertSays(
+        2, "more than 1024 MiB", crash("true", "true", "--setup", "truncate -s 2G \"$MQ_DATA/f\""));
+    assertSays(5, "grew to more than 1024 MiB", crash("truncate -s 2G f", "true"));
+    assertSays(5, "printed more than 4 MiB", crash("yes", "true"));
+  }
+
+  @Test
+  void the_file_system_decides_which_states_count() {
+    String hasNoZeros = "! grep -qaP '\\x00' \"$MQ_DATA/f\"";
+    String create = "echo new > g && sync g && echo saved";
+    String isKept = "! grep -q saved \"$MQ_SAID\" || grep -qx new \"$MQ_DATA/g\"";
+
+    assertSays(4, "^VIOLATION after a power loss on ext4 \\(", crash("echo 1 >> f", hasNoZeros));
+    assertSays(0, "^OK.*those of XFS", crash("echo 1 >> f", hasNoZeros, "--fs", "xfs"));
+    assertSays(0, "^OK.*Note: .*POSIX", crash(create, isKept));
+    assertSays(4, "^VIOLATION .*POSIX", crash(create, isKept, "--fs", "posix"));
+  }
+
+  @Test
   void a_check_that_hangs_or_floods_is_ended() {
     assertSays(4, "printed more than 16 MiB", crash("echo new > f", OLD_OR_NEW + " || yes"));
     assertSays(
@@ -231,7 +251,11 @@ class CrashIT {
         done
         """;
 
+    String deletes =
+        "while read -r d _; do test -s $d/f && rm -r $d && echo = ok || echo = no; done";
+
     assertSays(0, "^OK", crash(SAFE_SAVE, check, "--check-stays"));
+    assertSays(0, "^OK", crash(SAFE_SAVE, deletes, "--check-stays"));
     assertSays(4, "bad f in " + data + "\n", crash("echo new > f", check, "--check-stays"));
   }
 

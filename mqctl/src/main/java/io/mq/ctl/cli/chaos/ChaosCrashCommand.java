@@ -198,9 +198,12 @@ final class ChaosCrashCommand extends BaseCommand {
   /** With {@code --data .}, the usual place would be in the folder that must not change. */
   private Path parentOfResults() throws IOException {
     if (runs != null) {
+      if (!canWriteIn(runs)) {
+        throw ClusterException.usage("--runs must be a writable folder; got " + runs + ".");
+      }
       return requireOutside("--runs", runs);
     }
-    if (!isInData(Path.of("runs"))) {
+    if (!isInData(Path.of("runs")) && canWriteIn(Path.of("runs"))) {
       return Path.of("runs");
     }
     return requireOutside("--runs", context().clusters().home().clusters().resolveSibling("runs"));
@@ -215,12 +218,22 @@ final class ChaosCrashCommand extends BaseCommand {
     return path;
   }
 
-  private boolean isInData(Path path) throws IOException {
-    Path absolute = path.toAbsolutePath();
-    Path existing = absolute;
+  private static boolean canWriteIn(Path path) {
+    Path existing = existingPart(path);
+    return Files.isDirectory(existing) && Files.isWritable(existing);
+  }
+
+  private static Path existingPart(Path path) {
+    Path existing = path.toAbsolutePath();
     while (!Files.exists(existing)) {
       existing = existing.getParent();
     }
+    return existing;
+  }
+
+  private boolean isInData(Path path) throws IOException {
+    Path absolute = path.toAbsolutePath();
+    Path existing = existingPart(path);
     Path real = existing.toRealPath().resolve(existing.relativize(absolute)).normalize();
     return real.startsWith(data.toRealPath());
   }

@@ -61,7 +61,12 @@ public final class StateFolder {
 
   /** Gives the folder another name. The mounts that show it are not affected. */
   void rename(String name) throws IOException {
-    root = Files.move(root, root.resolveSibling(name));
+    root = Files.move(restoredRoot(), root.resolveSibling(name));
+  }
+
+  /** A check that stays is told the real path, and may delete the folder when it is done. */
+  private Path restoredRoot() throws IOException {
+    return Files.isDirectory(root, NOFOLLOW_LINKS) ? root : Files.createDirectory(root);
   }
 
   /** Makes the folder hold exactly this state. */
@@ -71,7 +76,7 @@ public final class StateFolder {
     Map<Integer, Path> firstNames = new HashMap<>();
     entries.forEach(entry -> wanted.put(entry.path(), entry.inode()));
     Map<String, Map<String, Object>> kept = new HashMap<>();
-    prune(root, wanted, kept);
+    prune(restoredRoot(), wanted, kept);
     shown.keySet().retainAll(kept.keySet());
     for (Entry entry : entries) {
       Path path = root.resolve(entry.path());
