@@ -85,6 +85,11 @@ public final class Testbed implements AutoCloseable {
     return wasUsed;
   }
 
+  /** Returns true if a node is a container that has done its job and ended. */
+  public boolean isCompleted(NodeId node) {
+    return cluster.filter(it -> Containers.isCompleted(it.folder(), it.state(), node)).isPresent();
+  }
+
   /** Returns true if a node is a container that has not written a byte to its volumes so far. */
   public boolean hasUnusedVolumes(NodeId node) {
     return cluster

@@ -50,8 +50,11 @@ final class Reading {
   private final Facts facts;
   private final List<Service> services;
   private final List<Operation> tests;
+  private final long lostMillis;
 
-  Reading(RunResult result, List<Service> services) {
+  /** Takes a run, during which mqctl did not get a processor for {@code lostMillis}. */
+  Reading(RunResult result, List<Service> services, long lostMillis) {
+    this.lostMillis = lostMillis;
     this.result = result;
     this.verdict = result.verdict();
     this.facts = verdict.facts();
@@ -137,8 +140,12 @@ final class Reading {
     if (verdict.status() == Status.VIOLATION && (hasActed() || symptom().kind() == Kind.WRONG)) {
       Symptom symptom = symptom();
       String reason = (hasActed() ? after : "Before a fault") + ", " + sentence(symptom.clause());
-      return outcome(
-          symptom.kind(), symptom.text(), reason, symptom.node().or(() -> hit), brokenMillis());
+      Outcome finding =
+          outcome(
+              symptom.kind(), symptom.text(), reason, symptom.node().or(() -> hit), brokenMillis());
+      return symptom.kind() == Kind.BROKEN && exit().isEmpty() && wasStarved()
+          ? finding.doubted(reason + " But the machine was too busy to time that.")
+          : finding;
     }
     if (verdict.status() == Status.OK) {
       long millis = backMillis(pace);
@@ -171,6 +178,11 @@ final class Reading {
         cell.name() + " proves nothing: " + sentence(verdict.reason()),
         hit,
         0);
+  }
+
+  private boolean wasStarved() {
+    long nanos = facts.evidence().last(Course.End.class).map(Course.End::time).orElse(0L);
+    return Recovery.isStarved(lostMillis, millis(nanos));
   }
 
   private boolean hasActed() {

@@ -1,5 +1,6 @@
 package io.mq.ctl.search;
 
+import io.mq.ctl.chaos.nemesis.StarvationMeter;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.tests.TestPlan;
@@ -170,6 +171,13 @@ public final class Search {
       giveUpPowerLosses(e);
       return;
     }
+    if (testbed.orElseThrow().isCompleted(grid.service(cell).node())) {
+      String reason = cell.service() + " is a job that has ended.";
+      progress.cells().stream()
+          .filter(each -> each.service().equals(cell.service()) && each.is(Kind.UNTRIED))
+          .forEach(each -> record(each.with(Outcome.without(Kind.IDLE, "done", reason))));
+      return;
+    }
     if (cell.outage() == Outage.POWER_LOSS && hasNoData(cell)) {
       String reason = cell.service() + " has written nothing to its volumes.";
       record(cell.with(Outcome.without(Kind.IDLE, "no data", reason)));
@@ -322,15 +330,17 @@ public final class Search {
   private Reading run(Schedule schedule, String name) throws IOException, InterruptedException {
     Thread reminder = Thread.ofVirtual().name("search").start(() -> remind(name));
     RunResult result;
-    try {
+    long lostMillis;
+    try (StarvationMeter meter = StarvationMeter.start()) {
       result = testbed.orElseThrow().run(trial(schedule, name), log.details());
+      lostMillis = meter.lostMillis();
     } finally {
       reminder.interrupt();
     }
     if (result.wasInterrupted() || Thread.interrupted()) {
       throw new InterruptedException();
     }
-    Reading reading = new Reading(result, grid.services());
+    Reading reading = new Reading(result, grid.services(), lostMillis);
     // The first and last commands of a template expect a cluster of their own.
     if (!reading.isWell() || isTemplate()) {
       discard();

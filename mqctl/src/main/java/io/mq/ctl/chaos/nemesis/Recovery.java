@@ -191,7 +191,8 @@ public record Recovery(long millis, boolean isServing, String problem, boolean i
     return haveAllRun;
   }
 
-  private static boolean isStarved(long lostMillis, long millis) {
+  /** Returns true if mqctl lost so much of a wait that its length proves nothing. */
+  public static boolean isStarved(long lostMillis, long millis) {
     return lostMillis * STARVED_PARTS > millis;
   }
 

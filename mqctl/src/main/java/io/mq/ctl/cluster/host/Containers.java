@@ -121,6 +121,11 @@ public final class Containers {
         .isPresent();
   }
 
+  /** Returns true if a container was a job, and has ended with exit code 0. */
+  public static boolean isCompleted(ClusterFolder folder, ClusterState state, NodeId node) {
+    return Files.exists(new Containers(folder, state).volumes(node).resolve(".completed"));
+  }
+
   private static List<NodeId> where(ClusterState state, Predicate<Container> test, boolean wanted) {
     return state.nodeIds().stream()
         .filter(node -> of(state, node).filter(test).isPresent() == wanted)
