@@ -243,6 +243,37 @@ class ComposeIT {
     assertSays(4, "VIOLATION .*the counter went back", run);
   }
 
+  /** A power loss cannot reach the shared volume, which must not keep it from Redis. */
+  @Test
+  void a_search_finds_the_worker_that_exits_and_spares_a_job_that_has_ended() throws Exception {
+    shell("\"$0/image.sh\" " + IMAGE);
+    Path example = Tool.root().resolve("examples/jobs");
+    Path more =
+        Files.writeString(
+            folder.resolve("more.yaml"),
+            """
+            services:
+              seed: {image: "redis:7", command: id, volumes: [exchange:/exchange]}
+              worker: {volumes: [exchange:/exchange], depends_on: [seed]}
+            volumes: {exchange: {}}
+            """);
+
+    Ended run =
+        mqctl.run(
+            "chaos search -f %s -f %s --only power-loss,seed:kill --confirm 1 --runs %s -- %s"
+                .formatted(
+                    example.resolve("compose.yaml"),
+                    more,
+                    folder.resolve("runs"),
+                    example.resolve("test.sh")));
+
+    assertSays(
+        4,
+        "redis +- +worker EXITS\nseed +done +-\n.*VIOLATION After redis lost power, worker exited"
+            + " with 1 and stayed down: [^\n]* 1 of 1 new clusters.\n  worker \\| ",
+        run);
+  }
+
   @Test
   void a_power_loss_is_refused_if_it_would_miss_the_data() throws Exception {
     shell("tar -c -T /dev/null | podman import - empty");

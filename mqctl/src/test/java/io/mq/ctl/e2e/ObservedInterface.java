@@ -60,6 +60,7 @@ final class ObservedInterface {
       chaos run|--schedule STATE/schedule.yaml --runs STATE/runs -- true
       chaos run|--schedule STATE/schedule.yaml -c 2 --rate 20 --runs STATE/runs
       chaos crash|--data STATE/saved --runs STATE/crashes --check test${IFS}-s${IFS}$MQ_DATA/f -- sh -c date>$MQ_DATA/f
+      chaos search|-n 1 --only pause --for 100ms --rate 20 --runs STATE/searches
       chaos check|STATE/fixture/run/history.jsonl
       """;
 
