@@ -7,6 +7,7 @@ import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,7 +23,8 @@ public enum Outage {
   RESTART("was restarted", Map.of(), "terminate"),
   PAUSE("was paused", Map.of(), "pause"),
   CUT_OFF("was cut off", Map.of(), "isolate", "client-cut"),
-  RESET("had its connections reset", Map.of(), "reset", "lost-reply"),
+  /** Requests still arrive, so that those who wait for their effects get a packet, and a reset. */
+  RESET("had its connections reset", Map.of("direction", "out"), "reset", "lost-reply"),
   SLOW("was slow", Map.of("delayMillis", "300"), "delay", "client-delay"),
   POWER_LOSS("lost power", Map.of(), "power-loss");
 
@@ -58,6 +60,15 @@ public enum Outage {
     return kinds.stream().map(name -> FaultCatalog.find(name).orElseThrow()).toList();
   }
 
+  /** The kinds for the clients' links have a direction of their own. */
+  private Map<String, String> settingsOf(FaultKind kind) {
+    Map<String, String> own = new HashMap<>(settings);
+    if (kind.has(Impact.CLIENT_LINKS)) {
+      own.remove("direction");
+    }
+    return own;
+  }
+
   /**
    * Returns those of its faults that can act on a service; none if the outage does not fit.
    *
@@ -84,7 +95,7 @@ public enum Outage {
                     kind,
                     kind.name(),
                     service.selector(),
-                    kind.read(settings),
+                    kind.read(settingsOf(kind)),
                     forMillis))
         .toList();
   }

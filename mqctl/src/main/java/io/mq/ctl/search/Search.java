@@ -1,7 +1,7 @@
 package io.mq.ctl.search;
 
-import io.mq.ctl.chaos.nemesis.StarvationMeter;
 import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.nemesis.StarvationMeter;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Trial;

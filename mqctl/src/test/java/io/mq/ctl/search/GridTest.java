@@ -77,6 +77,13 @@ class GridTest {
     assertEquals(List.of("isolate db"), faults(grid(3, PLAIN, true), cell));
   }
 
+  @Test
+  void a_reset_lets_requests_in_so_that_a_waiting_consumer_meets_it() {
+    assertEquals(
+        List.of("reset db {direction=out}", "lost-reply db"),
+        faults(grid(3, SANDBOX, true), Cell.untried("db", Outage.RESET)));
+  }
+
   private static List<String> faults(Grid grid, Cell cell) {
     return grid.schedule(cell, Pace.of(100, 0)).faults().stream()
         .map(PlannedFault::describe)
