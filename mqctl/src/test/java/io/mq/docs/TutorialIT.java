@@ -130,7 +130,8 @@ class TutorialIT {
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
-    shell.environment().put("XDG_STATE_HOME", folder.resolve("state").toString());
+    // pytest collects from all other folders, and may not enter those of a sandbox.
+    shell.environment().put("XDG_STATE_HOME", folder.resolve(".state").toString());
     shell.environment().put("PATH", ROOT.resolve("mqctl/bin") + ":" + System.getenv("PATH"));
     Process process = shell.start();
     try {
