@@ -144,7 +144,7 @@ class TestResultTest {
             1..2
         not ok 1 - shop
         ok 2 writes
-        not ok 3 - later # TODO
+        not ok 3 - later # todo
         not ok 4
         1..4
         """
