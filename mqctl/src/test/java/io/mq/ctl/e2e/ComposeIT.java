@@ -317,7 +317,7 @@ class ComposeIT {
           .until(() -> !run.isAlive() || Files.readString(output).contains("lost power"));
       assertSays(
           0,
-          "kill: n2 killed.* held back [1-9].* n1 lost power, which dropped [1-9]",
+          "kill: replica-1 killed.* held back [1-9].* primary lost power, which dropped [1-9]",
           new Ended(0, Files.readString(output), ""));
       Path cluster = clusters(home.resolve("state")).getFirst();
       ProcessHandle supervisor = process(cluster.resolve("pid")).orElseThrow();
