@@ -1,5 +1,8 @@
 package io.mq.ctl.report;
 
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.txn.Transactions;
@@ -55,7 +58,13 @@ record ReportData(String journal, String run) {
     SentMessages messages =
         SentMessages.read(
             folder, SentMessages.started(events), moments(findings, history.faults()));
-    String journal = RunJournal.write(events, history.faults(), findings, messages);
+    // Earlier releases wrote no evidence.
+    NodeNames names =
+        new NodeNames(
+            Files.exists(folder.evidence())
+                ? Evidence.read(folder).all(Course.Name.class)
+                : List.of());
+    String journal = RunJournal.write(events, history.faults(), findings, messages, names);
     Map<String, Object> run = new LinkedHashMap<>();
     run.put("name", folder.path().toAbsolutePath().normalize().getFileName().toString());
     run.put("verdict", verdict.text("verdict", ""));
@@ -72,8 +81,9 @@ record ReportData(String journal, String run) {
     run.put("command", verdict.has("run") ? verdict.object("run").text("command", "") : "");
     run.put("version", verdict.text("system_version", ""));
     run.put("schedule", Files.exists(folder.schedule()) ? Files.readString(folder.schedule()) : "");
+    run.put("names", names.byNode());
     run.put("counts", counts(verdict));
-    run.put("packets", packets(verdict));
+    run.put("packets", packets(verdict, names));
     run.put("output", verdict.texts(TestsWorkload.OUTPUT));
     run.put("untested", verdict.texts(TestsWorkload.NOT_TESTED));
     run.put("findings", findings.stream().map(ReportData::asMap).toList());
@@ -124,16 +134,20 @@ record ReportData(String journal, String run) {
   }
 
   /** Returns the rows of the table of packets, which is empty outside a sandbox. */
-  private static List<List<Object>> packets(JsonObject verdict) throws IOException {
+  private static List<List<Object>> packets(JsonObject verdict, NodeNames names)
+      throws IOException {
     List<List<Object>> rows = new ArrayList<>();
     for (JsonObject fault : verdict.objects("network_faults")) {
       FaultEvidence evidence = fault.as(FaultEvidence.class);
       String name =
           "%s of %s at %s"
               .formatted(
-                  fault.text("kind"), fault.text("nodes"), Operation.millis(fault.number("time")));
+                  fault.text("kind"),
+                  names.in(fault.text("nodes")),
+                  Operation.millis(fault.number("time")));
       for (PacketCount link : evidence.links()) {
-        rows.add(List.of(name, link.link(), link.seen(), link.affected(), link.overflowed()));
+        rows.add(
+            List.of(name, names.in(link.link()), link.seen(), link.affected(), link.overflowed()));
       }
       if (evidence.missed() > 0) {
         rows.add(List.of(name, "any, because the switch was too slow", "", "", evidence.missed()));

@@ -1,5 +1,6 @@
 package io.mq.ctl.report;
 
+import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.files.SentMessage;
 import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.txn.Transactions;
@@ -40,7 +41,8 @@ final class RunJournal {
       List<JsonObject> recorded,
       List<FaultEvent> faults,
       List<Finding> findings,
-      SentMessages messages)
+      SentMessages messages,
+      NodeNames names)
       throws IOException {
     RunJournal journal = new RunJournal();
     journal.addFaults(faults);
@@ -53,7 +55,7 @@ final class RunJournal {
     }
     journal.addMessages(messages);
     journal.addFindings(findings);
-    return journal.write();
+    return journal.write(names);
   }
 
   private long add(long cause, long nanos, String who, String says, Detail detail) {
@@ -62,7 +64,7 @@ final class RunJournal {
   }
 
   /** Sorts the events by time and numbers them in that order. */
-  private String write() {
+  private String write(NodeNames names) {
     events.sort(Comparator.comparingLong(JournalEvent::atNanos));
     long[] ids = new long[events.size() + 1];
     for (int i = 0; i < events.size(); i++) {
@@ -77,7 +79,7 @@ final class RunJournal {
               Math.max(0, event.atNanos()), // Nodes have started before the run.
               event.who(),
               "",
-              event.says(),
+              names.in(event.says()),
               "",
               event.detail()));
     }

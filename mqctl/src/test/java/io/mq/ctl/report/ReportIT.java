@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Browser;
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.shared.json.Json;
 import java.awt.image.BufferedImage;
@@ -70,6 +72,22 @@ class ReportIT {
     assertFalse(page.contains("src=\""), "something in another file");
     assertTrue(page.contains("messages came out twice"));
     assertTrue(page.contains("mqctl chaos run -n 3 --seed 5"));
+  }
+
+  @Test
+  void nodes_go_by_the_names_of_their_services() throws Exception {
+    RunFolder folder = SampleRun.write(path, true);
+    try (EvidenceLog evidence = new EvidenceLog(folder)) {
+      evidence.add(new Course.Name(0, "n1", "ledger"));
+      evidence.add(new Course.Name(0, "n2", "mailer"));
+      evidence.add(new Course.Name(0, "n3", "<b>web"));
+    }
+
+    Report.write(folder);
+
+    String ring = (String) open(folder).evaluate("document.getElementById('stage').textContent");
+    assertTrue(ring.contains("ledger") && ring.contains("<b>web"), ring);
+    assertTrue(Files.readString(folder.report()).matches("(?s).*(ledger|mailer) leads.*"));
   }
 
   @Test

@@ -43,6 +43,7 @@ class Report {
     this.clock = new RunClock(this.run.workload, this.run.end);
     this.ring = new Ring(byId('stage'), matchMedia('(prefers-reduced-motion:reduce)').matches);
     this.ring.hasLogs = false;
+    this.ring.names = this.run.names;
     this.timeline = new RunTimeline(byId('lanes'), byId('whole'), this.run);
     this.showRecord();
     this.listen();

@@ -17,6 +17,9 @@ const TIMEOUT_MILLIS = 600;
 
 const SVG = 'http://www.w3.org/2000/svg';
 
+/** Longer names get smaller letters, so that they fit into the disc of a node. */
+const DISC_LETTERS = 3.6;
+
 /** What a node is doing, in two or three words. */
 export function label(node, impaired, t) {
   if (node.role === 'down') return 'killed';
@@ -49,6 +52,8 @@ export class Ring {
     this.still = still;
     /** Whether the nodes tell what is in their logs and queues. */
     this.hasLogs = true;
+    /** @type {!Object<string, string>} The names of the services that nodes run, if users know them by those. */
+    this.names = {};
     this.places = {};
     this.frames = {};
     this.flying = new Map();
@@ -165,7 +170,9 @@ export class Ring {
     const leads = node.role === 'leader';
     const asks = node.role.endsWith('candidate');
     const words = label(node, impaired, t);
-    frame.setAttribute('aria-label', `${name}, ${words}${node.term ? `, term ${node.term}` : ''}${this.hasLogs ? `, ${queueOf(node)}` : ''}`);
+    const shown = this.names[name] || name;
+    const size = r * 0.86 * Math.min(1, DISC_LETTERS / shown.length);
+    frame.setAttribute('aria-label', `${shown}, ${words}${node.term ? `, term ${node.term}` : ''}${this.hasLogs ? `, ${queueOf(node)}` : ''}`);
     const line = down ? 'var(--fault)' : asks ? 'var(--ink)' : 'var(--c)';
     // The disc hides the links behind it, also that of a node that is down.
     let drawing = `<circle cx="${x}" cy="${y}" r="${r}" style="fill:var(--paper)"/><g style="${
@@ -176,8 +183,8 @@ export class Ring {
       drawing += `<path d="M${left} ${y - r * 1.32 - z / 2}V${y - r * 0.6}" style="stroke:var(--c);stroke-width:3.5;stroke-linecap:round"/>${
         logCell(left + z / 2, y - r * 1.32, {kind: 'term', term: node.term, text: ''}, SAFE, z)}`;
     }
-    drawing += `<text x="${x}" y="${y + r * 0.26}" text-anchor="middle" style="font-size:${r * 0.86}px;font-weight:800;fill:${
-      leads ? 'var(--o)' : down ? 'var(--soft)' : 'var(--ink)'}">${name}</text></g>`;
+    drawing += `<text x="${x}" y="${y + size * 0.3}" text-anchor="middle" style="font-size:${size}px;font-weight:800;fill:${
+      leads ? 'var(--o)' : down ? 'var(--soft)' : 'var(--ink)'}">${escape(shown)}</text></g>`;
     const wrong = down || (impaired && impaired.until > t) || node.membership === 'removed';
     drawing += `<text class="note" x="${x}" y="${y + r * 1.2 + text * 0.8}" text-anchor="middle" style="font-size:${text}px;${
       wrong ? 'fill:var(--fault)' : ''}">${escape(words)}</text><g opacity="${down ? 0.5 : 1}">${this.strip(name, node)}</g>`;

@@ -95,7 +95,8 @@ function words({who, what, text, outcome, says}) {
 }
 
 export class RunTimeline extends Timeline {
-  /** @param {{operations: !Array, findings: !Array, workload: number, syncs: !Object<string, !Array<!Array<number>>>}} run */
+  /** @param {{operations: !Array, findings: !Array, workload: number, names: !Object<string, string>,
+   *   syncs: !Object<string, !Array<!Array<number>>>}} run */
   constructor(lanes, whole, run) {
     super(lanes, whole);
     this.run = run;
@@ -110,7 +111,8 @@ export class RunTimeline extends Timeline {
     const top = FAULT_ROWS * FAULT_ROW + (recording.messages.length ? lane : 0);
     this.lanes.style.height = `${top + lanesHeight + BAND + SCALE + 14}px`;
     super.load(recording, clock, end);
-    this.left = 46;
+    const longest = Math.max(0, ...Object.values(this.run.names).map((name) => name.length));
+    this.left = Math.max(46, Math.min(this.width / 4, longest * this.size * 0.6 + 8));
     this.width -= EDGE;
     this.top = top;
     this.lane = lane;
@@ -246,7 +248,7 @@ export class RunTimeline extends Timeline {
       if (leads) this.drawFlag(context, this.left, this.y(name), leads.term);
       context.fillStyle = this.colours.ink;
       context.font = `800 ${this.size}px ${this.font}`;
-      context.fillText(name, 0, this.y(name) + this.size * 0.3);
+      context.fillText(this.run.names[name] || name, 0, this.y(name) + this.size * 0.3, this.left - 4);
     }
     let last = {};
     for (const flag of this.flags) {

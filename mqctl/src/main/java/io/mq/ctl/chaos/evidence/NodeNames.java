@@ -19,6 +19,11 @@ public final class NodeNames {
     names.forEach(each -> this.names.put(each.node(), each.name()));
   }
 
+  /** Returns the name of each node that has one, by its id. */
+  public Map<String, String> byNode() {
+    return Map.copyOf(names);
+  }
+
   /** Returns a text with the names of services. */
   public String in(String text) {
     return NODE.matcher(text)
