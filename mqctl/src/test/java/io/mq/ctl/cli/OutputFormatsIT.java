@@ -42,6 +42,7 @@ class OutputFormatsIT {
           "bench",
           "chaos",
           "maelstrom",
+          "clean-up",
           "cluster add",
           "cluster adopt",
           "cluster attach",
