@@ -334,7 +334,8 @@ class ComposeIT {
 
     waitFor("the end of all processes")
         .until(() -> started.stream().noneMatch(ProcessHandle::isAlive));
-    assertEquals(List.of(), clusters(home.resolve("state")));
+    // The guard deletes the files only after the processes have ended.
+    waitFor("the removal of the cluster").until(() -> clusters(home.resolve("state")).isEmpty());
   }
 
   @Test
