@@ -9,7 +9,7 @@ import java.util.Set;
 /** Draws calls from left to right, in a lane for each file, one for names and one for output. */
 final class CallTimeline {
 
-  /** As the point of the crash: there is none. */
+  /** The crash point of a timeline without a crash. */
   static final int NO_CRASH = Integer.MAX_VALUE;
 
   private static final int WIDTH = 1_000;

@@ -66,7 +66,7 @@ final class Reading {
     return facts.history().history().operations().stream();
   }
 
-  /** Returns true if the run got as far as its faults. */
+  /** Returns true if the run reached its faults. */
   boolean hasFaults() {
     return !facts.faults().isEmpty();
   }

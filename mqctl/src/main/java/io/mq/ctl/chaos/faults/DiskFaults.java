@@ -119,7 +119,7 @@ final class DiskFaults {
         .with(DROP, random.oneOf(List.of("all", "all", "some")));
   }
 
-  /** A program that ignores one error goes on as if nothing had happened, which a flood hides. */
+  /** A single failed call exposes programs that ignore it; failing every call would hide that. */
   private static PlannedFault maybeOnce(RandomFault random, PlannedFault fault) {
     return random.system().isMqnode() || random.generator().nextBoolean()
         ? fault

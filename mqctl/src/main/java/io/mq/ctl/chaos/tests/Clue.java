@@ -37,7 +37,7 @@ enum Clue {
     return all(TestResult.last(lines, TestResult.LAST_LINES)).reduce(NONE, (_, later) -> later);
   }
 
-  /** Returns true if any of the lines tells of a failed check. */
+  /** Returns true if any line mentions a failed check. */
   static boolean mentionCheck(List<String> lines) {
     return all(lines).anyMatch(WRONG_ANSWER::equals);
   }

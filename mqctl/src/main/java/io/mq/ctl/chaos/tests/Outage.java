@@ -4,7 +4,7 @@ import io.mq.ctl.sidecar.Contact;
 import java.util.List;
 
 /**
- * A fault as far as it concerns tests. Times are milliseconds since the epoch.
+ * What tests need to know about a fault. Times are milliseconds since the epoch.
  *
  * @param victims empty while it is being injected, when it may hit any node
  * @param toMillis {@link Long#MAX_VALUE} while it lasts

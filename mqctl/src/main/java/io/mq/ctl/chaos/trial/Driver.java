@@ -93,7 +93,7 @@ public interface Driver extends Closeable {
    */
   IntPredicate probe() throws InterruptedException;
 
-  /** Makes the final reads or runs the final tests, as far as the recovery allows. */
+  /** Makes the final reads or runs the final tests, to the extent that the system recovered. */
   void finish(Recovery recovery) throws InterruptedException;
 
   /** Returns a line about the work so far. Thread-safe. */

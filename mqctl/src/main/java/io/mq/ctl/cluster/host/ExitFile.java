@@ -17,9 +17,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Tells how a node has ended, unless mqctl has ended it. Each start creates the file anew, and the
- * parent of the node writes the exit code to it. mqctl deletes it before it stops the node, and the
- * parent keeps it open from the start, so a deliberate end can leave no record.
+ * Records how a node exited, unless mqctl stopped it. Each start recreates the file, and the parent
+ * of the node writes the exit code to it. mqctl deletes it before it stops the node, and the parent
+ * keeps it open from the start, so a deliberate end can leave no record.
  */
 public final class ExitFile {
 

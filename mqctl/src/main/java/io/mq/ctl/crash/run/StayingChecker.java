@@ -69,7 +69,7 @@ final class StayingChecker implements Checker {
       }
     }
 
-    /** Answers that nobody has asked for are dropped once the queue is full. */
+    /** Unrequested answers are dropped once the queue is full. */
     private void take(String line, boolean hasAnswers) {
       if (hasAnswers && line.startsWith("= ")) {
         var _ = replies.offer(new Reply(Kind.ANSWER, line.substring(2).strip()));
