@@ -58,7 +58,7 @@ class MembershipTest {
     cluster.startJoining(N4);
     assertEquals("joining", status(cluster.node(N4)).membership());
     done(add());
-    cluster.await(() -> lag(N4) == 0, "the learner has caught up");
+    cluster.await(() -> isCaughtUp(N4), "the learner has caught up");
     assertEquals("learner", status(cluster.node(N4)).membership());
     assertTrue(
         cluster.events().stream().anyMatch(event -> event.startsWith("n4 installed snapshot")),
@@ -117,11 +117,17 @@ class MembershipTest {
   }
 
   private void done(MemberChange change) throws Exception {
-    assertInstanceOf(AdminOutcome.Done.class, change(change));
+    AdminOutcome<Configuration> outcome = change(change);
+    assertInstanceOf(AdminOutcome.Done.class, outcome, outcome.toString());
   }
 
-  private long lag(NodeId node) {
-    return status(leader()).lastIndex().value() - status(cluster.node(node)).lastIndex().value();
+  /** A node has the entries before the leader hears of it, and only the leader's view counts. */
+  private boolean isCaughtUp(NodeId node) {
+    RaftStatus leader = status(leader());
+    return leader.followers().stream()
+            .filter(follower -> follower.node().equals(node) && follower.active())
+            .anyMatch(follower -> follower.matchIndex().equals(leader.lastIndex()))
+        && status(cluster.node(node)).lastIndex().equals(leader.lastIndex());
   }
 
   private static RaftStatus status(NodeLoop node) {
