@@ -7,36 +7,23 @@ import io.mq.ctl.chaos.system.Offers;
 import io.mq.ctl.chaos.system.SystemUnderTest.Admin;
 import io.mq.ctl.chaos.system.SystemUnderTest.Selectable;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
-import io.mq.ctl.chaos.workload.Reply;
-import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
-import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.systems.base.ClusterSystem;
-import io.mq.shared.client.MqClient;
-import io.mq.shared.client.MqSession;
-import io.mq.shared.client.Outcome;
-import io.mq.shared.history.Operation;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
-import io.mq.shared.wire.ErrorCode;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /** A cluster of mqnode, which injects faults into itself and can change its members. */
 public class Mqnode extends ClusterSystem implements Admin {
 
-  private static final int DELETE_TIMEOUT_MILLIS = 10_000;
   private static final long TRANSFER_MILLIS = 5_000;
 
   /** What the nodes inject into themselves. */
@@ -50,10 +37,7 @@ public class Mqnode extends ClusterSystem implements Admin {
 
   private final MqnodeMembers members;
   private final boolean allowsFaults;
-  private final Map<String, String> nodesByUrl = new ConcurrentHashMap<>();
-
-  /** The clients, and the index of the node that each tries first. */
-  private final Map<MqClient, Integer> clients = new ConcurrentHashMap<>();
+  private final QueueClients clients;
 
   /** Opens a running cluster. */
   public static Mqnode open(Cluster cluster) {
@@ -62,7 +46,8 @@ public class Mqnode extends ClusterSystem implements Admin {
 
   Mqnode(Cluster cluster) {
     super(cluster);
-    members = new MqnodeMembers(cluster, this::setNodes);
+    clients = new QueueClients(cluster);
+    members = new MqnodeMembers(cluster, clients::setNodes);
     allowsFaults =
         cluster.state().attachment().isEmpty()
             || cluster.state().nodes().stream().noneMatch(cluster.admin()::refusesFaults);
@@ -137,102 +122,19 @@ public class Mqnode extends ClusterSystem implements Admin {
     return cluster().losePower(nodes);
   }
 
-  private void setNodes(List<NodeRecord> nodes) {
-    nodes.forEach(node -> nodesByUrl.put(node.clientUrl(), node.id().toString()));
-    clients.forEach((client, firstNode) -> client.setUrls(urls(firstNode)));
-  }
-
-  private List<String> urls(int firstNode) {
-    List<String> urls = new ArrayList<>(cluster().state().clientUrls());
-    Collections.rotate(urls, firstNode);
-    return urls;
-  }
-
   @Override
   public Client connect(String name, int firstNode, boolean withSession) {
-    MqClient client = new MqClient(urls(firstNode), Host.clientSettings(cluster().state()));
-    clients.put(client, firstNode);
-    return new QueueClient(client, withSession ? client.session() : client.withoutSession(), false);
+    return clients.connect(firstNode, withSession);
   }
 
   @Override
   public Optional<Client> connectReader() {
-    MqClient client = new MqClient(urls(0), Host.clientSettings(cluster().state()));
-    clients.put(client, 0);
-    return Optional.of(new QueueClient(client, client.withoutSession(), true));
+    return Optional.of(clients.connectReader());
   }
 
-  /** A client that retries, and follows the leader. */
-  private final class QueueClient implements Client {
-
-    private final MqClient client;
-    private final MqSession session;
-    private final boolean onlyPeeks;
-
-    QueueClient(MqClient client, MqSession session, boolean onlyPeeks) {
-      this.client = client;
-      this.session = session;
-      this.onlyPeeks = onlyPeeks;
-    }
-
-    @Override
-    public Reply invoke(Request request, int timeoutMillis) {
-      session.setDeadlineMillis(timeoutMillis);
-      String key = request.key();
-      return switch (request.kind()) {
-        case CREATE_TOPIC -> reply(session.createTopic(key).map(_ -> Optional.empty()), 200);
-        case ENQUEUE ->
-            reply(session.put(key, (String) request.argument()).map(_ -> Optional.empty()), 200);
-        case DEQUEUE ->
-            onlyPeeks
-                ? peek(key)
-                : reply(emptyIfNone(session.get(key)), ErrorCode.QUEUE_EMPTY.httpStatus());
-        case READ, WRITE, CAS, OTHER ->
-            throw new IllegalArgumentException("mqnode has only queues; got " + request.call().f());
-      };
-    }
-
-    /** Returns an empty topic, or a failure in all other cases. */
-    private Reply peek(String topic) {
-      Reply reply =
-          reply(
-              emptyIfNone(session.peek(topic, 1).map(messages -> String.join("", messages))),
-              ErrorCode.QUEUE_EMPTY.httpStatus());
-      return reply.isOk() && reply.value() == null
-          ? reply
-          : new Reply(Operation.Outcome.FAIL, null, reply.node(), 0, "peek only");
-    }
-
-    /** An unknown topic counts as empty, because the RRMQ API does not tell them apart. */
-    private static Outcome<Optional<String>> emptyIfNone(Outcome<String> outcome) {
-      return outcome instanceof Outcome.Refused<String>(ErrorCode code, String _)
-              && (code == ErrorCode.QUEUE_EMPTY || code == ErrorCode.TOPIC_UNKNOWN)
-          ? new Outcome.Done<>(Optional.empty())
-          : outcome.map(Optional::of);
-    }
-
-    private Reply reply(Outcome<Optional<String>> outcome, int statusWithoutValue) {
-      String node = nodesByUrl.get(session.lastNode());
-      return switch (outcome) {
-        case Outcome.Done<Optional<String>>(Optional<String> value) ->
-            new Reply(
-                Operation.Outcome.OK,
-                value.orElse(null),
-                node,
-                value.isPresent() ? 200 : statusWithoutValue,
-                null);
-        case Outcome.Refused<Optional<String>>(ErrorCode code, String detail) ->
-            new Reply(Operation.Outcome.FAIL, null, node, code.httpStatus(), code + ": " + detail);
-        case Outcome.Unknown<Optional<String>>(String detail) ->
-            new Reply(Operation.Outcome.UNKNOWN, null, node, 0, detail);
-      };
-    }
-
-    @Override
-    public void close() {
-      clients.remove(client);
-      client.close();
-    }
+  @Override
+  public Optional<String> delete(List<String> topics) {
+    return clients.delete(topics);
   }
 
   @Override
@@ -269,26 +171,5 @@ public class Mqnode extends ClusterSystem implements Admin {
                 "%s has applied only %d of %d entries"
                     .formatted(state.node(), state.appliedIndex(), committed))
         .findFirst();
-  }
-
-  @Override
-  public Optional<String> delete(List<String> topics) {
-    try (MqClient client =
-        new MqClient(
-            urls(0),
-            Host.clientSettings(cluster().state()).withDeadlineMillis(DELETE_TIMEOUT_MILLIS))) {
-      MqSession session = client.session();
-      for (String topic : topics) {
-        Outcome<Boolean> outcome = session.deleteTopic(topic);
-        boolean isGone =
-            outcome instanceof Outcome.Done<Boolean>
-                || (outcome instanceof Outcome.Refused<Boolean>(ErrorCode code, String _)
-                    && code == ErrorCode.TOPIC_UNKNOWN);
-        if (!isGone) {
-          return Optional.of(outcome.detail());
-        }
-      }
-      return Optional.empty();
-    }
   }
 }
