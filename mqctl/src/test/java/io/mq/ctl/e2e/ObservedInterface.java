@@ -90,6 +90,8 @@ final class ObservedInterface {
       GET /v1/topics/d/messages
       POST /v1/topics/d/messages/redrive
       DELETE /v1/topics/v/messages
+      POST /v1/batch {"operations":[{"op":"put","topic":"d","messages":["m"]},{"op":"take","topic":"missing"}]}
+      POST /v1/batch {"operations":[{"op":"lease","topic":"d"}]}
       GET /v1/topics/missing
       GET /admin/state
       GET /admin/log?after=0&max=3

@@ -20,11 +20,15 @@ import io.mq.node.replica.ReplicaStatus;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 
 /**
@@ -96,6 +100,39 @@ public final class ReplicaClient {
         replica.execute(Requests.inSession(request, command), memory(request));
     return withTimeout(pending, ErrorCode.OUTCOME_UNKNOWN, commandTimedOut)
         .thenApplyAsync(answer -> result(answer, type), request.selector());
+  }
+
+  /**
+   * Like {@link #start}, for independent commands. Completes with their answers, in order; those
+   * that have none in time are unknown.
+   */
+  CompletableFuture<List<Answer>> startAll(HttpRequest request, List<Command> commands) {
+    if (commands.isEmpty()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    AtomicReferenceArray<Answer> answers = new AtomicReferenceArray<>(commands.size());
+    AtomicInteger missing = new AtomicInteger(commands.size());
+    CompletableFuture<Void> all = new CompletableFuture<>();
+    replica.executeAll(
+        commands,
+        memory(request),
+        (answer, index) -> {
+          answers.set(index, answer);
+          if (missing.decrementAndGet() == 0) {
+            all.complete(null);
+          }
+        });
+    deadlines.cancelAfter(all, timeoutMillis);
+    Answer late = new Answer.Failed(ErrorCode.OUTCOME_UNKNOWN, Optional.empty(), commandTimedOut);
+    return all.handleAsync(
+        (_, _) -> {
+          List<Answer> known = new ArrayList<>(answers.length());
+          for (int i = 0; i < answers.length(); i++) {
+            known.add(Objects.requireNonNullElse(answers.get(i), late));
+          }
+          return known;
+        },
+        request.selector());
   }
 
   /** Like {@link #start}, with the failures of {@link #explain}. */

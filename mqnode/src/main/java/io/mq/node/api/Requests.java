@@ -42,6 +42,8 @@ final class Requests {
 
   private static final Pattern RECEIPT = Pattern.compile("([1-9][0-9]{0,17})-([1-9][0-9]{0,8})");
 
+  private static final List<String> PUT_FIELDS = List.of("messages", "messagesBase64");
+
   private static final List<String> MESSAGE_FIELDS =
       List.of("message", "messageBase64", "group", "deduplicationId", "delayMillis", "attributes");
 
@@ -110,16 +112,30 @@ final class Requests {
 
   private static List<Message> batch(HttpRequest request, JsonObject json)
       throws ApiException, JsonException {
+    checkPut(json, PUT_FIELDS);
+    UnknownFields.checkBody(request, json, PUT_FIELDS);
+    UnknownFields unknown = new UnknownFields();
+    List<Message> messages = messages(json, unknown);
+    unknown.warn(request);
+    return messages;
+  }
+
+  /** Checks the fields of a put around its messages. */
+  static void checkPut(JsonObject json, List<String> known) throws ApiException {
     if (json.has("messages") == json.has("messagesBase64")) {
       throw ApiException.badRequest("specify either messages or messagesBase64");
     }
-    requireNoIgnoredDelay(json);
-    UnknownFields.checkBody(request, json, List.of("messages", "messagesBase64"));
+    requireNoIgnoredDelay(json, known);
+  }
+
+  /** Returns the messages of a put that has passed {@link #checkPut}. */
+  static List<Message> messages(JsonObject json, UnknownFields unknown)
+      throws ApiException, JsonException {
     boolean isText = json.has("messages");
     if (json.fields().get("messages") instanceof List<?> list
         && !list.isEmpty()
         && list.getFirst() instanceof Map) {
-      return withOptions(request, json.objects("messages"));
+      return withOptions(json.objects("messages"), unknown);
     }
     List<String> values = json.texts(isText ? "messages" : "messagesBase64");
     if (values.isEmpty()) {
@@ -137,10 +153,12 @@ final class Requests {
    * Rejects a delay that is misspelled or misplaced. Other unknown fields are only warned of, but
    * without this one, a message would be delivered before its time.
    */
-  private static void requireNoIgnoredDelay(JsonObject json) throws ApiException {
+  private static void requireNoIgnoredDelay(JsonObject json, List<String> known)
+      throws ApiException {
     for (Map.Entry<String, Object> field : json.fields().entrySet()) {
       if (field.getValue() instanceof Number delay
           && delay.doubleValue() > 0
+          && !known.contains(field.getKey())
           && UnknownFields.meant(field.getKey(), List.of("delayMillis")).isPresent()) {
         throw ApiException.badRequest(
             field.getKey()
@@ -158,18 +176,18 @@ final class Requests {
     }
   }
 
-  private static List<Message> withOptions(HttpRequest request, List<JsonObject> objects)
+  private static List<Message> withOptions(List<JsonObject> objects, UnknownFields unknown)
       throws ApiException, JsonException {
     checkCount(objects);
     List<Message> messages = new ArrayList<>(objects.size());
-    UnknownFields unknown = new UnknownFields();
-    boolean hasTwoBodies = false;
     for (JsonObject json : objects) {
       if (!json.has("delayMillis")) {
-        requireNoIgnoredDelay(json);
+        requireNoIgnoredDelay(json, MESSAGE_FIELDS);
       }
       unknown.add(json.fields().keySet(), MESSAGE_FIELDS);
-      hasTwoBodies |= json.has("message") && json.has("messageBase64");
+      if (json.has("message") && json.has("messageBase64")) {
+        unknown.addSecondBody();
+      }
       TreeMap<String, String> attributes = new TreeMap<>();
       if (json.has("attributes")) {
         JsonObject texts = json.object("attributes");
@@ -188,10 +206,6 @@ final class Requests {
               json.has("messageBase64")
                   ? base64(json.text("messageBase64"))
                   : message(json.text("message"))));
-    }
-    unknown.warn(request);
-    if (hasTwoBodies) {
-      request.warn("ignored beside messageBase64", List.of("message"));
     }
     return messages;
   }
@@ -213,6 +227,10 @@ final class Requests {
   static List<Receipt> receipts(HttpRequest request) throws ApiException, JsonException {
     JsonObject json = json(request);
     UnknownFields.checkBody(request, json, List.of("receipts"));
+    return receipts(json);
+  }
+
+  static List<Receipt> receipts(JsonObject json) throws ApiException, JsonException {
     List<String> texts = json.texts("receipts");
     if (texts.isEmpty() || texts.size() > MAX_RECEIPTS) {
       throw ApiException.badRequest(

@@ -15,6 +15,8 @@ import io.mq.shared.wire.Headers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Makes successful responses. */
 final class Responses {
@@ -73,7 +75,7 @@ final class Responses {
     return RAW.equals(request.header("Accept"));
   }
 
-  private static long bytes(Result.Messages messages) {
+  static long bytes(Result.Messages messages) {
     return messages.messages().stream().mapToLong(each -> each.stored().message().size()).sum();
   }
 
@@ -87,13 +89,37 @@ final class Responses {
         bytes(messages),
         out -> {
           out.writeStartObject();
-          out.writeArrayFieldStart("messages");
-          for (Delivered message : all) {
-            writeMessage(out, message, withReceipts);
-          }
-          out.writeEndArray();
+          writeMessages(out, messages, withReceipts);
           out.writeEndObject();
         });
+  }
+
+  /** Writes the field {@code messages}. */
+  static void writeMessages(JsonGenerator out, Result.Messages messages, boolean withReceipts)
+      throws IOException {
+    out.writeArrayFieldStart("messages");
+    for (Delivered message : messages.messages()) {
+      writeMessage(out, message, withReceipts);
+    }
+    out.writeEndArray();
+  }
+
+  /** Returns the fields of the response to a put. */
+  static Map<String, Object> fields(Result.Appended appended) {
+    if (appended.duplicates().isEmpty()) {
+      return Json.object("firstMessageId", appended.firstMessageId(), "count", appended.count());
+    }
+    List<Long> ids = IntStream.range(0, appended.count()).mapToObj(appended::messageId).toList();
+    return Json.object("messageIds", ids, "count", appended.count());
+  }
+
+  /** Returns the fields of the response to a request with receipts. */
+  static Map<String, Object> fields(Result.ReceiptsChecked checked) {
+    return Json.object("honoured", texts(checked.honoured()), "stale", texts(checked.stale()));
+  }
+
+  private static List<String> texts(List<Receipt> receipts) {
+    return receipts.stream().map(Responses::text).toList();
   }
 
   private static HttpResponse raw(Delivered message, boolean withReceipt) {

@@ -1,6 +1,7 @@
 package io.mq.node.api;
 
 import io.mq.shared.json.Json;
+import io.mq.shared.wire.Batches;
 import io.mq.shared.wire.ErrorCode;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,6 +87,7 @@ final class Schemas {
     Map<String, Object> all = new TreeMap<>(ofTopics());
     all.putAll(ofPuts());
     all.putAll(ofDeliveries());
+    all.putAll(ofBatches());
     all.putAll(ofRrmq());
     Map<String, Object> idle =
         with(
@@ -197,12 +199,16 @@ final class Schemas {
     return object(Stream.concat(Stream.of(namesAndSchemas), Stream.of(shared)).toArray());
   }
 
+  private static Map<String, Object> newMessages() {
+    return list(
+        Map.of("oneOf", List.of(text("A message without options."), ref("NewMessage"))),
+        Requests.MAX_PUT_MESSAGES);
+  }
+
   private static Map<String, Object> ofPuts() {
-    Map<String, Object> textOrObject =
-        Map.of("oneOf", List.of(text("A message without options."), ref("NewMessage")));
     Map<String, Object> put =
         object(
-            "messages?", list(textOrObject, Requests.MAX_PUT_MESSAGES),
+            "messages?", newMessages(),
             "messagesBase64?", list(BASE64, Requests.MAX_PUT_MESSAGES));
     return Json.object(
         "NewMessage",
@@ -241,6 +247,46 @@ final class Schemas {
         "Messages", object("messages", list(ref("Message"))),
         "Receipts", object("receipts", list(receipt, Requests.MAX_RECEIPTS)),
         "CheckedReceipts", object("honoured", list(receipt), "stale", list(receipt)));
+  }
+
+  private static Map<String, Object> ofBatches() {
+    Map<String, Object> operation =
+        object(
+            "op", choice("Needs the same right as the route of this name.", BatchOperation.words()),
+            "topic", topicName("The name of the topic."),
+            "session?", number(1, Long.MAX_VALUE, "Like Mq-Session. Requires sequence."),
+            "sequence?", number(1, Long.MAX_VALUE, "Like Mq-Sequence."),
+            "confirmed?", count("Like Mq-Confirmed."),
+            "messages?", newMessages(),
+            "messagesBase64?", list(BASE64, Requests.MAX_PUT_MESSAGES),
+            "max?", number(1, Requests.MAX_TAKEN_MESSAGES, "For take and lease. Default: 1."),
+            "leaseMillis?", number(0, V1Routes.MAX_LEASE_MILLIS, "For lease and extend."),
+            "receipts?", list(text("For acknowledge, return, extend."), Requests.MAX_RECEIPTS));
+    Map<String, Object> result =
+        object(
+            "index", count("The position of the operation in the request, from 0."),
+            "status", count("The HTTP status that the operation would have had alone."),
+            "firstMessageId?", count("Of a put. The ids of its other messages follow it."),
+            "messageIds?", list(count("Replaces firstMessageId if there were duplicates.")),
+            "count?", count("The number of messages that were put."),
+            "messages?", list(ref("Message")),
+            "honoured?", list(text("A receipt that was accepted.")),
+            "stale?", list(text("A receipt that was stale.")),
+            "code?", text("The code of the error, if the operation failed."),
+            "definite?", flag("True if the failed operation certainly had no effect."),
+            "detail?", text("What failed, for people."),
+            "leader?", text("The URL of the leader, for NOT_LEADER."));
+    return Json.object(
+        "Operation",
+        operation,
+        "OperationResult",
+        result,
+        "Batch",
+        object("operations", list(ref("Operation"), Batches.MAX_OPERATIONS)),
+        "BatchResults",
+        object(
+            "results",
+            with(list(ref("OperationResult")), "description", "One each, in any order.")));
   }
 
   private static Map<String, Object> ofRrmq() {

@@ -28,6 +28,7 @@ final class UnknownFields {
   private final Set<String> ignored = new TreeSet<>();
 
   private final Set<String> resembled = new TreeSet<>();
+  private boolean hasSecondBody;
 
   /** Warns of the top-level fields of a body that are ignored. */
   static void checkBody(HttpRequest request, JsonObject json, List<String> known) {
@@ -52,6 +53,11 @@ final class UnknownFields {
     return this;
   }
 
+  /** Notes a message that has both a text and raw bytes. */
+  void addSecondBody() {
+    hasSecondBody = true;
+  }
+
   /** Adds the headers if a field was ignored. */
   void warn(HttpRequest request) {
     if (!ignored.isEmpty()) {
@@ -59,6 +65,9 @@ final class UnknownFields {
     }
     if (!resembled.isEmpty()) {
       request.warn("did you mean", resembled);
+    }
+    if (hasSecondBody) {
+      request.warn("ignored beside messageBase64", List.of("message"));
     }
   }
 

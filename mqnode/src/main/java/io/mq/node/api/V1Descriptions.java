@@ -131,6 +131,11 @@ final class V1Descriptions {
           .returns(Schemas.json("Count"))
           .failsWith(QUEUES_FULL);
 
+  static final Description BATCH =
+      Description.of("batch", 200, "Run independent operations, each with its own outcome")
+          .reads(Schemas.json("Batch"), true)
+          .returns(Schemas.json("BatchResults"));
+
   private V1Descriptions() {}
 
   private static Map<String, Object> parameter(String in, String name, Map<String, Object> schema) {

@@ -19,18 +19,18 @@ import io.mq.node.http.HttpResponse;
 import io.mq.node.http.Route;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
-import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.TopicSettings;
 import io.mq.shared.config.Right;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.Batches;
 import io.mq.shared.wire.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The {@code /v1} API, documented in {@code docs/reference/http-api.md}. */
@@ -61,7 +61,11 @@ final class V1Routes {
   }
 
   List<Route> routes() {
-    return Stream.concat(sessionAndTopicRoutes().stream(), messageRoutes().stream()).toList();
+    List<Route> routes = new ArrayList<>(sessionAndTopicRoutes());
+    routes.addAll(messageRoutes());
+    BatchRoute batch = new BatchRoute(replica, subscriptions, routes);
+    routes.add(route(POST, Batches.PATH, ANY_USER, HOT, batch::handle, V1Descriptions.BATCH));
+    return routes;
   }
 
   private List<Route> sessionAndTopicRoutes() {
@@ -288,11 +292,7 @@ final class V1Routes {
   }
 
   private static HttpResponse appended(Result.Appended appended) {
-    if (appended.duplicates().isEmpty()) {
-      return json(201, "firstMessageId", appended.firstMessageId(), "count", appended.count());
-    }
-    List<Long> ids = IntStream.range(0, appended.count()).mapToObj(appended::messageId).toList();
-    return json(201, "messageIds", ids, "count", appended.count());
+    return HttpResponse.json(201, Json.write(Responses.fields(appended)));
   }
 
   private CompletableFuture<HttpResponse> purge(HttpRequest request) throws ApiException {
@@ -379,10 +379,16 @@ final class V1Routes {
       throws ApiException {
     return replica
         .start(request, command, Result.ReceiptsChecked.class)
-        .thenApply(checked -> settled(command, checked));
+        .thenApply(
+            checked -> {
+              settle(subscriptions, command, checked);
+              return HttpResponse.json(200, Json.write(Responses.fields(checked)));
+            });
   }
 
-  private HttpResponse settled(Command.TopicCommand command, Result.ReceiptsChecked checked)
+  /** Tells the subscriptions which leases have ended. Fails if all receipts were stale. */
+  static void settle(
+      Subscriptions subscriptions, Command.TopicCommand command, Result.ReceiptsChecked checked)
       throws ApiException {
     if (!(command instanceof Command.Extend)) {
       subscriptions.settled(command.topic(), checked.honoured());
@@ -391,11 +397,6 @@ final class V1Routes {
     if (checked.honoured().isEmpty()) {
       throw new ApiException(ErrorCode.RECEIPT_STALE, "all receipts are stale");
     }
-    return json(200, "honoured", texts(checked.honoured()), "stale", texts(checked.stale()));
-  }
-
-  private static List<String> texts(List<Receipt> receipts) {
-    return receipts.stream().map(Responses::text).toList();
   }
 
   private static HttpResponse json(int status, Object... namesAndValues) {

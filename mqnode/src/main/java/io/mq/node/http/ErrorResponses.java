@@ -7,6 +7,7 @@ import io.mq.shared.wire.Headers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
@@ -57,8 +58,21 @@ public final class ErrorResponses {
     return response;
   }
 
+  /** Returns the error of one of several operations, which has no status and headers to itself. */
+  public static Map<String, Object> fields(HttpRequest request, ApiException error) {
+    ErrorCode code = codeOf(error);
+    Map<String, Object> fields =
+        Json.object(
+            "status", code.httpStatus(),
+            "code", code,
+            "definite", code.isDefinite(),
+            "detail", error.getMessage());
+    error.leaderUrl().ifPresent(url -> fields.put("leader", request.urlOf(url)));
+    return fields;
+  }
+
   /** Without an address to redirect to, the client can only retry. */
-  private static ErrorCode codeOf(ApiException error) {
+  static ErrorCode codeOf(ApiException error) {
     return error.code() == ErrorCode.NOT_LEADER && error.leaderUrl().isEmpty()
         ? ErrorCode.NO_LEADER
         : error.code();

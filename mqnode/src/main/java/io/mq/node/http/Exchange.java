@@ -46,7 +46,8 @@ final class Exchange {
   private final Permit permit;
   private final Transfer transfer;
   private byte[] body = EMPTY;
-  private boolean isInFlight;
+  private int inFlight;
+  private boolean reportsOperations;
   private DisconnectWatch watch;
   private Runnable whenEnded = () -> {};
 
@@ -114,8 +115,7 @@ final class Exchange {
       }
       // Only now, so that slow uploads do not keep other clients out.
       if (route.admission() == Route.Admission.COUNTED) {
-        port.limits().inFlight().acquire();
-        isInFlight = true;
+        enterFlight();
       }
       response = route.handler().handle(request);
     } catch (IOException | RuntimeException | Error e) {
@@ -139,7 +139,7 @@ final class Exchange {
     return permit.revocation().map(Throwable.class::cast).orElse(failure);
   }
 
-  private ApiException explain(Throwable failure) {
+  ApiException explain(Throwable failure) {
     return switch (failure) {
       case ApiException e -> e;
       case CompletionException e when e.getCause() != null -> explain(e.getCause());
@@ -156,7 +156,9 @@ final class Exchange {
 
   private void send(HttpResponse response) {
     body = EMPTY;
-    report(response);
+    if (!reportsOperations) {
+      report(route, response.errorCode());
+    }
     out.setStatus(response.status());
     response.headers().forEach(this::setResponseHeader);
     if (!jetty.consumeAvailable()) {
@@ -179,11 +181,16 @@ final class Exchange {
     }
   }
 
-  private void report(HttpResponse response) {
-    if (!RouteTable.isStandIn(route)) {
-      port.observer().responded(route, watch != null, System.nanoTime() - jetty.getBeginNanoTime());
+  void reportOperation(Route own, String errorCode) {
+    reportsOperations = true;
+    report(own == null ? route : own, errorCode);
+  }
+
+  private void report(Route served, String errorCode) {
+    if (!RouteTable.isStandIn(served)) {
+      port.observer()
+          .responded(served, watch != null, System.nanoTime() - jetty.getBeginNanoTime());
     }
-    String errorCode = response.errorCode();
     if (errorCode != null) {
       port.observer().failed(errorCode);
     }
@@ -221,9 +228,13 @@ final class Exchange {
     jetty.getConnectionMetaData().getConnection().getEndPoint().close();
   }
 
+  void enterFlight() throws ApiException {
+    port.limits().inFlight().acquire();
+    inFlight++;
+  }
+
   private void leaveFlight() {
-    if (isInFlight) {
-      isInFlight = false;
+    for (; inFlight > 0; inFlight--) {
       port.limits().inFlight().release();
     }
   }

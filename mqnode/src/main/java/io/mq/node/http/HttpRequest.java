@@ -230,6 +230,30 @@ public final class HttpRequest implements ReceivedRequest {
     exchange.addResponseHeader("Warning", "299 - \"" + warning + "\"");
   }
 
+  /**
+   * Counts another operation of this request as in flight, until the response is ready.
+   *
+   * @throws ApiException BUSY or STOPPING if it is not admitted
+   */
+  public void admitOneMore() throws ApiException {
+    exchange.enterFlight();
+  }
+
+  /** Returns the error with which this request would end if its handler threw {@code failure}. */
+  public ApiException explain(Exception failure) {
+    return exchange.explain(failure);
+  }
+
+  /**
+   * Reports one of several operations to the metrics, which then do not count the request itself.
+   *
+   * @param route that the operation would have had alone; null if there is none
+   * @param failure null if it succeeded
+   */
+  public void reportOperation(Route route, ApiException failure) {
+    exchange.reportOperation(route, failure == null ? null : ErrorResponses.codeOf(failure).name());
+  }
+
   /** Returns the memory of this request, in which to reserve that of the response. */
   public Transfer memory() {
     return exchange.transfer();

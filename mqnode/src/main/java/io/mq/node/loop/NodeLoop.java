@@ -5,25 +5,19 @@ import io.mq.node.link.LinkEvents;
 import io.mq.node.link.Links;
 import io.mq.node.link.SnapshotLinks;
 import io.mq.node.queue.QueueState;
-import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
-import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.raft.Configuration;
-import io.mq.node.raft.Entry;
 import io.mq.node.raft.Input;
-import io.mq.node.raft.Output;
 import io.mq.node.raft.RaftStatus;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.Restored;
 import io.mq.node.raft.Rules;
-import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.Answer;
 import io.mq.node.replica.AnswerMemory;
 import io.mq.node.replica.MemberChange;
 import io.mq.node.replica.Replica;
-import io.mq.node.replica.ReplicaEnvironment;
 import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaStatus;
@@ -31,10 +25,7 @@ import io.mq.node.replica.StopVerdict;
 import io.mq.node.replica.TopicSample;
 import io.mq.node.snapshot.Backup;
 import io.mq.node.snapshot.LogExcerpt;
-import io.mq.node.snapshot.SnapshotPort;
 import io.mq.node.snapshot.SnapshotWorker;
-import io.mq.node.storage.Divergence;
-import io.mq.node.storage.snapshot.KeptEntries;
 import io.mq.node.storage.snapshot.SnapshotStore;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
@@ -50,6 +41,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -85,7 +77,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   private final SnapshotThread snapshots;
   private final BodyReader bodies;
   private final Thread thread;
-  private final Environment environment;
+  private final LoopEnvironment environment;
   private LongSupplier clock = System::nanoTime;
   private long nextTick;
   private long reported;
@@ -118,7 +110,8 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
       Rules rules) {
     this.tickNanos = TimeUnit.MILLISECONDS.toNanos(settings.raft().tickMillis());
     this.writer = new LogWriter(self.toString(), log, this::onPersisted, onDiskFailure);
-    this.environment = new Environment(writer, snapshots, observer, onDiskFailure);
+    this.environment =
+        new LoopEnvironment(writer, snapshots, observer, onDiskFailure, this::postSurely);
     this.replica = new Replica(self, settings, restored, queues, random, environment, rules);
     SnapshotLinks currentLinks =
         new SnapshotLinks(
@@ -130,6 +123,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     this.snapshots = new SnapshotThread(self.toString(), worker, onDiskFailure);
     this.environment.snapshots = this.snapshots;
     this.bodies = new BodyReader(self.toString(), snapshots.kept());
+    this.environment.bodies = bodies;
     this.status = replica.status();
     this.thread = Thread.ofPlatform().name(self + "-loop").unstarted(this::run);
   }
@@ -176,6 +170,21 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     CompletableFuture<Answer> future = new CompletableFuture<>();
     return request(
         future, client -> replica.execute(command, memory, waitMillis, future::isDone, client));
+  }
+
+  @Override
+  public void executeAll(
+      List<Command> commands, AnswerMemory memory, ObjIntConsumer<Answer> client) {
+    Runnable all =
+        () -> {
+          for (int i = 0; i < commands.size(); i++) {
+            int index = i;
+            replica.execute(commands.get(i), memory, answer -> client.accept(answer, index));
+          }
+        };
+    if (!accepting || !post(all)) {
+      ReplicaPort.super.executeAll(commands, memory, client); // Refuses them one by one.
+    }
   }
 
   @Override
@@ -446,97 +455,6 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  private final class Environment implements ReplicaEnvironment {
-
-    private final LogWriter writer;
-    private final SnapshotStore store;
-    private final Consumer<IOException> onDiskFailure;
-    private final Consumer<ReplicaEvent> observer;
-    private volatile Links links = (to, message) -> {};
-    private volatile SnapshotLinks snapshotLinks = SnapshotLinks.over(links);
-    private SnapshotPort snapshots = SnapshotPort.NONE;
-
-    Environment(
-        LogWriter writer,
-        SnapshotStore store,
-        Consumer<ReplicaEvent> observer,
-        Consumer<IOException> onDiskFailure) {
-      this.writer = writer;
-      this.store = store;
-      this.onDiskFailure = onDiskFailure;
-      this.observer = observer;
-    }
-
-    @Override
-    public void write(Output.Write write) {
-      writer.submit(write);
-    }
-
-    @Override
-    public void startLogAfter(SnapshotPoint point, boolean keepsSuffix) {
-      writer.startAfter(point, keepsSuffix);
-    }
-
-    @Override
-    public boolean hasRoom() {
-      return writer.hasRoom();
-    }
-
-    @Override
-    public long reclaimableLogBytes() {
-      return writer.reclaimableBytes();
-    }
-
-    @Override
-    public void rewriteLog(List<Entry> entries) {
-      writer.rewrite(entries);
-    }
-
-    @Override
-    public void repaired() {
-      writer.repaired();
-    }
-
-    @Override
-    public Optional<Divergence> divergence() {
-      return store.divergence();
-    }
-
-    @Override
-    public void record(Optional<Divergence> divergence) {
-      try {
-        store.record(divergence);
-      } catch (IOException e) {
-        onDiskFailure.accept(e);
-      }
-    }
-
-    @Override
-    public SnapshotPort snapshots() {
-      return snapshots;
-    }
-
-    @Override
-    public void readMessages(List<BodyRef> refs, Consumer<List<StoredMessage>> whenRead) {
-      bodies.read(refs, read -> postSurely(() -> whenRead.accept(read)));
-    }
-
-    @Override
-    public KeptEntries.View keptEntries() {
-      return store.kept().view();
-    }
-
-    @Override
-    public void send(NodeId to, ByteBuffer message) {
-      links.send(to, message);
-    }
-
-    @Override
-    public void observe(ReplicaEvent event) {
-      observer.accept(event);
     }
   }
 }

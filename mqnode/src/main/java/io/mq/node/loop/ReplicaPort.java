@@ -12,8 +12,10 @@ import io.mq.node.snapshot.Backup;
 import io.mq.node.snapshot.LogExcerpt;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The operations of a replica that the HTTP API uses. Thread-safe; never blocks. Futures never
@@ -36,6 +38,19 @@ public interface ReplicaPort {
    */
   default CompletableFuture<Answer> execute(Command command, AnswerMemory memory, long waitMillis) {
     return execute(command, memory);
+  }
+
+  /**
+   * Like {@link #execute(Command, AnswerMemory)} for each command. They succeed or fail one by one.
+   *
+   * @param client gets each answer once, with the position of its command
+   */
+  default void executeAll(
+      List<Command> commands, AnswerMemory memory, ObjIntConsumer<Answer> client) {
+    for (int i = 0; i < commands.size(); i++) {
+      int index = i;
+      var _ = execute(commands.get(i), memory).thenAccept(answer -> client.accept(answer, index));
+    }
   }
 
   /** Runs a linearizable query, or answers BUSY if there is no memory for its messages. */

@@ -83,6 +83,7 @@ final class OpenApiTest {
             List.of("post", messages + "/lease", ""),
             List.of("post", messages + "/take", ""),
             List.of("post", messages + "/acknowledge", "{\"receipts\":[\"1-1\"]}"),
+            List.of("post", "/v1/batch", "{\"operations\":[{}]}"),
             List.of("delete", messages, ""),
             List.of("get", "/status", ""),
             List.of("get", "/topic", ""));

@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjIntConsumer;
 import java.util.function.UnaryOperator;
 
 /** Nodes with one deliberate bug each. */
@@ -51,6 +52,7 @@ final class NodeMutants {
     replica("puts-twice", port -> new Changed(port, NodeMutants::twice, answer -> answer));
     replica("takes-two", port -> new Changed(port, NodeMutants::greedy, NodeMutants::firstOnly));
     replica("forgets-sessions", port -> new Changed(port, NodeMutants::bare, answer -> answer));
+    replica("forgets-half-applied", port -> new HalfApplying(port, NodeMutants::bare));
     replica("answers-before-commit", Hasty::new);
     replica("calls-unknown-done", port -> new Changed(port, c -> c, NodeMutants::unknownIsDone));
     replica("empty-when-not-leader", EmptyWhenLost::new);
@@ -152,7 +154,7 @@ final class NodeMutants {
         : answer;
   }
 
-  private static class Wrapped implements ReplicaPort {
+  static class Wrapped implements ReplicaPort {
     final ReplicaPort port;
 
     Wrapped(ReplicaPort port) {
@@ -223,6 +225,38 @@ final class NodeMutants {
     @Override
     public CompletableFuture<Answer> execute(Command sound) {
       return port.execute(command.apply(sound)).thenApply(answer);
+    }
+  }
+
+  /**
+   * Applies only the first half of every other shared request, and reports all its operations as
+   * unknown, as a leader may that is deposed. That is no bug unless {@code applied} changes them.
+   */
+  static final class HalfApplying extends Wrapped {
+    final AtomicLong requests = new AtomicLong();
+    private final UnaryOperator<Command> applied;
+
+    HalfApplying(ReplicaPort port, UnaryOperator<Command> applied) {
+      super(port);
+      this.applied = applied;
+    }
+
+    @Override
+    public void executeAll(
+        List<Command> commands, AnswerMemory memory, ObjIntConsumer<Answer> client) {
+      if (commands.size() < 2 || requests.incrementAndGet() % 2 == 0) {
+        port.executeAll(commands, memory, client);
+        return;
+      }
+      Answer unknown = Answer.failed(ErrorCode.OUTCOME_UNKNOWN);
+      int half = commands.size() / 2;
+      port.executeAll(
+          commands.subList(0, half).stream().map(applied).toList(),
+          memory,
+          (_, index) -> client.accept(unknown, index));
+      for (int index = half; index < commands.size(); index++) {
+        client.accept(unknown, index);
+      }
     }
   }
 

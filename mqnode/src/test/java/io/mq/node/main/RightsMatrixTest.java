@@ -138,6 +138,8 @@ final class RightsMatrixTest {
     route("GET /v1/openapi.json", Allowed.USER, "");
     route("POST /v1/sessions", Allowed.USER, "");
     row("DELETE /v1/sessions/{session}", Allowed.USER, RightsMatrixTest::closeOwnSession);
+    // SharedRequestsTest checks the rights of each operation.
+    route("POST /v1/batch", Allowed.USER, "{'operations':[{'op':'take','topic':'app-none'}]}");
     route("GET /v1/topics", Allowed.USER, "");
     route("GET" + topic, Allowed.ANY_RIGHT, "");
     row("PUT" + topic, Allowed.MANAGE, _ -> http("PUT /v1/topics/app-new"));

@@ -108,6 +108,27 @@ public final class Http implements AutoCloseable {
     return call(convert(baseUrl, request), timeoutMillis, execution, Http::read);
   }
 
+  /**
+   * Like {@link #send}, but streams the body of a response with the status 200.
+   *
+   * @return the response if it has another status
+   */
+  Optional<HttpResponse> stream(
+      String baseUrl, HttpRequest request, long timeoutMillis, BodyReader<?> reader)
+      throws NoResponseException {
+    return call(
+        convert(baseUrl, request),
+        timeoutMillis,
+        Call::execute,
+        response -> {
+          if (response.code() != 200) {
+            return Optional.of(read(response));
+          }
+          reader.read(response.body().byteStream());
+          return Optional.empty();
+        });
+  }
+
   /** Receives a response as it was sent. */
   public interface Relay<T> {
     /** Takes the response. Names of headers are case-insensitive. */

@@ -30,9 +30,9 @@ public record HttpRequest(
     return new HttpRequest(method, path, more, body, waits);
   }
 
-  /** Returns a copy that waits for messages. */
-  HttpRequest waiting() {
-    return new HttpRequest(method, path, headers, body, true);
+  /** Returns a copy with these headers alone. */
+  HttpRequest withHeaders(Map<String, String> others) {
+    return new HttpRequest(method, path, others, body, waits);
   }
 
   /** Returns a copy that makes the node wait up to {@code millis}. */

@@ -14,12 +14,14 @@ import java.util.regex.Pattern;
  * @param location the header {@code Location}, if there is one
  */
 public record HttpResponse(
-    int status, Optional<String> errorCode, Optional<String> location, String body) {
+    int status, Optional<String> errorCode, Optional<String> location, String body)
+    implements Reply {
 
   /** The field with which other programs answer, whatever the status. Strings cannot contain it. */
   private static final Pattern SUCCESS = Pattern.compile("\"success\"\\s*:\\s*(true|false)");
 
   /** Returns whether the body reports success or, if it does not say, whether the status does. */
+  @Override
   public boolean isSuccess() {
     Matcher field = SUCCESS.matcher(body);
     return field.find() ? field.group(1).equals("true") : status / 100 == 2;
@@ -28,17 +30,25 @@ public record HttpResponse(
   /**
    * Returns true if the body reports a failure, as nodes do and proxies in front of them do not.
    */
-  boolean reportsFailure() {
+  @Override
+  public boolean reportsFailure() {
     Matcher field = SUCCESS.matcher(body);
     return field.find() && field.group(1).equals("false");
   }
 
+  @Override
+  public boolean isForeign() {
+    return !body.isEmpty() && !body.startsWith("{");
+  }
+
   /** Parses the body as a JSON object. */
+  @Override
   public JsonObject json() throws IOException {
     return Json.parse(body);
   }
 
   /** Returns the detail of an error, or an empty string. */
+  @Override
   public String detail() {
     try {
       return json().text("detail", "");

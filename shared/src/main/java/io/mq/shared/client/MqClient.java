@@ -5,17 +5,23 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A client of a cluster. It keeps the nodes' URLs, the last known leader and the connections; use
- * an {@link MqSession} for each request in flight. Thread-safe.
+ * an {@link MqSession} for each request in flight. Share one client among all threads: puts, gets,
+ * leases and acknowledgements that wait at the same time then travel in one request. Thread-safe.
  */
 public final class MqClient implements AutoCloseable {
 
@@ -24,12 +30,21 @@ public final class MqClient implements AutoCloseable {
 
   private static final long STATUS_TIMEOUT_MILLIS = 500;
 
+  /** Far more than a cluster has nodes. Redirects may name any number of them over time. */
+  private static final int MAX_LANES = 256;
+
+  private static final long IDLE_THREAD_SECONDS = 2;
+
   private volatile List<String> urls;
   private final ClientSettings settings;
   private final Http http;
   private final AtomicReference<String> leader = new AtomicReference<>();
   private final AtomicInteger next = new AtomicInteger();
   private final Set<Long> sessions = ConcurrentHashMap.newKeySet();
+  private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
+  private final Set<PutBuffer> sendingBuffers = ConcurrentHashMap.newKeySet();
+  private volatile boolean isClosed;
+  private Executor senders;
 
   /**
    * Creates a client, which connects on demand.
@@ -97,6 +112,42 @@ public final class MqClient implements AutoCloseable {
     return sessions;
   }
 
+  /** Returns the way to a node for operations that may share requests. */
+  Lane lane(String url) {
+    Lane lane = lanes.get(url);
+    if (lane != null) {
+      return lane;
+    }
+    if (lanes.size() >= MAX_LANES) {
+      lanes.clear(); // Those in use still serve the operations that they have.
+    }
+    return lanes.computeIfAbsent(url, _ -> new Lane(url, http, this::inBackground));
+  }
+
+  /** Runs a task on a daemon thread. A client that one thread uses in turn starts none. */
+  synchronized void inBackground(Runnable task) {
+    if (senders == null) {
+      senders =
+          new ThreadPoolExecutor(
+              0,
+              Integer.MAX_VALUE,
+              IDLE_THREAD_SECONDS,
+              TimeUnit.SECONDS,
+              new SynchronousQueue<>(),
+              Thread.ofPlatform().daemon().name("mq-sender-", 0).factory());
+    }
+    senders.execute(task);
+  }
+
+  /** Returns the buffers that {@link #close} has to wait for. */
+  Set<PutBuffer> sendingBuffers() {
+    return sendingBuffers;
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
   /** Returns the leader if known, else one node after the other. */
   String target() {
     String known = leader.get();
@@ -158,9 +209,14 @@ public final class MqClient implements AutoCloseable {
     return known.get(Math.floorMod(position, known.size()));
   }
 
-  /** Closes the sessions, without waiting for slow nodes, and the connections. */
+  /**
+   * Waits until each asynchronous put has its outcome, which takes until its deadline at most. Then
+   * closes the sessions, without waiting for slow nodes, and the connections.
+   */
   @Override
   public void close() {
+    isClosed = true;
+    sendingBuffers.forEach(PutBuffer::flush);
     try {
       for (long session : sessions) {
         HttpRequest request = HttpRequest.of("DELETE", "/v1/sessions/" + session);

@@ -6,16 +6,15 @@ import io.mq.shared.client.RetryingCall.Retry;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.ErrorCode;
-import io.mq.shared.wire.Headers;
-import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
@@ -76,12 +75,17 @@ public final class MqSession {
   private boolean supported;
   private long session = UNOPENED;
   private long sequence;
-  private String lastNode = "";
+  private volatile String lastNode = "";
+  private final PutBuffer buffer;
+
+  /** Whether the last lease got messages while other operations were under way. */
+  private boolean expectsMessages;
 
   MqSession(MqClient client, int timeoutMillis, boolean supported) {
     this.client = client;
     this.timeoutMillis = timeoutMillis;
     this.supported = supported;
+    this.buffer = new PutBuffer(client, this);
   }
 
   /** Returns the URL of the node that got the last request; empty before the first. */
@@ -144,39 +148,96 @@ public final class MqSession {
 
   /** Appends one message. */
   public Outcome<Boolean> put(String topic, String message) {
-    String body = Json.write(Map.of("topic", topic, "message", message));
-    return change(HttpRequest.json("PUT", "/message", body), response -> true);
+    return change(putOne(topic, Json.quote(message)), response -> true, 0);
   }
 
   /** Appends one message with options, which {@code docs/reference/http-api.md} describes. */
   public Outcome<Boolean> put(String topic, String message, Map<String, Object> options) {
-    if (options.isEmpty()) {
-      return put(topic, message);
-    }
-    Map<String, Object> fields = new LinkedHashMap<>(options);
-    fields.put("message", message);
-    String body = Json.write(Map.of("messages", List.of(fields)));
-    return change(HttpRequest.json("POST", messagesPath(topic), body), response -> true);
+    return options.isEmpty()
+        ? put(topic, message)
+        : change(putList(topic, "[" + withOptions(message, options) + "]"), response -> true, 0);
   }
 
   /** Appends up to 1000 messages, all or none, in order. */
   public Outcome<Boolean> putAll(String topic, List<String> messages) {
-    String body = Json.write(Map.of("messages", messages));
-    HttpRequest request = HttpRequest.json("POST", messagesPath(topic), body);
-    return change(request, response -> true);
+    return change(putList(topic, Json.write(messages)), response -> true, 0);
+  }
+
+  /**
+   * Appends one message without waiting for the outcome. The puts of a session take effect in the
+   * order of their calls, each at most once, and one that fails does not stop the next. The other
+   * methods of the session first wait for them, and so does {@link MqClient#close}.
+   *
+   * <p>A session buffers 16,384 messages or 16 Mi characters. While its buffer is full, this method
+   * blocks; at the deadline, the put is refused with {@code BUSY}.
+   *
+   * @return completes with the outcome, on a thread that sends nothing while callbacks run.
+   *     Cancelling it withdraws the put unless that is on its way
+   */
+  public CompletableFuture<Outcome<Boolean>> putAsync(String topic, String message) {
+    return putAsync(topic, message, Map.of());
+  }
+
+  /** Like {@link #putAsync(String, String)}, with the options of a message. */
+  public CompletableFuture<Outcome<Boolean>> putAsync(
+      String topic, String message, Map<String, Object> options) {
+    String json = options.isEmpty() ? Json.quote(message) : withOptions(message, options);
+    return buffer.add(Objects.requireNonNull(topic), json, timeoutMillis);
+  }
+
+  /** Waits until each asynchronous put has its outcome, which takes until its deadline at most. */
+  public void flush() {
+    buffer.flush();
+  }
+
+  /**
+   * Appends messages from the buffer, all or none. Several do not wait for room in the topic.
+   *
+   * @param messages as JSON: all texts, or all objects
+   */
+  Outcome<Boolean> putBuffered(String topic, List<String> messages, long millis) {
+    boolean isSingle = messages.size() == 1;
+    Change put =
+        isSingle && messages.getFirst().startsWith("\"")
+            ? putOne(topic, messages.getFirst())
+            : putList(topic, "[" + String.join(",", messages) + "]");
+    return send(put, response -> true, new Backoff(millis), !isSingle);
+  }
+
+  /** Returns false without a session, and once the nodes have turned out to have no sessions. */
+  boolean isNumbered() {
+    return supported;
+  }
+
+  private static String withOptions(String message, Map<String, Object> options) {
+    Map<String, Object> fields = new LinkedHashMap<>(options);
+    fields.put("message", message);
+    return Json.write(fields);
+  }
+
+  private static Change putOne(String topic, String quoted) {
+    String body = "{\"topic\":" + Json.quote(topic) + ",\"message\":" + quoted + "}";
+    return Change.shared(
+        HttpRequest.json("PUT", "/message", body), "put", topic, "\"messages\":[" + quoted + "]");
+  }
+
+  private static Change putList(String topic, String list) {
+    String fields = "\"messages\":" + list;
+    return Change.shared(
+        HttpRequest.json("POST", messagesPath(topic), "{" + fields + "}"), "put", topic, fields);
   }
 
   /** Removes and returns the first message. */
   public Outcome<String> get(String topic) {
-    return change(
-        HttpRequest.of("GET", "/message/" + encode(topic)),
-        response -> response.json().text("message"));
+    HttpRequest request = HttpRequest.of("GET", "/message/" + encode(topic));
+    return change(Change.shared(request, "take", topic, "\"max\":1"), Replies::message, 0);
   }
 
   /** Removes and returns the first messages, up to {@code max}, at most 256. */
   public Outcome<List<String>> getAll(String topic, int max) {
     String path = messagesPath(topic) + "/take?max=" + max;
-    return change(HttpRequest.of("POST", path), MqSession::messages);
+    Change take = Change.shared(HttpRequest.of("POST", path), "take", topic, "\"max\":" + max);
+    return change(take, Replies::messages, 0);
   }
 
   /**
@@ -208,14 +269,17 @@ public final class MqSession {
   public Outcome<List<LeasedBytes>> leaseBytes(
       String topic, int max, long leaseMillis, long waitMillis) {
     String path = messagesPath(topic) + "/lease?max=" + max + "&leaseMillis=" + leaseMillis;
-    HttpRequest request = HttpRequest.of("POST", path).waiting();
+    String fields = "\"max\":" + max + ",\"leaseMillis\":" + leaseMillis;
+    Change lease = Change.shared(HttpRequest.of("POST", path), "lease", topic, fields);
     long start = System.nanoTime();
-    long left = waitMillis;
+    // A request that may wait travels alone, so a busy consumer first asks without waiting.
+    long left = expectsMessages ? 0 : waitMillis;
     Outcome<List<LeasedBytes>> leased;
     do {
-      leased = change(request, MqSession::leased, Math.clamp(left, 0, MAX_WAIT_MILLIS));
+      leased = change(lease, Replies::leased, Math.clamp(left, 0, MAX_WAIT_MILLIS));
       left = waitMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
     } while (isEmpty(leased) && left > 0 && !Thread.currentThread().isInterrupted());
+    expectsMessages = leased instanceof Outcome.Done && client.lane(lastNode).isBusy();
     if (leased instanceof Outcome.Refused<List<LeasedBytes>>(ErrorCode code, String _)
         && code == ErrorCode.NOT_FOUND) {
       return get(topic)
@@ -231,12 +295,12 @@ public final class MqSession {
 
   /** Removes up to 1000 leased messages. Returns the receipts that were stale. */
   public Outcome<List<String>> acknowledge(String topic, List<String> receipts) {
-    return settle("acknowledge", topic, receipts);
+    return settle("acknowledge", "", "", topic, receipts);
   }
 
   /** Returns up to 1000 leased messages to the queue. Returns the receipts that were stale. */
   public Outcome<List<String>> returnMessages(String topic, List<String> receipts) {
-    return settle("return", topic, receipts);
+    return settle("return", "", "", topic, receipts);
   }
 
   /**
@@ -244,25 +308,33 @@ public final class MqSession {
    * that were stale.
    */
   public Outcome<List<String>> extend(String topic, List<String> receipts, long leaseMillis) {
-    return settle("extend?leaseMillis=" + leaseMillis, topic, receipts);
+    return settle(
+        "extend",
+        "?leaseMillis=" + leaseMillis,
+        ",\"leaseMillis\":" + leaseMillis,
+        topic,
+        receipts);
   }
 
-  private Outcome<List<String>> settle(String how, String topic, List<String> receipts) {
-    String path = messagesPath(topic) + "/" + how;
-    String body = Json.write(Map.of("receipts", receipts));
-    return change(HttpRequest.json("POST", path, body), response -> response.json().texts("stale"));
+  private Outcome<List<String>> settle(
+      String how, String query, String queryAsFields, String topic, List<String> receipts) {
+    String fields = "\"receipts\":" + Json.write(receipts);
+    HttpRequest request =
+        HttpRequest.json("POST", messagesPath(topic) + "/" + how + query, "{" + fields + "}");
+    Change settle = Change.shared(request, how, topic, fields + queryAsFields);
+    return change(settle, response -> response.json().texts("stale"), 0);
   }
 
   /** Returns the first messages, up to {@code max}, without removing them. */
   public Outcome<List<String>> peek(String topic, int max) {
     String path = messagesPath(topic) + "?max=" + max;
-    return ask(HttpRequest.of("GET", path), MqSession::messages);
+    return ask(HttpRequest.of("GET", path), Replies::messages);
   }
 
   /** Returns the statistics of a topic. */
   public Outcome<TopicInfo> topic(String topic) {
     HttpRequest request = HttpRequest.of("GET", "/v1/topics/" + encode(topic));
-    return ask(request, response -> info(response.json()));
+    return ask(request, response -> Replies.info(response.json()));
   }
 
   /** Returns the names of all topics, in order of creation. */
@@ -278,7 +350,7 @@ public final class MqSession {
             response -> {
               List<TopicInfo> all = new ArrayList<>();
               for (JsonObject each : response.json().objects("topics")) {
-                all.add(info(each));
+                all.add(Replies.info(each));
               }
               return all;
             });
@@ -299,21 +371,27 @@ public final class MqSession {
     if (refusal.isPresent()) {
       return refusal.get();
     }
-    return run(
-        new RetryingCall<>(client, Retry.IDEMPOTENT, reader, new Backoff(timeoutMillis)), request);
+    buffer.flush();
+    Backoff backoff = new Backoff(timeoutMillis);
+    return run(new RetryingCall<>(client, Retry.IDEMPOTENT, reader, backoff), request, null);
+  }
+
+  private <T> Outcome<T> change(HttpRequest request, Reader<T> reader) {
+    return change(Change.alone(request), reader, 0);
+  }
+
+  private <T> Outcome<T> change(Change change, Reader<T> reader, long waitMillis) {
+    buffer.flush();
+    return send(change, reader, new Backoff(timeoutMillis, waitMillis), false);
   }
 
   /** Sends a command with the next sequence number of the session. */
-  private <T> Outcome<T> change(HttpRequest request, Reader<T> reader) {
-    return change(request, reader, 0);
-  }
-
-  private <T> Outcome<T> change(HttpRequest request, Reader<T> reader, long waitMillis) {
-    Optional<Outcome<T>> refusal = refusal(request);
+  private <T> Outcome<T> send(
+      Change change, Reader<T> reader, Backoff backoff, boolean givesUpWhenFull) {
+    Optional<Outcome<T>> refusal = refusal(change.request());
     if (refusal.isPresent()) {
       return refusal.get();
     }
-    Backoff backoff = new Backoff(timeoutMillis, waitMillis);
     while (true) {
       if (supported && session == UNOPENED) {
         Outcome<Long> opened = open(backoff);
@@ -327,7 +405,12 @@ public final class MqSession {
       }
       RetryingCall<T> attempts =
           new RetryingCall<>(client, supported ? Retry.IN_SESSION : Retry.NEVER, reader, backoff);
-      Outcome<T> outcome = run(attempts, supported ? numbered(request) : request);
+      if (givesUpWhenFull) {
+        attempts.giveUpWhenFull();
+      }
+      Change sent =
+          supported ? change.numbered(session, ++sequence) : Change.alone(change.request());
+      Outcome<T> outcome = run(attempts, sent.request(), sent.operation());
       if (!attempts.needsNewSession() || backoff.isOver()) {
         return outcome;
       }
@@ -364,22 +447,12 @@ public final class MqSession {
     return true;
   }
 
-  /** Each request confirms the responses to all requests before it. */
-  private HttpRequest numbered(HttpRequest request) {
-    long confirmed = sequence;
-    sequence++;
-    return request
-        .with(Headers.SESSION, Long.toString(session))
-        .with(Headers.SEQUENCE, Long.toString(sequence))
-        .with(Headers.CONFIRMED, Long.toString(confirmed));
-  }
-
   private Outcome<Long> open(Backoff backoff) {
     // Idempotent, because an additional session does no harm and expires.
     RetryingCall<Long> attempts =
         new RetryingCall<>(
             client, Retry.IDEMPOTENT, response -> response.json().number("session"), backoff);
-    Outcome<Long> outcome = run(attempts, HttpRequest.of("POST", "/v1/sessions"));
+    Outcome<Long> outcome = run(attempts, HttpRequest.of("POST", "/v1/sessions"), null);
     if (outcome instanceof Outcome.Done<Long>(Long id)) {
       session = id;
       sequence = 0;
@@ -391,49 +464,10 @@ public final class MqSession {
     return outcome;
   }
 
-  private <T> Outcome<T> run(RetryingCall<T> attempts, HttpRequest request) {
-    Outcome<T> outcome = attempts.run(request);
+  private <T> Outcome<T> run(RetryingCall<T> attempts, HttpRequest request, String operation) {
+    Outcome<T> outcome = attempts.run(request, operation);
     lastNode = attempts.lastNode();
     return outcome;
-  }
-
-  private static List<String> messages(HttpResponse response) throws IOException {
-    List<String> messages = new ArrayList<>();
-    for (JsonObject each : response.json().objects("messages")) {
-      messages.add(text(each));
-    }
-    return messages;
-  }
-
-  private static List<LeasedBytes> leased(HttpResponse response) throws IOException {
-    List<LeasedBytes> messages = new ArrayList<>();
-    for (JsonObject each : response.json().objects("messages")) {
-      messages.add(new LeasedBytes(each.text("receipt"), bytes(each)));
-    }
-    return messages;
-  }
-
-  private static String text(JsonObject message) throws IOException {
-    return message.has("message")
-        ? message.text("message")
-        : new String(bytes(message), StandardCharsets.UTF_8);
-  }
-
-  private static byte[] bytes(JsonObject message) throws IOException {
-    return message.has("message")
-        ? message.text("message").getBytes(StandardCharsets.UTF_8)
-        : Base64.getDecoder().decode(message.text("messageBase64"));
-  }
-
-  private static TopicInfo info(JsonObject json) throws IOException {
-    return new TopicInfo(
-        json.text("topic"),
-        json.number("ready"),
-        json.number("leased"),
-        json.number("delayed"),
-        json.number("nextMessageId"),
-        json.number("bytes"),
-        json.object("settings").fields());
   }
 
   private static String messagesPath(String topic) {

@@ -19,7 +19,7 @@ final class RetryingCall<T> {
 
   /** Reads a successful response. */
   interface Reader<T> {
-    T read(HttpResponse response) throws IOException;
+    T read(Reply response) throws IOException;
   }
 
   /** Whether a request may be retried after an attempt that may have taken effect. */
@@ -99,6 +99,7 @@ final class RetryingCall<T> {
   private int ignoredRedirects;
   private boolean mayHaveTakenEffect;
   private boolean sessionIsGone;
+  private boolean givesUpWhenFull;
   private String lastError = "no node was asked";
 
   /** The last refusal; empty again once a node could not be reached. */
@@ -122,7 +123,17 @@ final class RetryingCall<T> {
     return lastNode;
   }
 
-  Outcome<T> run(HttpRequest request) {
+  /** Makes a refusal for lack of room final, for a caller that can try again with less. */
+  void giveUpWhenFull() {
+    givesUpWhenFull = true;
+  }
+
+  /**
+   * Sends a request.
+   *
+   * @param operation the same as JSON for a shared request; null if it must travel alone
+   */
+  Outcome<T> run(HttpRequest request, String operation) {
     do {
       if (!client.findLeader()) {
         lastError = "no node reports to be the leader";
@@ -134,11 +145,14 @@ final class RetryingCall<T> {
       Outcome<T> outcome;
       try {
         long left = backoff.leftMillis();
-        long wait = request.waits() ? backoff.waitMillis() : 0;
+        long wait = backoff.waitMillis();
         // Without retries there is no reason to give up early.
         long timeout = retry == Retry.NEVER ? left : Math.min(attemptMillis + wait, left);
-        HttpRequest attempt = wait > 0 ? request.waiting(wait) : request;
-        outcome = evaluate(target, request, client.http().send(target, attempt, timeout));
+        Reply reply =
+            wait > 0 || operation == null
+                ? client.http().send(target, wait > 0 ? request.waiting(wait) : request, timeout)
+                : client.lane(target).send(request, operation, timeout);
+        outcome = evaluate(target, request, reply);
       } catch (NoResponseException e) {
         if (e.getCause() instanceof TlsFileException) {
           return refused(ErrorCode.BAD_REQUEST, e.getMessage(), false);
@@ -176,12 +190,10 @@ final class RetryingCall<T> {
   }
 
   /** Returns the outcome, or null to retry. */
-  private Outcome<T> evaluate(String target, HttpRequest request, HttpResponse response) {
+  private Outcome<T> evaluate(String target, HttpRequest request, Reply response) {
     if (response.isSuccess()) {
       try {
-        if (retry == Retry.IN_SESSION
-            && !response.body().isEmpty()
-            && !response.body().startsWith("{")) {
+        if (retry == Retry.IN_SESSION && response.isForeign()) {
           throw new IOException("it is not JSON"); // Such as the login page of a proxy.
         }
         return new Outcome.Done<>(reader.read(response));
@@ -197,6 +209,16 @@ final class RetryingCall<T> {
       case NEVER -> refused(code, response);
       case ALWAYS -> {
         lastRefusal = Optional.of(new Outcome.Refused<>(code, detail(code, response)));
+        boolean isFull = code == ErrorCode.TOPIC_FULL || code == ErrorCode.QUEUES_FULL;
+        if (isFull && givesUpWhenFull && !mayHaveTakenEffect) {
+          yield lastRefusal.get();
+        }
+        if (code == ErrorCode.TOPIC_FULL) {
+          // Only the leader says this. Forgetting it would send all other threads on a search.
+          lastError = target + ": " + code.name();
+          backoff.pause();
+          yield null;
+        }
         yield failed(target, code.name(), false);
       }
       case WITH_SESSION -> {
@@ -229,7 +251,7 @@ final class RetryingCall<T> {
     return null;
   }
 
-  private Outcome<T> refused(ErrorCode code, HttpResponse response) {
+  private Outcome<T> refused(ErrorCode code, Reply response) {
     if (code == ErrorCode.SESSION_UNKNOWN) {
       sessionIsGone = true;
     }
@@ -278,7 +300,7 @@ final class RetryingCall<T> {
                 ErrorCode.NO_LEADER, "no leader responded in time; last error: " + lastError));
   }
 
-  private static String detail(ErrorCode code, HttpResponse response) {
+  private static String detail(ErrorCode code, Reply response) {
     if (!response.detail().isEmpty()) {
       return response.detail();
     }
@@ -292,7 +314,7 @@ final class RetryingCall<T> {
   }
 
   /** Returns the {@code Mq-Error} of a response, or else derives the code from the HTTP status. */
-  private ErrorCode code(HttpRequest request, HttpResponse response) {
+  private ErrorCode code(HttpRequest request, Reply response) {
     for (ErrorCode code : ErrorCode.values()) {
       if (response.errorCode().filter(code.name()::equals).isPresent()) {
         return code;
@@ -325,7 +347,7 @@ final class RetryingCall<T> {
    * Returns true for the statuses with which a proxy reports that it got no response. It may have
    * passed the request on before, even if it answers 503.
    */
-  private static boolean isFromProxy(HttpResponse response) {
+  private static boolean isFromProxy(Reply response) {
     int status = response.status();
     boolean isFromNode = response.reportsFailure() || response.errorCode().isPresent();
     return status == 502 || status == 504 || (status == 503 && !isFromNode);
@@ -334,7 +356,7 @@ final class RetryingCall<T> {
   /**
    * Other programs have no error codes, and answer a get from an empty topic with many statuses.
    */
-  private boolean meansEmpty(HttpResponse response) {
+  private boolean meansEmpty(Reply response) {
     if (response.errorCode().isPresent()) {
       return false; // A code of a later release.
     }

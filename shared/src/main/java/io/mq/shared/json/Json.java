@@ -6,12 +6,14 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -205,6 +207,59 @@ public final class Json {
     }
   }
 
+  /** Writes fields into an object that has been started. */
+  public static void writeFields(JsonGenerator out, Map<?, ?> fields) throws IOException {
+    for (Map.Entry<?, ?> entry : fields.entrySet()) {
+      out.writeFieldName(entry.getKey().toString());
+      write(out, entry.getValue());
+    }
+  }
+
+  /** Returns a text as JSON, like {@link #write(Object)} but without the cost of a generator. */
+  public static String quote(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c < ' ' || c == '"' || c == '\\') {
+        return write(text);
+      }
+    }
+    return '"' + text + '"';
+  }
+
+  /** Takes the objects of a list. */
+  @FunctionalInterface
+  public interface ElementReader {
+    /** Takes one. */
+    void accept(JsonObject element) throws IOException;
+  }
+
+  /**
+   * Reads an object from a stream, and passes on each object in one of its lists as soon as it has
+   * arrived. Skips all other fields.
+   */
+  public static void readEach(InputStream stream, String list, ElementReader reader)
+      throws IOException {
+    try (JsonParser in = FACTORY.createParser(stream)) {
+      if (in.nextToken() != JsonToken.START_OBJECT) {
+        throw new JsonException("expected a JSON object");
+      }
+      JsonReader values = new JsonReader(in, ANY_NUMBER_OF_VALUES);
+      for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+        if (in.nextToken() == JsonToken.START_ARRAY && name.equals(list)) {
+          while (in.nextToken() != JsonToken.END_ARRAY) {
+            reader.accept(JsonObject.of(values.value(), ""));
+          }
+        } else {
+          in.skipChildren();
+        }
+      }
+      // Also reads the stream to its end, without which its connection cannot be used again.
+      if (in.nextToken() != null) {
+        throw new JsonException("invalid JSON: unexpected text after the end");
+      }
+    }
+  }
+
   static void write(JsonGenerator out, Object value) throws IOException {
     switch (value) {
       case null -> out.writeNull();
@@ -216,10 +271,7 @@ public final class Json {
       case BigInteger number -> out.writeNumber(number);
       case Map<?, ?> map -> {
         out.writeStartObject();
-        for (Map.Entry<?, ?> entry : map.entrySet()) {
-          out.writeFieldName(entry.getKey().toString());
-          write(out, entry.getValue());
-        }
+        writeFields(out, map);
         out.writeEndObject();
       }
       case List<?> list -> {

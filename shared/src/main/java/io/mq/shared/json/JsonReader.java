@@ -34,7 +34,8 @@ final class JsonReader {
     return value;
   }
 
-  private Object value() throws IOException {
+  /** Reads the value that begins with the current token. */
+  Object value() throws IOException {
     if (++values > limits.maxValues()) {
       throw new JsonException(
           JsonException.Kind.TOO_LARGE, "the JSON has more than " + limits.maxValues() + " values");

@@ -14,6 +14,11 @@ public interface Connector {
    */
   Client connect(String name, int firstNode, boolean withSession);
 
+  /** Returns true if the operations of clients with sessions share requests when they coincide. */
+  default boolean sharesRequests() {
+    return false;
+  }
+
   /** Connects a client whose dequeues take nothing: they find a topic empty, or fail. */
   default Optional<Client> connectReader() {
     return Optional.empty();

@@ -22,8 +22,9 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The clients of a run. Each has a thread of its own, and does not share what it knows about the
- * leader, like clients on different machines. The load starts gently, doubles up to the planned
- * rate, and halves if the system is too slow without any fault. Thread-safe.
+ * leader, like clients on different machines, unless they {@linkplain Connector#sharesRequests
+ * share requests}. The load starts gently, doubles up to the planned rate, and halves if the system
+ * is too slow without any fault. Thread-safe.
  */
 public final class Load implements AutoCloseable {
 
@@ -222,7 +223,7 @@ public final class Load implements AutoCloseable {
       long next = System.nanoTime() + random.nextLong(intervalNanos(limited) + 1);
       try {
         while (goesOn.getAsBoolean()) {
-          sleepUntil(next);
+          sleepUntil(inStep(next, intervalNanos(limited)));
           // Does not catch up after a slow request, which would create bursts.
           long interval = intervalNanos(limited);
           next = Math.max(next + interval, System.nanoTime() - interval);
@@ -232,6 +233,13 @@ public final class Load implements AutoCloseable {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
+    }
+
+    /** At the usual rates, operations would rarely coincide by chance, and never share requests. */
+    private long inStep(long nanos, long interval) {
+      return withSession && interval > 0 && system.sharesRequests()
+          ? Math.ceilDiv(nanos, interval) * interval
+          : nanos;
     }
 
     private long intervalNanos(boolean limited) {

@@ -6,6 +6,7 @@ import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.script.Utf8Lines;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.MqSession;
+import io.mq.shared.client.Outcome;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,10 +34,10 @@ public final class PutCommand extends ClientCommand {
 
   private static final String STDIN = "-";
 
-  /** Limits of a request, well below what a node accepts. */
-  private static final int BATCH = 256;
+  /** Limits of the lines that are read ahead, well below what a session buffers. */
+  private static final int BATCH = 8192;
 
-  private static final int BATCH_CHARS = 64 << 10;
+  private static final int BATCH_CHARS = 2 << 20;
 
   @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic")
   String topic;
@@ -101,7 +102,7 @@ public final class PutCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
-  /** Puts lines that arrive together in one request. */
+  /** Puts lines that arrive together in few requests. */
   private void putLines(MqSession session) throws IOException {
     Utf8Lines in = new Utf8Lines(context().in(), "stdin");
     List<String> lines = new ArrayList<>();
@@ -111,16 +112,16 @@ public final class PutCommand extends ClientCommand {
         lines.add(line.get());
         chars += line.get().length();
         if (lines.size() == BATCH || chars >= BATCH_CHARS || !in.isReady()) {
-          put(session, lines);
+          putInOrder(session, lines);
           lines.clear();
           chars = 0;
         }
       }
     } catch (Utf8Lines.InvalidLineException e) {
-      put(session, lines); // So that the user can continue at the line that the error names.
+      putInOrder(session, lines); // So that the user can continue at the line that the error names.
       throw e;
     }
-    put(session, lines);
+    putInOrder(session, lines);
   }
 
   /** Splits at the first equals sign. Picocli would give quotes a meaning. */
@@ -136,13 +137,36 @@ public final class PutCommand extends ClientCommand {
     return split;
   }
 
-  private void put(MqSession session, List<String> batch) {
+  private Map<String, Object> options() {
     Map<String, Object> options = new LinkedHashMap<>();
     options.put("delayMillis", delay == null ? null : delay.millis());
     options.put("group", group);
     options.put("deduplicationId", id);
     options.put("attributes", attributes == null ? null : attributes());
     options.values().removeIf(value -> value == null);
+    return options;
+  }
+
+  /** Puts lines up to the first that fails, so that the user can continue there. */
+  private void putInOrder(MqSession session, List<String> lines) {
+    if (lines.size() <= 1 || !cluster().state().kind().isMqnode()) {
+      put(session, lines);
+      return;
+    }
+    for (int done = 0; done < lines.size(); ) {
+      PutSeries.End end =
+          PutSeries.put(session, topic, lines.subList(done, lines.size()), options());
+      done += end.count();
+      count += end.count();
+      // The timeout is for each line, but this one may have used it up behind the others.
+      if (end.count() == 0 || !(end.outcome() instanceof Outcome.Refused)) {
+        RequestException.require(topic, end.outcome());
+      }
+    }
+  }
+
+  private void put(MqSession session, List<String> batch) {
+    Map<String, Object> options = options();
     if (batch.size() > 1 && options.isEmpty() && cluster().state().kind().isMqnode()) {
       RequestException.require(topic, session.putAll(topic, batch));
       count += batch.size();

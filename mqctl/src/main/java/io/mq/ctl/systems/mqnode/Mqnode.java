@@ -128,6 +128,11 @@ public class Mqnode extends ClusterSystem implements Admin {
   }
 
   @Override
+  public boolean sharesRequests() {
+    return true;
+  }
+
+  @Override
   public Optional<Client> connectReader() {
     return Optional.of(clients.connectReader());
   }

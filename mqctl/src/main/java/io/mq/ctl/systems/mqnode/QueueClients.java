@@ -20,7 +20,11 @@ final class QueueClients {
 
   private static final int DELETE_TIMEOUT_MILLIS = 10_000;
 
+  /** Of so many clients in a row, those with sessions act like the threads of one program. */
+  private static final int NEIGHBOURS = 8;
+
   private final Cluster cluster;
+  private final Map<Integer, MqClient> shared = new ConcurrentHashMap<>();
   private final Map<String, String> nodesByUrl = new ConcurrentHashMap<>();
 
   /** The clients, and the index of the node that each tries first. */
@@ -48,7 +52,10 @@ final class QueueClients {
   }
 
   Client connect(int firstNode, boolean withSession) {
-    MqClient client = open(firstNode);
+    MqClient client =
+        withSession
+            ? shared.computeIfAbsent(firstNode / NEIGHBOURS, _ -> open(firstNode))
+            : open(firstNode);
     return new QueueClient(
         client, withSession ? client.session() : client.withoutSession(), false, this);
   }
@@ -67,6 +74,7 @@ final class QueueClients {
 
   void forget(MqClient client) {
     clients.remove(client);
+    shared.values().remove(client);
   }
 
   /** Deletes topics, and returns the reason if that fails. */

@@ -1,0 +1,53 @@
+package io.mq.shared.client;
+
+import io.mq.shared.json.Json;
+import io.mq.shared.wire.Headers;
+import java.util.Map;
+
+/**
+ * A command in the two forms in which it can travel. Both mean the same to a session, so a retry
+ * may take the other one.
+ *
+ * @param request for a request of its own
+ * @param operation the fields of its JSON in a shared request; null if it must travel alone
+ */
+record Change(HttpRequest request, String operation) {
+
+  /** A larger operation travels alone, so that it delays no other. */
+  private static final int MAX_SHARED_CHARS = 16 << 10;
+
+  static Change alone(HttpRequest request) {
+    return new Change(request, null);
+  }
+
+  /**
+   * Returns a command that may share a request unless it is large.
+   *
+   * @param fields those of this kind of operation, as JSON without braces
+   */
+  static Change shared(HttpRequest request, String kind, String topic, String fields) {
+    return fields.length() + topic.length() > MAX_SHARED_CHARS
+        ? alone(request)
+        : new Change(
+            request, "\"op\":\"" + kind + "\",\"topic\":" + Json.quote(topic) + "," + fields);
+  }
+
+  /** Returns this command in a session. It confirms the responses to all commands before it. */
+  Change numbered(long session, long sequence) {
+    String id = Long.toString(session);
+    String number = Long.toString(sequence);
+    String confirmed = Long.toString(sequence - 1);
+    return new Change(
+        request.withHeaders(
+            Map.of(Headers.SESSION, id, Headers.SEQUENCE, number, Headers.CONFIRMED, confirmed)),
+        operation == null
+            ? null
+            : operation
+                + ",\"session\":"
+                + id
+                + ",\"sequence\":"
+                + number
+                + ",\"confirmed\":"
+                + confirmed);
+  }
+}

@@ -1,0 +1,63 @@
+package io.mq.shared.client;
+
+import io.mq.shared.client.MqSession.LeasedBytes;
+import io.mq.shared.client.MqSession.TopicInfo;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+/** Reads the results of successful operations. */
+final class Replies {
+
+  private Replies() {}
+
+  /** Returns the message of a get, which is a take of one message in a shared request. */
+  static String message(Reply response) throws IOException {
+    JsonObject json = response.json();
+    List<JsonObject> taken =
+        response instanceof HttpResponse ? List.of() : json.objects("messages");
+    return taken.isEmpty() ? json.text("message") : text(taken.getFirst());
+  }
+
+  static List<String> messages(Reply response) throws IOException {
+    List<String> messages = new ArrayList<>();
+    for (JsonObject each : response.json().objects("messages")) {
+      messages.add(text(each));
+    }
+    return messages;
+  }
+
+  static List<LeasedBytes> leased(Reply response) throws IOException {
+    List<LeasedBytes> messages = new ArrayList<>();
+    for (JsonObject each : response.json().objects("messages")) {
+      messages.add(new LeasedBytes(each.text("receipt"), bytes(each)));
+    }
+    return messages;
+  }
+
+  private static String text(JsonObject message) throws IOException {
+    return message.has("message")
+        ? message.text("message")
+        : new String(bytes(message), StandardCharsets.UTF_8);
+  }
+
+  private static byte[] bytes(JsonObject message) throws IOException {
+    return message.has("message")
+        ? message.text("message").getBytes(StandardCharsets.UTF_8)
+        : Base64.getDecoder().decode(message.text("messageBase64"));
+  }
+
+  static TopicInfo info(JsonObject json) throws IOException {
+    return new TopicInfo(
+        json.text("topic"),
+        json.number("ready"),
+        json.number("leased"),
+        json.number("delayed"),
+        json.number("nextMessageId"),
+        json.number("bytes"),
+        json.object("settings").fields());
+  }
+}
