@@ -139,4 +139,23 @@ public class Assembly {
   public Answer answer(Answer answer) {
     return answer;
   }
+
+  /**
+   * Returns true if clients share requests. Most planted bugs show sooner with fewer clients.
+   *
+   * @param isDrawn true for the seeds that do so without a planted bug
+   */
+  public boolean sharesRequests(boolean isDrawn) {
+    return isDrawn && this == SOUND;
+  }
+
+  /** Returns the answers to the operations of a shared request, as its reply lists them. */
+  public List<Answer> answers(List<Answer> answers) {
+    return answers;
+  }
+
+  /** Returns the number for the retry of an operation whose shared request left it unknown. */
+  public long sequenceAfterSharing(long sequence) {
+    return sequence;
+  }
 }

@@ -27,6 +27,12 @@ public final class Counters {
   /** Finished operations of clients. */
   public long operations;
 
+  /** Requests with the operations of several sessions. */
+  public long sharedRequests;
+
+  /** Those whose reply was lost after only some of their operations were done. */
+  public long halfAppliedRequests;
+
   /** Snapshots taken. */
   public long snapshots;
 
@@ -56,6 +62,8 @@ public final class Counters {
     committedEntries += other.committedEntries;
     crashes += other.crashes;
     operations += other.operations;
+    sharedRequests += other.sharedRequests;
+    halfAppliedRequests += other.halfAppliedRequests;
     snapshots += other.snapshots;
     installations += other.installations;
     repairs += other.repairs;

@@ -58,6 +58,10 @@ abstract class SimClient {
 
   private long sentLogMillis;
   private boolean ambiguous;
+
+  /** True if the last attempt went in one request with those of other clients. */
+  private boolean wasShared;
+
   private long attempt;
   private Optional<NodeId> hint = Optional.empty();
 
@@ -122,7 +126,8 @@ abstract class SimClient {
   }
 
   private long pause() {
-    if (sim.options.load().inHerds() && random.nextInt(4) != 0) {
+    boolean inHerds = sim.options.load().inHerds() || sim.sharedRequests.isUsed();
+    if (inHerds && random.nextInt(4) != 0) {
       // All clients send at the same moments, half as often as otherwise.
       long period = 2 * thinkNanos;
       long untilNext = period - nowNanos() % period;
@@ -178,6 +183,7 @@ abstract class SimClient {
 
   private void send() {
     attempt++;
+    wasShared = false;
     long mine = attempt;
     NodeId target = hint.orElseGet(this::anyNode);
     hint = Optional.empty();
@@ -203,6 +209,18 @@ abstract class SimClient {
             target,
             () -> LogExcerpt.cell(0, command),
             () -> "request #" + mine + " to " + target + ": " + command.describe() + waiting);
+    // A request that waits for messages would hold up its neighbours.
+    if (sim.sharedRequests.isUsed() && command instanceof Command.InSession && wait == 0) {
+      sim.sharedRequests.send(
+          target,
+          new SharedRequests.Operation(
+              this,
+              command,
+              sent,
+              () -> mine != attempt,
+              answer -> answered(mine, target, answer)));
+      return;
+    }
     carry(
         sent,
         mine,
@@ -239,7 +257,13 @@ abstract class SimClient {
     return sim.ids.get(random.nextInt(sim.ids.size()));
   }
 
-  private boolean isLost() {
+  /** Notes that the current attempt has left together with others. */
+  final void shared() {
+    wasShared = true;
+  }
+
+  /** Draws whether a request or a reply is lost. */
+  final boolean isLost() {
     boolean lost = isFaulty && random.nextDouble() < LOSS;
     if (lost) {
       sim.counters.fault(FaultKind.CLIENT_LOSS);
@@ -247,7 +271,8 @@ abstract class SimClient {
     return lost;
   }
 
-  private long delay() {
+  /** Draws how long a request or a reply takes. */
+  final long delay() {
     long nanos = random.nextLong(50, 300) * Scheduler.MICROS;
     if (isFaulty && random.nextInt(50) == 0) {
       sim.counters.fault(FaultKind.CLIENT_LOSS);
@@ -323,6 +348,7 @@ abstract class SimClient {
     }
     ambiguous = true;
     if (hasSession) {
+      sequence = wasShared ? sim.assembly.sequenceAfterSharing(sequence) : sequence;
       againSoon();
     } else {
       finish(() -> failed(true));

@@ -69,6 +69,7 @@ public final class Simulation {
   final Counters counters = new Counters();
   final ReplicaSettings settings;
   final SimLinks links;
+  final SharedRequests sharedRequests;
   final List<NodeId> ids = new ArrayList<>();
   final List<SimNode> nodes = new ArrayList<>();
   final Configuration firstMembers;
@@ -100,6 +101,7 @@ public final class Simulation {
             settings(options, assembly)
                 .with(snapshots(seeds, assembly, options.profile() == Profile.DEMO)));
     this.links = new SimLinks(scheduler, recorder, seeds, options, counters);
+    this.sharedRequests = new SharedRequests(this);
     this.restarts = seeds.of("restarts");
     this.batchNanos = seeds.of("batches").nextLong(100) * Scheduler.MICROS;
     RandomGenerator drifts = seeds.of("clock drift");
@@ -232,11 +234,13 @@ public final class Simulation {
       scheduler.after(starts.nextLong(50) * Scheduler.MILLIS, node::start);
     }
     SimOptions.Load load = options.load();
-    for (int i = 0; i < load.sessionClients() + load.plainClients(); i++) {
+    int sessions =
+        load.sessionClients() + (sharedRequests.isUsed() ? SharedRequests.MORE_CLIENTS : 0);
+    for (int i = 0; i < sessions + load.plainClients(); i++) {
       String name = "c" + (i + 1);
       QueueClient.Work work = new QueueClient.Work(name, load, seeds.of("work " + name));
       works.add(work);
-      boolean session = i < load.sessionClients();
+      boolean session = i < sessions;
       clients.add(
           new QueueClient(this, name, session, work, load.thinkNanos(), history, knownTopics));
     }

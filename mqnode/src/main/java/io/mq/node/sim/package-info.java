@@ -18,7 +18,8 @@
  *       disk, links and threads.
  *   <li>Faults: {@code Profile}, {@code FaultInjector}, {@code DiskDamage}, {@code SimOperator} and
  *       the interventions of users.
- *   <li>Load: the {@code *Client} classes, and the {@code *Work} that they do.
+ *   <li>Load: the {@code *Client} classes, the {@code *Work} that they do, and {@code
+ *       SharedRequests}.
  *   <li>Checks: the {@code *Invariants} after each step, and the {@code *Checker} classes at the
  *       end.
  *   <li>The careless operator: {@code OperatorRun} and the {@code Server*} classes, which share

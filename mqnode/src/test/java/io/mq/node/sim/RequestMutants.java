@@ -11,6 +11,7 @@ import io.mq.node.raft.RaftSettings;
 import io.mq.node.replica.Answer;
 import io.mq.shared.wire.ErrorCode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -39,6 +40,16 @@ final class RequestMutants {
             "27: a byte quota on proposals",
             Profile.NETWORK,
             NoQuota::new),
+        new Mutant(
+            "renumbers the retry of a shared request",
+            "33: a repeat keeps its number",
+            Profile.NETWORK,
+            RenumberedRetry::new),
+        new Mutant(
+            "lists the refusals of a shared request first",
+            "33: each operation has its own answer",
+            Profile.NETWORK,
+            RefusalsFirst::new),
         asks("puts each message twice", "33: exactly once", inside(RequestMutants::twice)),
         new Mutant(
             "takes two messages and hands out one",
@@ -112,6 +123,30 @@ final class RequestMutants {
   private static Mutant answers(
       String name, String lesson, Profile profile, UnaryOperator<Answer> change) {
     return new Mutant(name, lesson, profile, () -> new Changed(UnaryOperator.identity(), change));
+  }
+
+  /** Sound, and shares requests with every seed. */
+  static class Sharing extends Assembly {
+    @Override
+    public boolean sharesRequests(boolean isDrawn) {
+      return true;
+    }
+  }
+
+  /** Repeats the operations that had been applied. */
+  private static final class RenumberedRetry extends Sharing {
+    @Override
+    public long sequenceAfterSharing(long sequence) {
+      return sequence + 1;
+    }
+  }
+
+  /** Shows only if a request is half applied: the wrong operations are retried. */
+  private static final class RefusalsFirst extends Sharing {
+    @Override
+    public List<Answer> answers(List<Answer> sound) {
+      return sound.stream().sorted(Comparator.comparing(Answer.Done.class::isInstance)).toList();
+    }
   }
 
   private static final class NoQuota extends Assembly {

@@ -46,6 +46,9 @@ class SimulationTest {
     if (profile == Profile.DISK) {
       assertTrue(counters.repairs > 15, "hardly any damaged disk was repaired");
     }
+    if (profile != Profile.OPERATOR) {
+      assertTrue(counters.sharedRequests > 100, "hardly any request was shared");
+    }
     for (FaultKind kind : profile.kinds()) {
       assertTrue(counters.faults(kind) > 5, kind + " hardly ever struck");
     }
@@ -71,6 +74,19 @@ class SimulationTest {
       recorded += (int) trace.stream().filter(line -> line.matches(".* op +done: .*")).count();
     }
     assertTrue(recorded > Cases.of(100), "only " + recorded + " moves were recorded");
+  }
+
+  @Test
+  void half_applied_requests_whose_replies_are_lost_take_effect_once() {
+    Counters counters = new Counters();
+    for (long seed = 1; seed <= 20; seed++) {
+      SimOptions options = SimOptions.draw(seed, Profile.NETWORK, 3, SHORT_NANOS);
+      Simulation.Result result = Simulation.run(options, new RequestMutants.Sharing());
+
+      assertTrue(result.isClean(), () -> options.describe() + ": " + result.violation());
+      counters.add(result.counters());
+    }
+    assertTrue(counters.halfAppliedRequests > 5, "only " + counters.halfAppliedRequests);
   }
 
   private static long duration(long seed) {
