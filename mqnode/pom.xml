@@ -87,6 +87,7 @@
                 <include>io/mq/node/main/NextVersionNode*</include>
                 <include>io/mq/node/main/CorruptingLinks*</include>
                 <include>io/mq/node/main/LateLog*</include>
+                <include>io/mq/node/main/DeletesSnapshotEarly*</include>
                 <include>io/mq/node/main/CrashedNode*</include>
                 <include>io/mq/node/raft/Mutants*</include>
               </includes>

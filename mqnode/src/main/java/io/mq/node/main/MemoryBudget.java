@@ -69,6 +69,6 @@ record MemoryBudget(
         (int)
             Math.min(
                 Integer.MAX_VALUE, free / WAITING_PARTS / ReplicaSettings.WAITING_REQUEST_BYTES),
-        new NodeSnapshots(everyBytes, configured.everyEntries()));
+        new NodeSnapshots(everyBytes, configured.everyEntries(), configured.segmentBytes()));
   }
 }

@@ -353,11 +353,13 @@ final class Node {
     return DataDirectory.open(
         options.data(),
         new Identity(config.clusterId(), config.self()),
-        LogSettings.DEFAULT.withFormatsUpTo(parts.build().newestFormat()),
+        LogSettings.DEFAULT
+            .withSegmentBytes(config.snapshots().segmentBytes())
+            .withFormatsUpTo(parts.build().newestFormat()),
         members(config, options.joins()),
         options.mustExist(),
         options.bootstrap(),
-        faults::disk,
+        disk -> parts.disk(faults.disk(disk)),
         log);
   }
 

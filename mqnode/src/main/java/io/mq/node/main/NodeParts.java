@@ -5,6 +5,7 @@ import io.mq.node.loop.ReplicaPort;
 import io.mq.node.loop.WriteAheadLog;
 import io.mq.node.raft.Rules;
 import io.mq.node.replica.Build;
+import io.mq.node.storage.disk.Disk;
 import io.mq.node.tls.NodeTls;
 import java.time.Duration;
 
@@ -29,6 +30,10 @@ class NodeParts {
 
   Rules rules() {
     return Rules.SOUND;
+  }
+
+  Disk disk(Disk disk) {
+    return disk;
   }
 
   WriteAheadLog log(WriteAheadLog log) {

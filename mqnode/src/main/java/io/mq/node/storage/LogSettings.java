@@ -43,6 +43,11 @@ public record LogSettings(int segmentBytes, int growBytes, long reserveBytes, in
     this(segmentBytes, growBytes, reserveBytes, Formats.NEWEST);
   }
 
+  /** Returns the settings with segments of another size. */
+  public LogSettings withSegmentBytes(int bytes) {
+    return new LogSettings(bytes, Math.min(growBytes, bytes), reserveBytes, newestFormat);
+  }
+
   LogSettings withReserve(long bytes) {
     return new LogSettings(segmentBytes, growBytes, bytes, newestFormat);
   }

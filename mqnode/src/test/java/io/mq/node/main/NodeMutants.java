@@ -62,6 +62,7 @@ final class NodeMutants {
     replica("forgets-deletes", Forgetful::new);
     ALL.put("diverges", new Diverging());
     ALL.put("writes-later", new WritesLater());
+    ALL.put("deletes-snapshot-early", new DeletesSnapshotEarly());
     // Only the fault stale-leader exposes the first, and stale-candidate the second.
     rules("reads-unconfirmed", "reads without asking a quorum (lesson 3)");
     rules("votes-for-any-log", "votes for a candidate whose log is behind");

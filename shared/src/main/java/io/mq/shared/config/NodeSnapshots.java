@@ -10,22 +10,42 @@ import java.util.function.Consumer;
  *
  * @param everyBytes of log since the last snapshot, 64 KiB to 1 GiB
  * @param everyEntries in the log since the last snapshot, 100 or more
+ * @param segmentBytes the size of the log's files, which compaction deletes whole; 4 KiB to 16 MiB
  */
-public record NodeSnapshots(int everyBytes, int everyEntries) {
+public record NodeSnapshots(int everyBytes, int everyEntries, int segmentBytes) {
+
+  /** Also the default. A starting node reads whole segments into its memory. */
+  private static final int MAX_SEGMENT_BYTES = 16 << 20;
 
   /** Every 32 MiB or 250,000 entries. */
   public static final NodeSnapshots DEFAULT = new NodeSnapshots(32 << 20, 250_000);
 
+  /** Takes a size of 0 for the default, since clusters of earlier releases have saved none. */
+  public NodeSnapshots {
+    segmentBytes = segmentBytes == 0 ? MAX_SEGMENT_BYTES : segmentBytes;
+  }
+
+  /** Creates limits with segments of the default size. */
+  public NodeSnapshots(int everyBytes, int everyEntries) {
+    this(everyBytes, everyEntries, MAX_SEGMENT_BYTES);
+  }
+
   /** Returns the fields in configuration files. */
   public Map<String, Object> fields() {
-    return Json.fields(this);
+    Map<String, Object> fields =
+        Json.object("everyBytes", everyBytes, "everyEntries", everyEntries);
+    if (segmentBytes != MAX_SEGMENT_BYTES) {
+      fields.put("segmentBytes", segmentBytes); // Earlier releases would warn of it.
+    }
+    return fields;
   }
 
   public static NodeSnapshots read(ConfigValue snapshots, Consumer<String> warnings)
       throws ConfigException {
-    snapshots.reportUnknown(List.of("everyBytes", "everyEntries"), warnings);
+    snapshots.reportUnknown(List.of("everyBytes", "everyEntries", "segmentBytes"), warnings);
     return new NodeSnapshots(
         snapshots.number("everyBytes", 64 << 10, 1 << 30, DEFAULT.everyBytes),
-        snapshots.number("everyEntries", 100, Integer.MAX_VALUE, DEFAULT.everyEntries));
+        snapshots.number("everyEntries", 100, Integer.MAX_VALUE, DEFAULT.everyEntries),
+        snapshots.number("segmentBytes", 4 << 10, MAX_SEGMENT_BYTES, DEFAULT.segmentBytes));
   }
 }

@@ -65,14 +65,14 @@ final class NodeConfigReaderTest {
              "timing":{"tickMillis":5,"heartbeatMillis":20,
                        "electionMinMillis":100,"electionMaxMillis":200},
              "limits":{"maxBodyBytes":10,"maxInFlightRequests":3,"requestTimeoutMillis":77},
-             "snapshots":{"everyBytes":65536,"everyEntries":100}}
+             "snapshots":{"everyBytes":65536,"everyEntries":100,"segmentBytes":4096}}
             """,
             0);
 
     assertEquals("blue", config.clusterId());
     assertEquals(new NodeTiming(5, 20, 100, 200), config.timing());
     assertEquals(new NodeLimits(10, 3, 77), config.limits());
-    assertEquals(new NodeSnapshots(65_536, 100), config.snapshots());
+    assertEquals(new NodeSnapshots(65_536, 100, 4_096), config.snapshots());
   }
 
   @Test
