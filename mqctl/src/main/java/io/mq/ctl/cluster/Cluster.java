@@ -211,6 +211,11 @@ public final class Cluster {
 
   /** Rejects an action that only mqnode supports, unless the nodes run it. */
   public void requireMqnode(String action) {
+    if (state().runsMqnode() && state().isSandboxed()) {
+      throw ClusterException.usage(
+          "cannot %s: cluster %s runs in a sandbox; start one without sandbox: true for this."
+              .formatted(action, folder.name()));
+    }
     if (!state().kind().isMqnode()) {
       throw ClusterException.usage(
           "cannot %s: cluster %s runs another program, and only mqnode supports this."

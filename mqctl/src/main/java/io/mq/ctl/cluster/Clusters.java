@@ -176,7 +176,10 @@ public final class Clusters {
   private static void checkTls(Optional<ClusterState> existing, ClusterFile file) {
     Tls wanted = tls(file);
     if (wanted != Tls.OFF && file.program().isPresent()) {
-      throw ClusterException.usage("--tls only applies to mqnode, but the file sets command.");
+      throw ClusterException.usage(
+          file.program().get().isMqnode()
+              ? "--tls does not work in a sandbox; remove sandbox: true from the file."
+              : "--tls only applies to mqnode, but the file sets command.");
     }
     if (existing.isPresent() && existing.get().access().tls().compareTo(wanted) < 0) {
       throw ClusterException.usage(
@@ -204,7 +207,7 @@ public final class Clusters {
     }
     if (backup && file.filter(settings -> !canRestore(settings)).isPresent()) {
       throw ClusterException.usage(
-          "--from cannot be combined with a file that sets command or the log of a node.");
+          "--from cannot be combined with a file that sets command, sandbox or the log of a node.");
     }
     if (existing.isPresent()
         && file.isPresent()

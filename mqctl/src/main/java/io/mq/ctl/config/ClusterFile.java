@@ -130,7 +130,7 @@ public record ClusterFile(Description description, List<Node> nodes, boolean isT
     return description.find(Fields.NAME);
   }
 
-  /** Returns the program that runs instead of mqnode, if any. */
+  /** See {@link Description#program}. */
   public Optional<OtherProgram> program() {
     return description.program();
   }

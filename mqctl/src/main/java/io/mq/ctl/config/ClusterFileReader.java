@@ -109,7 +109,10 @@ public final class ClusterFileReader {
     boolean hasLogs = file.nodes().stream().anyMatch(node -> node.initial().isPresent());
     if (hasLogs && file.program().isPresent()) {
       throw new ConfigException(
-          root.place() + "command and log exclude each other: only mqnode can start with a log");
+          root.place()
+              + (file.program().get().isMqnode()
+                  ? "log does not work in a sandbox; remove either that field or sandbox: true"
+                  : "command and log exclude each other: only mqnode can start with a log"));
     }
     requireKnownNodes(root, file);
     requireInData(root, Fields.FILES, file.description().get(Fields.SANDBOX));

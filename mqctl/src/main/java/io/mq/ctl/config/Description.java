@@ -35,18 +35,16 @@ public final class Description {
     boolean isReady = root.field(Fields.READY.name()).isPresent();
     boolean isSystem = isReady || root.field(Fields.CLIENT.name()).isPresent();
     boolean isSandboxed = Fields.SANDBOX.read(root, warnings).orElseThrow();
-    if (isSandboxed && !hasCommand) {
-      throw new ConfigException(
-          root.field(Fields.SANDBOX.name()).orElseThrow().place()
-              + "requires the field command; mqnode gets all its faults without a sandbox");
-    }
     Description read = DEFAULT;
     for (Field<?> field : Fields.all()) {
       Optional<ConfigValue> found = root.field(field.name());
       if (found.isEmpty() || (field.equals(Fields.SANDBOX) && !isSandboxed)) {
         continue;
       }
-      if (field.scope() == Scope.SANDBOX && !isSandboxed) {
+      if (isSandboxed && !hasCommand) {
+        read = read.withValueIn(root, field, warnings);
+        read.requireFitsSandboxedMqnode(field, found.get());
+      } else if (field.scope() == Scope.SANDBOX && !isSandboxed) {
         warnings.accept(found.get().place() + "requires sandbox: true, ignored.");
       } else if (field.scope().needsCommand() && !hasCommand) {
         throw new ConfigException(found.get().place() + "requires the field command");
@@ -61,6 +59,17 @@ public final class Description {
       }
     }
     return read;
+  }
+
+  private void requireFitsSandboxedMqnode(Field<?> field, ConfigValue value)
+      throws ConfigException {
+    if (field.scope() == Scope.MQNODE && values.containsKey(field)) {
+      throw new ConfigException(
+          value.place() + "does not work in a sandbox; remove either this field or sandbox: true");
+    }
+    if (field.scope().needsCommand() && !field.is(Trait.OF_SANDBOXED_MQNODE)) {
+      throw new ConfigException(value.place() + "requires the field command");
+    }
   }
 
   private <T> Description withValueIn(ConfigValue root, Field<T> field, Consumer<String> warnings)
@@ -101,9 +110,9 @@ public final class Description {
     return new Description(copy);
   }
 
-  /** Returns the program that runs instead of mqnode, if any. */
+  /** Returns the program that runs instead of mqnode, or mqnode itself if it is in a sandbox. */
   public Optional<OtherProgram> program() {
-    return values.containsKey(Fields.COMMAND)
+    return values.containsKey(Fields.COMMAND) || get(Fields.SANDBOX)
         ? Optional.of(new OtherProgram(without(field -> !field.scope().needsCommand())))
         : Optional.empty();
   }

@@ -43,7 +43,9 @@ public final class Field<T> {
     /** The value names a folder or port that a cluster may use, so temporary clusters ignore it. */
     EXCLUSIVE,
     /** The field is written even if it has its default value. */
-    ALWAYS_WRITTEN
+    ALWAYS_WRITTEN,
+    /** The field needs no {@code command} in a sandbox, where it then applies to mqnode. */
+    OF_SANDBOXED_MQNODE
   }
 
   /** How values of one type stand in a file. */

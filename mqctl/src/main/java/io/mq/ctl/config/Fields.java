@@ -5,6 +5,7 @@ import static io.mq.ctl.config.Field.Scope.MQNODE;
 import static io.mq.ctl.config.Field.Scope.PROGRAM;
 import static io.mq.ctl.config.Field.Trait.ALWAYS_WRITTEN;
 import static io.mq.ctl.config.Field.Trait.EXCLUSIVE;
+import static io.mq.ctl.config.Field.Trait.OF_SANDBOXED_MQNODE;
 import static io.mq.ctl.config.Field.Trait.SECRET;
 
 import io.mq.ctl.config.ClusterFile.Tls;
@@ -61,7 +62,7 @@ public final class Fields {
       field("peers_dial", PROGRAM, Syntaxes.PEER_PORT, PeerPort.INTERNAL_PORT, ALWAYS_WRITTEN);
   public static final Field<String> IP_PREFIX = field("ip_prefix", PROGRAM, Syntaxes.TEXT, "");
   public static final Field<Map<String, String>> ENV =
-      field("env", PROGRAM, Syntaxes.TEXTS, Map.of());
+      field("env", PROGRAM, Syntaxes.TEXTS, Map.of(), OF_SANDBOXED_MQNODE);
   public static final Field<String> CWD = optional("cwd", PROGRAM, Syntaxes.PATH);
   public static final Field<Boolean> KEEPS_DATA =
       field("keeps_data", PROGRAM, Syntaxes.FLAG, false);
@@ -72,13 +73,13 @@ public final class Fields {
   public static final Field<Map<String, String>> NEEDS =
       field("needs", PROGRAM, Syntaxes.TEXTS, Map.of());
   public static final Field<DiskSettings.Mode> DISK_FAULTS =
-      field("disk_faults", PROGRAM, Syntaxes.DISK_MODE, DiskSettings.Mode.OFF);
+      field("disk_faults", PROGRAM, Syntaxes.DISK_MODE, DiskSettings.Mode.OFF, OF_SANDBOXED_MQNODE);
   public static final Field<Boolean> CLOCK_FAULTS =
-      field("clock_faults", PROGRAM, Syntaxes.FLAG, false);
+      field("clock_faults", PROGRAM, Syntaxes.FLAG, false, OF_SANDBOXED_MQNODE);
   public static final Field<String> RESTART = field("restart", PROGRAM, Syntaxes.RESTART, "no");
   public static final Field<String> DAMAGE = optional("damage", PROGRAM, Syntaxes.GLOB);
   public static final Field<Boolean> SANDBOX =
-      field("sandbox", Scope.PROGRAM, Syntaxes.FLAG, false);
+      field("sandbox", Scope.PROGRAM, Syntaxes.FLAG, false, OF_SANDBOXED_MQNODE);
   public static final Field<List<String>> CLIENT = optional("client", PROGRAM, Syntaxes.COMMAND);
   public static final Field<List<String>> READY = optional("ready", PROGRAM, Syntaxes.PROBE);
 
@@ -105,13 +106,14 @@ public final class Fields {
   public static final Field<MemberCommands> MEMBERS =
       optional("members", Scope.CLIENT, MemberCommands.SYNTAX);
 
-  public static final Field<Integer> PORT = optional("port", Scope.SANDBOX, Syntaxes.PORT);
+  public static final Field<Integer> PORT =
+      optional("port", Scope.SANDBOX, Syntaxes.PORT, OF_SANDBOXED_MQNODE);
   public static final Field<String> DATA_PATH =
       optional("data_path", Scope.SANDBOX, Syntaxes.MOUNT_POINT);
   public static final Field<List<String>> WRITABLE =
-      field("writable", Scope.SANDBOX, Syntaxes.PATHS, List.of());
+      field("writable", Scope.SANDBOX, Syntaxes.PATHS, List.of(), OF_SANDBOXED_MQNODE);
   public static final Field<List<PublishedPort>> PUBLISH =
-      field("publish", Scope.SANDBOX, PublishedPort.SYNTAX, List.of());
+      field("publish", Scope.SANDBOX, PublishedPort.SYNTAX, List.of(), OF_SANDBOXED_MQNODE);
   public static final Field<Map<NodeId, NodeExtras>> PER_NODE =
       field("per_node", Scope.SANDBOX, NodeExtras.SYNTAX, Map.of());
 

@@ -10,11 +10,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Another program than mqnode, and how to start its nodes.
+ * Another program than mqnode, and how to start its nodes. In a sandbox mqnode counts as one, too:
+ * there its faults come from outside, like those of any program that speaks the RRMQ API.
  *
  * @param description the fields of a cluster that need {@code command}
  */
 public record OtherProgram(Description description) {
+
+  /** Each start replaces the first word by the path of the program. */
+  private static final List<String> MQNODE =
+      List.of("mqnode", "{config}", "{index}", "--data", "{data}/queues");
 
   /** The port that the nodes of another program use among each other. */
   public enum PeerPort {
@@ -52,9 +57,14 @@ public record OtherProgram(Description description) {
     }
   }
 
+  /** Returns true for mqnode in a sandbox. */
+  public boolean isMqnode() {
+    return description.find(Fields.COMMAND).isEmpty();
+  }
+
   /** Returns the program and its arguments, with placeholders such as {@code {port}}. */
   public List<String> command() {
-    return description.get(Fields.COMMAND);
+    return description.find(Fields.COMMAND).orElse(MQNODE);
   }
 
   /** Returns the command of a node with all placeholders replaced. */
@@ -100,7 +110,7 @@ public record OtherProgram(Description description) {
 
   /** Returns true if a killed node has its data when it starts again. */
   public boolean keepsData() {
-    return description.get(Fields.KEEPS_DATA);
+    return isMqnode() || description.get(Fields.KEEPS_DATA);
   }
 
   /** Returns the templates of files, by their path or their name in a node's data folder. */
@@ -164,6 +174,9 @@ public record OtherProgram(Description description) {
   public List<String> texts() {
     List<String> texts = new ArrayList<>(command());
     description.get(Fields.PER_NODE).values().forEach(node -> texts.addAll(node.command()));
+    if (isMqnode()) {
+      texts.add("{port}"); // It stands in the configuration that mqctl writes.
+    }
     texts.addAll(files().values());
     texts.addAll(description.get(Fields.COPIES).values());
     system()

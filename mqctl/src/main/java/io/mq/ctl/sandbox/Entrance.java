@@ -87,8 +87,17 @@ public final class Entrance {
 
   /** Returns the folder in {@code /proc} of a process on a machine; empty if it is not running. */
   public static Optional<Path> process(Path machine) {
+    return process(machine, IDLE);
+  }
+
+  /** Returns the folder in {@code /proc} of a machine's node; empty if that is down. */
+  public static Optional<Path> node(Path machine) {
+    return process(machine, NODE);
+  }
+
+  private static Optional<Path> process(Path machine, String pidFile) {
     try {
-      Path process = Path.of("/proc", Files.readString(machine.resolve(IDLE)).strip());
+      Path process = Path.of("/proc", Files.readString(machine.resolve(pidFile)).strip());
       return Files.isSameFile(process.resolve("root"), machine.resolve(ROOT))
           ? Optional.of(process)
           : Optional.empty();

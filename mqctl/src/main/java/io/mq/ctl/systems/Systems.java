@@ -14,6 +14,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.systems.base.ClusterSystem;
 import io.mq.ctl.systems.mqnode.Mqnode;
 import io.mq.ctl.systems.mqnode.MqnodeSqs;
+import io.mq.ctl.systems.mqnode.SandboxedMqnode;
 import io.mq.ctl.systems.program.AnySystem;
 import io.mq.ctl.systems.program.RrmqProgram;
 import java.util.Optional;
@@ -41,6 +42,10 @@ public final class Systems {
           ClusterSystem.traitsOf(nodes, other.program());
       case NodeKind.Mqnode _ when fitsQueues ->
           isSqs ? MqnodeSqs.traits(nodes) : Mqnode.traits(nodes);
+      case NodeKind.Rrmq other when isSqs && other.program().isMqnode() ->
+          throw ClusterException.usage(
+              "the workload sqs does not work in a sandbox; remove sandbox: true from the cluster"
+                  + " file.");
       case NodeKind.Rrmq _, NodeKind.Mqnode _ ->
           throw ClusterException.usage(
               "the workload "
@@ -76,6 +81,8 @@ public final class Systems {
     return switch (kind) {
       case NodeKind.Mqnode _ ->
           workload.equals(QueueWorkload.SQS) ? MqnodeSqs.open(cluster) : Mqnode.open(cluster);
+      case NodeKind.Rrmq other when other.program().isMqnode() ->
+          new SandboxedMqnode(cluster, traits);
       case NodeKind.Rrmq _ -> new RrmqProgram(cluster, traits);
       case NodeKind.WithClient other -> new AnySystem(cluster, other.system(), traits);
     };

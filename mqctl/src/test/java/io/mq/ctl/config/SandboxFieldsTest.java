@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 class SandboxFieldsTest {
 
   private static final String SYSTEM = "nodes: 2\ncommand: server\nready: 80\n";
+  private static final String MQNODE = "nodes: 3\nsandbox: true\n";
   private static final String SANDBOX = SYSTEM + "sandbox: true\n";
 
   private final List<String> warnings = new ArrayList<>();
@@ -58,7 +59,6 @@ class SandboxFieldsTest {
 
   @Test
   void mistakes_are_refused_with_the_reason() {
-    assertRefused("nodes: 3\nsandbox: true", "mqnode gets all its faults without a sandbox");
     for (String path : List.of("data", "/", "/proc/x", "/a/../etc")) {
       assertRefused(SANDBOX + "data_path: " + path, "expected an absolute path");
     }
@@ -66,6 +66,26 @@ class SandboxFieldsTest {
     assertRefused(SANDBOX + "publish: ['n3:80']", "names n3, but the last node is n2");
     assertRefused(SANDBOX + "per_node: {db: {}}", "expected a node such as n1");
     assertRefused(SANDBOX + "per_node: {n1: {names: ['a b']}}", "expected a host name");
+  }
+
+  @Test
+  void without_a_command_mqnode_runs_in_the_sandbox() throws ConfigException {
+    ClusterFile file = parse(MQNODE + "disk_faults: strict\nclock_faults: true\ntls: false");
+    OtherProgram program = file.program().orElseThrow();
+
+    assertTrue(program.isMqnode() && program.keepsData() && program.hasOwnClocks());
+    assertTrue(program.disks().isStrict());
+    assertEquals(file, parse(file.toYaml()));
+    assertEquals(List.of(), warnings);
+  }
+
+  @Test
+  void what_mqnode_cannot_do_in_a_sandbox_is_refused() {
+    for (String field : List.of("tls: true", "users: true", "shared_port: 9000")) {
+      assertRefused(MQNODE + field, "does not work in a sandbox");
+    }
+    assertRefused("sandbox: true\nnodes: [{term: 1, log: [1]}]", "log does not work in a sandbox");
+    assertRefused(MQNODE + "ready: 80", "requires the field command");
   }
 
   @Test

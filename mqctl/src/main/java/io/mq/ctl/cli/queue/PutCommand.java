@@ -149,7 +149,7 @@ public final class PutCommand extends ClientCommand {
 
   /** Puts lines up to the first that fails, so that the user can continue there. */
   private void putInOrder(MqSession session, List<String> lines) {
-    if (lines.size() <= 1 || !cluster().state().kind().isMqnode()) {
+    if (lines.size() <= 1 || !cluster().state().runsMqnode()) {
       put(session, lines);
       return;
     }
@@ -167,7 +167,7 @@ public final class PutCommand extends ClientCommand {
 
   private void put(MqSession session, List<String> batch) {
     Map<String, Object> options = options();
-    if (batch.size() > 1 && options.isEmpty() && cluster().state().kind().isMqnode()) {
+    if (batch.size() > 1 && options.isEmpty() && cluster().state().runsMqnode()) {
       RequestException.require(topic, session.putAll(topic, batch));
       count += batch.size();
       return;

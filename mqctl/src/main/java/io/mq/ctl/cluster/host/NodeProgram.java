@@ -97,7 +97,9 @@ public interface NodeProgram {
       if (other.get().hasOwnClocks()) {
         Needs.requireSupervisor(Set.of(Job.CLOCK));
       }
-      return new Other(other.get());
+      if (!other.get().isMqnode()) {
+        return new Other(other.get());
+      }
     }
     String named = environment.getOrDefault("MQNODE", "");
     Path program =
@@ -105,7 +107,8 @@ public interface NodeProgram {
     if (!Files.isExecutable(program)) {
       throw ClusterException.failed(program + " does not exist or is not executable.");
     }
-    return new Mqnode(program, environment);
+    Mqnode mqnode = new Mqnode(program, environment);
+    return other.isPresent() ? new MqnodeInSandbox(mqnode, new Other(other.get())) : mqnode;
   }
 
   /**
@@ -260,9 +263,14 @@ public interface NodeProgram {
       return other.port(node.id(), node.id(), reaches);
     }
 
-    /** Writes the files of the cluster file before the first start. */
     @Override
     public ProcessIdentity start(ClusterFolder folder, ClusterState state, NodeRecord node) {
+      prepare(folder, state, node);
+      return NodeProgram.super.start(folder, state, node);
+    }
+
+    /** Writes the files of the cluster file before the first start, and those of a sandbox. */
+    void prepare(ClusterFolder folder, ClusterState state, NodeRecord node) {
       if (!MemberStatus.of(folder, node.id()).mayRun()) {
         throw ClusterException.failed(
             "%s has lost its data; run mqctl node rejoin %s.".formatted(node.id(), node.id()));
@@ -277,7 +285,6 @@ public interface NodeProgram {
       if (Containers.of(state, node.id()).isPresent()) {
         new Containers(folder, state).prepare(node.id());
       }
-      return NodeProgram.super.start(folder, state, node);
     }
 
     @Override

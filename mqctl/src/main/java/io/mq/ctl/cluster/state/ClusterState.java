@@ -220,7 +220,7 @@ public record ClusterState(
 
   /** Returns the settings of clients: other programs need not redirect to their leader. */
   public ClientSettings clientSettings() {
-    return kind().isMqnode()
+    return runsMqnode()
         ? ClientSettings.DEFAULT.withCredentials(credentials())
         : ClientSettings.DEFAULT.askingForLeader();
   }
@@ -228,7 +228,7 @@ public record ClusterState(
   /** Returns the credentials of all requests. Without another token, the admin token is used. */
   public Credentials credentials() {
     Credentials saved = access.credentials();
-    return saved.token().isPresent() || adminToken.isBlank() || !kind().isMqnode()
+    return saved.token().isPresent() || adminToken.isBlank() || !runsMqnode()
         ? saved
         : saved.withToken(adminToken);
   }
@@ -244,6 +244,11 @@ public record ClusterState(
   /** Returns what the nodes run. */
   public NodeKind kind() {
     return NodeKind.of(program.map(ProgramState::program));
+  }
+
+  /** Returns true also for mqnode in a sandbox, whose {@link #kind} is that of another program. */
+  public boolean runsMqnode() {
+    return program.map(other -> other.program().isMqnode()).orElse(true);
   }
 
   /** Returns true if each node has a machine of its own in a sandbox. */

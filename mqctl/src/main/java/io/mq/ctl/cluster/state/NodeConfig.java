@@ -22,10 +22,7 @@ public final class NodeConfig {
 
   /** Returns the configuration of one node. */
   public static String write(ClusterState state, NodeRecord node) {
-    return switch (state.kind()) {
-      case NodeKind.Mqnode _ -> mqnode(state, state.timing(node));
-      case NodeKind.Other _ -> otherProgram(state, node);
-    };
+    return state.runsMqnode() ? mqnode(state, state.timing(node)) : otherProgram(state, node);
   }
 
   private static String mqnode(ClusterState state, Optional<NodeTiming> timing) {

@@ -16,7 +16,7 @@ public sealed interface NodeKind {
     OtherProgram program();
   }
 
-  /** A program that speaks the RRMQ API. */
+  /** A program that speaks the RRMQ API, as mqnode in a sandbox does. */
   record Rrmq(OtherProgram program) implements Other {}
 
   /** A system with a protocol of its own, used through a client program or the user's tests. */

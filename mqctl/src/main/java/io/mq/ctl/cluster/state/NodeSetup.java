@@ -4,6 +4,7 @@ import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.Description;
 import io.mq.ctl.config.Field;
 import io.mq.ctl.config.Fields;
+import io.mq.ctl.config.OtherProgram;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +31,8 @@ public record NodeSetup(Description description, Map<String, String> environment
 
   public static NodeSetup of(ClusterFile file, Map<String, String> toolEnvironment) {
     Map<String, String> environment = new TreeMap<>();
-    for (String name : file.program().isEmpty() ? REMEMBERED : List.<String>of()) {
+    boolean runsMqnode = file.program().map(OtherProgram::isMqnode).orElse(true);
+    for (String name : runsMqnode ? REMEMBERED : List.<String>of()) {
       if (!toolEnvironment.getOrDefault(name, "").isEmpty()) {
         environment.put(name, toolEnvironment.get(name));
       }

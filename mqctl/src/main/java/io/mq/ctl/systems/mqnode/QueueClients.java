@@ -3,7 +3,9 @@ package io.mq.ctl.systems.mqnode;
 import io.mq.ctl.chaos.load.Connector.Client;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.RefusingDialer;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.shared.client.Dialer;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
@@ -30,8 +32,11 @@ final class QueueClients {
   /** The clients, and the index of the node that each tries first. */
   private final Map<MqClient, Integer> clients = new ConcurrentHashMap<>();
 
+  private final Dialer dialer;
+
   QueueClients(Cluster cluster) {
     this.cluster = cluster;
+    dialer = RefusingDialer.of(cluster.folder(), cluster.state());
     setNodes(cluster.state().nodes());
   }
 
@@ -67,7 +72,8 @@ final class QueueClients {
   }
 
   private MqClient open(int firstNode) {
-    MqClient client = new MqClient(urls(firstNode), Host.clientSettings(cluster.state()));
+    MqClient client =
+        new MqClient(urls(firstNode), Host.clientSettings(cluster.state()).withDialer(dialer));
     clients.put(client, firstNode);
     return client;
   }
