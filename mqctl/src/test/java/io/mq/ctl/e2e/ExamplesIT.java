@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every file below {@code examples} does what it says. */
@@ -26,6 +27,7 @@ class ExamplesIT {
   @TestFactory
   Stream<DynamicTest> every_cluster_file_starts_a_cluster_that_serves() throws IOException {
     return files("clusters", "")
+        .filter(file -> OS.LINUX.isCurrentOs() || !file.endsWith("sandbox.yaml"))
         .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> serves(file)));
   }
 
