@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  * reply are lost or delayed as a whole, but the replica accepts or refuses each operation by
  * itself. So a request may be half applied when its sessions retry, each in whatever request leaves
  * next. That takes a limit or a crash at just the right entry, which is rare, so a faulty network
- * also cuts requests: only the first operations are executed, and there is no reply.
+ * also cuts requests: only the first operations are executed, and the reply is lost or calls the others unknown.
  */
 final class SharedRequests {
 
@@ -104,7 +104,7 @@ final class SharedRequests {
     private final List<Answer> answers;
 
     private int open;
-    private boolean isCut;
+    private boolean losesReply;
     private boolean hasReplied;
     private boolean holdsUpNext = true;
 
@@ -160,7 +160,7 @@ final class SharedRequests {
       }
       int executed = operations.size();
       if (executed > 1 && isLost()) {
-        isCut = true;
+        losesReply = cuts.nextBoolean();
         executed = cuts.nextInt(1, executed);
         operations.subList(executed, operations.size()).forEach(SharedRequests.this::lose);
       }
@@ -193,7 +193,7 @@ final class SharedRequests {
         sim.recorder.stepped(sim.node(target));
       }
       boolean isLost =
-          isCut
+          losesReply
               || isLost()
               || clients().stream().anyMatch(client -> sim.links.drops(target, client));
       long done = answers.stream().filter(Answer.Done.class::isInstance).count();
