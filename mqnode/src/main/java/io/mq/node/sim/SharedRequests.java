@@ -20,7 +20,8 @@ import java.util.random.RandomGenerator;
  * reply are lost or delayed as a whole, but the replica accepts or refuses each operation by
  * itself. So a request may be half applied when its sessions retry, each in whatever request leaves
  * next. That takes a limit or a crash at just the right entry, which is rare, so a faulty network
- * also cuts requests: only the first operations are executed, and the reply is lost or calls the others unknown.
+ * also cuts requests: only the first operations are executed, and the reply is lost or calls the
+ * others unknown.
  */
 final class SharedRequests {
 
