@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -44,6 +45,15 @@ class ChaosMutantsIT {
   private static final Bug FORGETFUL =
       new Bug("forgets-deletes", "none --workload sqs", "5s", 8, List.of("DUPLICATE"));
 
+  /** Shows only if the clients share requests, and retry those that were half applied. */
+  private static final Bug HALF =
+      new Bug(
+          "forgets-half-applied",
+          "none -c 16 --sessions all --rate 50",
+          "5s",
+          8,
+          List.of("DUPLICATE", "LOST"));
+
   static Stream<Bug> quick() {
     return Stream.of(TWICE, HASTY, FORGETFUL);
   }
@@ -53,6 +63,7 @@ class ChaosMutantsIT {
         TWICE,
         HASTY,
         FORGETFUL,
+        HALF,
         new Bug("takes-two", "none", "5s", 10, List.of("LOST")),
         new Bug("forgets-sessions", "kill,pause", "3s", 60, List.of("DUPLICATE")),
         new Bug("calls-unknown-done", "isolate,partition", "3s", 60, List.of("LOST")),
@@ -70,6 +81,11 @@ class ChaosMutantsIT {
   @MethodSource("quick")
   void planted_bugs_are_found(Bug bug) throws Exception {
     find(bug);
+  }
+
+  @Test
+  void a_bug_in_the_retry_of_a_half_applied_request_is_found() throws Exception {
+    find(HALF);
   }
 
   @ParameterizedTest

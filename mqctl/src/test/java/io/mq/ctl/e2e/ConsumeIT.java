@@ -96,6 +96,16 @@ class ConsumeIT {
   }
 
   @Test
+  void given_a_line_that_is_refused_then_put_stops_there_and_says_how_far_it_came() {
+    String tooLarge = "x".repeat(2 << 20) + "\n";
+
+    Ended put = mqctl.run(lines(40) + tooLarge + lines(5), "put", "t", "-", "--group", "g");
+
+    assertTrue(put.err().contains("put 40 messages before the failure"), put.toString());
+    assertEquals(lines(40), mqctl.run("get t -n 100").out());
+  }
+
+  @Test
   void given_a_command_that_fails_then_it_gets_the_message_again() throws Exception {
     mqctl.run("put t hello").done();
     Path script = script("if [ -e failed ]; then cat; else touch failed; exit 3; fi");

@@ -65,7 +65,8 @@ class ReleaseUpgradeIT {
       run(mqctl, old, "topic create t");
       ClientSettings patient = ClientSettings.DEFAULT.withDeadlineMillis((int) DEADLINE.toMillis());
       try (MqClient client = new MqClient(mqctl.clientUrls("default"), patient)) {
-        Producers producers = Producers.start(client, "t", 4);
+        // Enough to share requests, which only the upgraded nodes accept.
+        Producers producers = Producers.start(client, "t", 12);
         try {
           upgrade(mqctl, old, hasOlderFormat, producers);
         } finally {
@@ -84,6 +85,31 @@ class ReleaseUpgradeIT {
         System.out.println(
             producers.acknowledgedCount() + " puts acknowledged, none lost or repeated");
       }
+    }
+  }
+
+  @Test
+  void a_program_that_was_compiled_for_the_client_of_cc8a53cf_runs_with_this_one()
+      throws Exception {
+    Path release = mqctlOf("cc8a53cf").getParent().getParent().getParent();
+    String page = Files.readString(release.resolve("docs/queue/java-client.md"));
+    Path jdk = Path.of(System.getProperty("java.home"), "bin");
+    try (Tool mqctl = new Tool()) {
+      Files.writeString(mqctl.state().resolve("Orders.java"), page.split("```(java)?\n")[1]);
+      mqctl
+          .runProgram(jdk.resolve("javac"), "-cp", release + "/mqctl/target/lib/*", "Orders.java")
+          .done();
+      mqctl.run("cluster up -n 1").done();
+
+      Tool.Ended ended =
+          mqctl.runProgram(
+              jdk.resolve("java"),
+              "-cp",
+              ".:" + Tool.root() + "/mqctl/target/lib/*",
+              "Orders",
+              mqctl.clientUrls("default").getFirst());
+
+      assertEquals("first order", ended.done());
     }
   }
 

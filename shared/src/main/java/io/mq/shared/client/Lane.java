@@ -27,10 +27,16 @@ import java.util.concurrent.locks.LockSupport;
 final class Lane {
 
   /** With one, two threads would take turns. With more, less gathers for each request. */
-  private static final int MAX_UNDER_WAY = Integer.getInteger("mq.lanes", 2);
+  static final int MAX_UNDER_WAY = Integer.getInteger("mq.lanes", 2);
 
-  /** An older request no longer counts as under way, so that one that hangs holds up no other. */
-  private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+  /**
+   * A request that takes several times as long as usual has stalled. It no longer counts as under
+   * way, so that one that hangs holds up no other. A fixed time would end the sharing on a machine
+   * that is overloaded, where it helps most.
+   */
+  private static final int STALL_FACTOR = 4;
+
+  private static final long MAX_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final int MAX_REQUEST_CHARS = 128 << 10;
 
@@ -83,14 +89,26 @@ final class Lane {
   private final String url;
   private final Http http;
   private final Executor senders;
+  private final long maxStallNanos;
+  private final long fallbackNanos;
   private final ArrayDeque<Waiter> queue = new ArrayDeque<>();
 
   /** The requests that have neither ended nor stalled, oldest first. */
   private final ArrayDeque<Flight> underWay = new ArrayDeque<>();
 
+  /** From a quarter of the maximum to all of it. Written under the lock. */
+  private volatile long stallNanos;
+
   private volatile long sharesFrom = System.nanoTime();
 
   Lane(String url, Http http, Executor senders) {
+    this(url, http, senders, MAX_STALL_NANOS, FALLBACK_NANOS);
+  }
+
+  Lane(String url, Http http, Executor senders, long maxStallNanos, long fallbackNanos) {
+    this.maxStallNanos = maxStallNanos;
+    this.stallNanos = maxStallNanos;
+    this.fallbackNanos = fallbackNanos;
     this.url = url;
     this.http = http;
     this.senders = senders;
@@ -141,7 +159,7 @@ final class Lane {
 
   private boolean hasRoom() {
     long now = System.nanoTime();
-    while (!underWay.isEmpty() && now - underWay.getFirst().start >= STALL_NANOS) {
+    while (!underWay.isEmpty() && now - underWay.getFirst().start >= stallNanos) {
       underWay.removeFirst();
     }
     return underWay.size() < MAX_UNDER_WAY;
@@ -153,7 +171,11 @@ final class Lane {
    * @param ended null if no request has ended
    */
   private synchronized Flight next(Flight ended) {
-    underWay.remove(ended);
+    if (ended != null) {
+      underWay.remove(ended);
+      long latest = Math.min(STALL_FACTOR * (System.nanoTime() - ended.start), maxStallNanos);
+      stallNanos = Math.max((7 * stallNanos + latest) / 8, maxStallNanos / 4);
+    }
     if (queue.isEmpty() || !hasRoom()) {
       return null;
     }
@@ -191,7 +213,7 @@ final class Lane {
             return new Lost(new NoResponseException(why, true, sent, !interrupted, null));
           }
         }
-        LockSupport.parkNanos(this, waiter.hasLeft ? left : Math.min(left, STALL_NANOS));
+        LockSupport.parkNanos(this, waiter.hasLeft ? left : Math.min(left, stallNanos));
         if (!waiter.hasLeft) {
           sendInBackground(next(null));
         }
@@ -279,7 +301,7 @@ final class Lane {
   }
 
   private void fallBack() {
-    sharesFrom = System.nanoTime() + FALLBACK_NANOS;
+    sharesFrom = System.nanoTime() + fallbackNanos;
   }
 
   private static long millisUntil(long deadline) {

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 
 /**
  * Sends requests that take effect exactly once, however often they are retried. Opens its session
- * with the first request that needs one. Not thread-safe.
+ * with the first request that needs one. Not thread-safe, so each thread needs its own.
  *
  * <p>Programs without sessions get plain requests: one that was sent and not answered is not
  * retried, and its outcome is unknown.
@@ -72,7 +72,7 @@ public final class MqSession {
 
   private final MqClient client;
   private int timeoutMillis;
-  private boolean supported;
+  private volatile boolean supported;
   private long session = UNOPENED;
   private long sequence;
   private volatile String lastNode = "";
@@ -168,8 +168,8 @@ public final class MqSession {
    * order of their calls, each at most once, and one that fails does not stop the next. The other
    * methods of the session first wait for them, and so does {@link MqClient#close}.
    *
-   * <p>A session buffers 16,384 messages or 16 Mi characters. While its buffer is full, this method
-   * blocks; at the deadline, the put is refused with {@code BUSY}.
+   * <p>A session buffers 16,384 messages, 16 Mi characters or 128 changes of the topic. While its
+   * buffer is full, this method blocks; at the deadline, the put is refused with {@code BUSY}.
    *
    * @return completes with the outcome, on a thread that sends nothing while callbacks run.
    *     Cancelling it withdraws the put unless that is on its way

@@ -22,6 +22,12 @@ final class PutBuffer {
   private static final int MAX_PUTS = 16 << 10;
   private static final long MAX_CHARS = 16 << 20;
 
+  /**
+   * A put that cannot join the one before it costs a round trip. Thousands of them would time out
+   * in the buffer, where the caller should rather be slowed down.
+   */
+  private static final int MAX_RUNS = 128;
+
   /** The most that a node accepts in one command. */
   private static final int MAX_GROUP = 1000;
 
@@ -48,12 +54,14 @@ final class PutBuffer {
    *
    * @param json the message as a text, or as an object with its options
    * @param expires the last moment to send it
+   * @param startsRun whether it cannot share a command with the put before it
    */
   private record Put(
       String topic,
       String json,
       long deadline,
       long expires,
+      boolean startsRun,
       CompletableFuture<Outcome<Boolean>> future) {
 
     boolean hasOptions() {
@@ -68,6 +76,7 @@ final class PutBuffer {
   private final ArrayDeque<Put> puts = new ArrayDeque<>();
 
   private long chars;
+  private int runs;
   private boolean isSending;
   private Thread sender;
 
@@ -87,7 +96,7 @@ final class PutBuffer {
       String topic, String json, int timeoutMillis) {
     long timeout = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     long deadline = System.nanoTime() + timeout;
-    while (puts.size() >= MAX_PUTS || chars >= MAX_CHARS) {
+    while (puts.size() >= MAX_PUTS || chars >= MAX_CHARS || runs >= MAX_RUNS) {
       long left = deadline - System.nanoTime();
       // A callback would wait for its own thread.
       if (left <= 0 || Thread.currentThread().equals(sender)) {
@@ -108,13 +117,16 @@ final class PutBuffer {
       return refused(ErrorCode.STOPPING, "the client is closed");
     }
     long expires = deadline - Math.min(MIN_ATTEMPT_NANOS, timeout / 2);
-    Put put = new Put(topic, json, deadline, expires, new CompletableFuture<>());
+    boolean startsRun =
+        puts.isEmpty() || !puts.getLast().topic().equals(topic) || !session.isNumbered();
+    Put put = new Put(topic, json, deadline, expires, startsRun, new CompletableFuture<>());
     if (!isSending) {
       client.inBackground(this::sendAll);
       isSending = true;
     }
     puts.add(put);
     chars += json.length();
+    runs += startsRun ? 1 : 0;
     return put.future();
   }
 
@@ -192,7 +204,9 @@ final class PutBuffer {
 
   private synchronized void remove(int count) {
     for (int i = 0; i < count; i++) {
-      chars -= puts.remove().json().length();
+      Put put = puts.remove();
+      chars -= put.json().length();
+      runs -= put.startsRun() ? 1 : 0;
     }
     notifyAll();
   }

@@ -238,7 +238,7 @@ public final class Load implements AutoCloseable {
     /** At the usual rates, operations would rarely coincide by chance, and never share requests. */
     private long inStep(long nanos, long interval) {
       return withSession && interval > 0 && system.sharesRequests()
-          ? Math.ceilDiv(nanos, interval) * interval
+          ? Math.ceilDiv(Math.max(nanos, System.nanoTime()), interval) * interval
           : nanos;
     }
 

@@ -149,11 +149,11 @@ public final class PutCommand extends ClientCommand {
 
   /** Puts lines up to the first that fails, so that the user can continue there. */
   private void putInOrder(MqSession session, List<String> lines) {
-    if (lines.size() <= 1 || !cluster().state().runsMqnode()) {
-      put(session, lines);
-      return;
-    }
-    for (int done = 0; done < lines.size(); ) {
+    int done = 0;
+    // An interrupt ends a blocking put, but not the asynchronous ones.
+    while (lines.size() - done > 1
+        && cluster().state().runsMqnode()
+        && !Thread.currentThread().isInterrupted()) {
       PutSeries.End end =
           PutSeries.put(session, topic, lines.subList(done, lines.size()), options());
       done += end.count();
@@ -163,6 +163,7 @@ public final class PutCommand extends ClientCommand {
         RequestException.require(topic, end.outcome());
       }
     }
+    put(session, lines.subList(done, lines.size()));
   }
 
   private void put(MqSession session, List<String> batch) {

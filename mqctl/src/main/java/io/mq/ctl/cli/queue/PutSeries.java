@@ -41,12 +41,19 @@ final class PutSeries {
       MqSession session, String topic, String message, Map<String, Object> options) {
     if (!hasFailed) {
       puts.add(session.putAsync(topic, message, options));
-      var _ = puts.getLast().whenComplete((outcome, _) -> ended(outcome));
+      var _ =
+          puts.getLast()
+              .whenComplete(
+                  (outcome, _) -> {
+                    if (!(outcome instanceof Outcome.Done)) {
+                      stop();
+                    }
+                  });
     }
   }
 
-  private synchronized void ended(Outcome<Boolean> outcome) {
-    if (!hasFailed && !(outcome instanceof Outcome.Done)) {
+  private synchronized void stop() {
+    if (!hasFailed) {
       hasFailed = true;
       puts.forEach(put -> put.cancel(false));
     }
