@@ -1,5 +1,6 @@
 package io.mq.junit;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -8,7 +9,7 @@ public final class Fault implements AutoCloseable {
 
   private final Session session;
   private final Object id;
-  private final List<Node> nodes;
+  private volatile List<Node> nodes;
 
   Fault(Session session, Map<String, Object> answer) {
     this.session = session;
@@ -22,11 +23,22 @@ public final class Fault implements AutoCloseable {
   }
 
   /**
+   * Waits until a fault of {@link MqCluster#injectBefore} has struck, and returns its node.
+   *
+   * @throws MqException if its point has not come in time
+   */
+  public Node await(Duration timeout) {
+    nodes =
+        Node.all(session.ask(Map.of("type", "await", "fault", id, "millis", timeout.toMillis())));
+    return nodes.get(0);
+  }
+
+  /**
    * Ends the fault, and starts the nodes that it has stopped. If no other fault is active, waits
    * until they answer. Does nothing if the fault has ended already.
    *
-   * @throws MqException if a node does not start again, or if a node or its traffic has escaped the
-   *     fault
+   * @throws MqException if a node does not start again, if a node or its traffic has escaped the
+   *     fault, or if its point never came
    */
   @Override
   public void close() {

@@ -206,6 +206,33 @@ public final class MqCluster
         open.ask(Map.of("type", "inject", "kind", kind, "nodes", nodes, "settings", settings)));
   }
 
+  /**
+   * Has a fault strike the first of some nodes that reaches a point, before it can go on: {@code
+   * injectBefore("sync *.log", "kill", "all")}. Returns at once; see {@link Fault#await}.
+   */
+  public Fault injectBefore(String point, String kind, String nodes) {
+    return injectBefore(point, kind, nodes, Map.of());
+  }
+
+  /** Does the same for a fault with settings. */
+  public Fault injectBefore(String point, String kind, String nodes, Map<String, ?> settings) {
+    Session open = session();
+    return new Fault(
+        open,
+        open.ask(
+            Map.of(
+                "type",
+                "arm",
+                "point",
+                point,
+                "kind",
+                kind,
+                "nodes",
+                nodes,
+                "settings",
+                settings)));
+  }
+
   /** Prepares a run of a built-in workload, such as {@code lin-kv}, on this cluster. */
   public Workload workload(String name) {
     return new Workload(this, Objects.requireNonNull(name, "name"));

@@ -74,14 +74,15 @@ class ImportRulesTest {
   void the_sidecar_and_the_supervisor_know_nothing_of_the_rest() {
     DescribedPredicate<JavaClass> others = not(resideInAPackage("io.mq.ctl.."));
     usesOnly("io.mq.ctl.linux", others);
+    usesOnly("io.mq.ctl.point", others);
     usesOnly("io.mq.ctl.clock", others.or(resideInAPackage("io.mq.ctl.linux")));
     usesOnly("io.mq.ctl.trace", others.or(resideInAPackage("io.mq.ctl.[clock|linux]")));
-    usesOnly("io.mq.ctl.disk", others.or(resideInAPackage("io.mq.ctl.[clock|linux|trace]")));
+    usesOnly("io.mq.ctl.disk", others.or(resideInAPackage("io.mq.ctl.[clock|linux|point|trace]")));
     usesOnly(
         "io.mq.ctl.crash.record",
         others.or(resideInAnyPackage("io.mq.ctl.crash.model", "io.mq.ctl.[disk|linux|trace]")));
-    usesOnly("io.mq.ctl.sandbox..", others.or(resideInAPackage("io.mq.ctl.[linux|sidecar]")));
-    usesOnly("io.mq.ctl.sidecar", others.or(resideInAPackage("io.mq.ctl.[clock|disk]")));
+    usesOnly("io.mq.ctl.sandbox..", others.or(resideInAPackage("io.mq.ctl.[linux|point|sidecar]")));
+    usesOnly("io.mq.ctl.sidecar", others.or(resideInAPackage("io.mq.ctl.[clock|disk|point]")));
     usesOnly("io.mq.ctl.proxy", others.or(resideInAPackage("io.mq.ctl.sidecar")));
   }
 
@@ -105,7 +106,7 @@ class ImportRulesTest {
                 "java..",
                 "javax.xml.stream",
                 "io.mq.shared..",
-                "io.mq.ctl.[chaos|clock|cluster|config|fault|disk|sidecar|support|trigger]..")
+                "io.mq.ctl.[chaos|clock|cluster|config|fault|disk|point|sidecar|support|trigger]..")
             .and(not(belongToAnyOf(Cluster.class, AdminClient.class))));
   }
 

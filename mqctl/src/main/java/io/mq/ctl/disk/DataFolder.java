@@ -14,6 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -60,6 +61,19 @@ final class DataFolder {
     }
     Path inCaller = caller.inRoot(directory);
     return containsDirectory(Files.exists(inCaller) ? inCaller : directory);
+  }
+
+  /** Returns a path of the caller as seen from the folder or its volume, if it lies there. */
+  Optional<Path> relative(Caller caller, Path name) throws IOException {
+    Set<Object> wanted = roots();
+    for (Path at = name; at != null; at = at.getParent()) {
+      Path inCaller = caller.inRoot(at);
+      Path found = Files.exists(inCaller) ? inCaller : at;
+      if (Files.exists(found) && wanted.contains(key(found))) {
+        return Optional.of(at.relativize(name));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns true for the folder itself and the directories below it. */

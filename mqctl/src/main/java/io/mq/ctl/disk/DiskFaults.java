@@ -42,6 +42,7 @@ final class DiskFaults {
   private final FaultTable table;
   private final Map<ActiveFault, State> states = new WeakHashMap<>();
   private final Map<Effect.Type, Long> hits = new EnumMap<>(Effect.Type.class);
+  private boolean failsThisSync;
 
   DiskFaults(FaultTable table) {
     this.table = table;
@@ -120,7 +121,15 @@ final class DiskFaults {
     return millis;
   }
 
+  /** Makes the sync that is being answered fail, whatever faults are active. */
+  void failThisSync(boolean fails) {
+    failsThisSync = fails;
+  }
+
   boolean failsSync() {
+    if (failsThisSync) {
+      return true;
+    }
     for (ActiveFault fault : table.withEffect(DiskEffect.class)) {
       if (fault.spec().effect() instanceof FailForce(double rate, long calls)
           && mayFail(fault, calls)

@@ -2,7 +2,6 @@ package io.mq.ctl.disk;
 
 import io.mq.ctl.clock.ClockRecord;
 import io.mq.ctl.clock.ClockTracing;
-import io.mq.ctl.disk.DiskRecord.Syncs;
 import io.mq.ctl.disk.FileCall.AsynchronousIo;
 import io.mq.ctl.disk.FileCall.Resize;
 import io.mq.ctl.disk.FileCall.Sync;
@@ -12,6 +11,8 @@ import io.mq.ctl.disk.FileCall.Write;
 import io.mq.ctl.disk.RunningCalls.Running;
 import io.mq.ctl.linux.Bpf;
 import io.mq.ctl.linux.Linux;
+import io.mq.ctl.point.Points;
+import io.mq.ctl.point.Trap;
 import io.mq.ctl.trace.Architecture;
 import io.mq.ctl.trace.Caller;
 import io.mq.ctl.trace.Caller.Target;
@@ -28,11 +29,8 @@ import io.mq.shared.fault.FaultTable;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.EnumSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -46,7 +44,6 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
  * The disk of one node: starts the node's program, follows what it writes to its data folder, and
@@ -58,9 +55,6 @@ public final class Supervisor implements AutoCloseable {
   /** The most memory that a supervisor takes for the old contents of files. */
   public static final long MAX_MEMORY_BYTES = PageCache.MAX_MEMORY_BYTES;
 
-  private static final int MAX_SYNC_PERIODS = 36_000;
-  private static final int MAX_LOSSES = 1_000;
-  private static final int MAX_NOTES = 16;
   private static final Answer RUN = new Answer.Run(false);
 
   /** What a supervisor can do for a node. Each job makes some system calls slower. */
@@ -73,6 +67,13 @@ public final class Supervisor implements AutoCloseable {
     POSIX,
     /** Faults of the wall clock. */
     CLOCK
+  }
+
+  /** How often a held call has been looked at. It is a point once, and is delayed once. */
+  private enum Turn {
+    FIRST,
+    AFTER_TRAP,
+    AFTER_DELAY
   }
 
   private final DataFolder folder;
@@ -89,9 +90,7 @@ public final class Supervisor implements AutoCloseable {
   private final List<Tracer> launches = new CopyOnWriteArrayList<>();
 
   private final FailedSyncs failedSyncs = new FailedSyncs();
-  private final Deque<Syncs> syncs = new ArrayDeque<>();
-  private final Deque<PowerLoss> losses = new ArrayDeque<>();
-  private final Set<String> unmodelled = new LinkedHashSet<>();
+  private final DiskLog seen;
   private final OutsideFiles outside = new OutsideFiles();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
@@ -100,7 +99,7 @@ public final class Supervisor implements AutoCloseable {
       new Tracer.Handler() {
         @Override
         public Answer entered(Tracer tracer, Held call) {
-          return enter(tracer, call, true);
+          return enter(tracer, call, Turn.FIRST);
         }
 
         @Override
@@ -120,6 +119,8 @@ public final class Supervisor implements AutoCloseable {
   /** Set when a call could not be understood: it may have been a sync. */
   private boolean isBlind;
 
+  private Optional<CallPoints> points = Optional.empty();
+
   /**
    * Creates the disk of a node.
    *
@@ -135,18 +136,24 @@ public final class Supervisor implements AutoCloseable {
       throw new IOException(lack.get());
     }
     architecture = Architecture.named(System.getProperty("os.arch")).orElseThrow();
-    this.folder = new DataFolder(folder, this::note);
+    seen = new DiskLog(log);
+    this.folder = new DataFolder(folder, seen::note);
     this.jobs = Set.copyOf(jobs);
     clock = has(Job.CLOCK) ? Optional.of(new ClockTracing(table, log)) : Optional.empty();
     this.log = log;
     faults = new DiskFaults(table);
-    cache = new PageCache(this.folder, this::note);
+    cache = new PageCache(this.folder, seen::note);
     Journal.Mode mode = has(Job.NAMES) ? Journal.Mode.STRICT : Journal.Mode.USUAL;
-    journal = new Journal(this.folder, has(Job.POSIX) ? Journal.Mode.POSIX : mode, this::note);
+    journal = new Journal(this.folder, has(Job.POSIX) ? Journal.Mode.POSIX : mode, seen::note);
     running = new RunningCalls(cache, journal);
     Chore chore = () -> cache.forgetUnused(journal.keys());
     var _ = timer.scheduleWithFixedDelay(() -> tidy(chore), 1, 1, TimeUnit.SECONDS);
     clock.ifPresent(each -> table.onChange(() -> moveClock(each)));
+  }
+
+  /** Offers the calls of the program as points of a node, from its next start on. */
+  public synchronized void offerPoints(Points all, String node) {
+    points = Optional.of(new CallPoints(folder, all, node));
   }
 
   /** Returns true if it has that job. */
@@ -206,6 +213,7 @@ public final class Supervisor implements AutoCloseable {
       cache.forgetChangedByOthers();
       journal.commit();
       failedSyncs.clear();
+      points.ifPresent(CallPoints::started);
       launches.add(launch);
     }
     return launch.start(filter());
@@ -258,6 +266,7 @@ public final class Supervisor implements AutoCloseable {
   public synchronized void sync() {
     tidy(running::syncAll);
     outside.clear();
+    points.ifPresent(CallPoints::synced);
   }
 
   /** Names a folder, such as that of the cluster, whose files are no data of the program. */
@@ -267,26 +276,29 @@ public final class Supervisor implements AutoCloseable {
 
   /** Returns what has happened since a time, in milliseconds since the epoch. */
   public synchronized DiskRecord record(long sinceMillis) {
-    return new DiskRecord(
-        syncs.stream().filter(each -> each.atMillis() >= sinceMillis).toList(),
-        losses.stream().filter(each -> each.atMillis() >= sinceMillis).toList(),
-        faults.hits(),
-        Stream.concat(unmodelled.stream(), outside.doubts(sinceMillis)).toList());
+    return seen.since(sinceMillis, faults.hits(), outside.doubts(sinceMillis));
   }
 
-  private synchronized Answer enter(Tracer launch, Held held, boolean mayDelay) {
+  private synchronized Answer enter(Tracer launch, Held held, Turn turn) {
     if (launch.isKilled()) {
       return RUN; // SIGKILL is pending, so the thread ends before the call can run.
     }
     try {
       List<FileCall> calls = CallDecoder.decode(held, folder.path(), cache::fileOf);
+      if (turn == Turn.FIRST && points.isPresent()) {
+        Optional<Trap> earlier = points.get().freezing().filter(_ -> !calls.isEmpty());
+        Optional<Trap> trap = earlier.or(() -> points.get().meet(held, calls));
+        if (trap.isPresent()) {
+          return trapped(launch, held, trap.get(), earlier.isEmpty());
+        }
+      }
       long room = calls.isEmpty() || !faults.isFull() ? -1 : room(held, calls.getFirst());
       if (room >= 0) {
         faults.count(Effect.Type.FULL_DISK);
         return room == 0 ? new Answer.Fail(Linux.ENOSPC) : shorten(held, calls, room);
       }
       for (FileCall call : calls) {
-        Optional<Answer> fault = fault(launch, held, call, mayDelay);
+        Optional<Answer> fault = fault(launch, held, call, turn != Turn.AFTER_DELAY);
         if (fault.isPresent()) {
           return fault.get();
         }
@@ -306,6 +318,23 @@ public final class Supervisor implements AutoCloseable {
                 }
               });
       return new Answer.Run(true);
+    }
+  }
+
+  /** Holds a call until a trap lets go. It decides the fate only of the call that sprang it. */
+  private Answer trapped(Tracer launch, Held held, Trap trap, boolean hasSprungIt) {
+    if (!trap.released().isDone()) {
+      return new Answer.Hold(() -> trapped(launch, held, trap, hasSprungIt));
+    }
+    Trap.Release how = hasSprungIt ? trap.released().join() : Trap.Release.PASS;
+    if (how == Trap.Release.REFUSE_SPACE) {
+      return new Answer.Fail(Linux.ENOSPC);
+    }
+    synchronized (this) {
+      faults.failThisSync(how == Trap.Release.FAIL_SYNC);
+      Answer answer = enter(launch, held, hasSprungIt ? Turn.AFTER_TRAP : Turn.FIRST);
+      faults.failThisSync(false);
+      return answer;
     }
   }
 
@@ -336,7 +365,7 @@ public final class Supervisor implements AutoCloseable {
       call.then(
           result -> {
             if (result.orElse(-1) >= 0) {
-              countSync();
+              seen.countSync();
             }
           });
     }
@@ -366,7 +395,7 @@ public final class Supervisor implements AutoCloseable {
       return Optional.of(new Answer.Fail(Linux.ENOSYS));
     }
     if (call instanceof Trace) {
-      note("it calls ptrace, which cannot work under the supervisor");
+      seen.note("it calls ptrace, which cannot work under the supervisor");
     }
     if (!syncsFolder(caller, call)) {
       return Optional.empty();
@@ -429,7 +458,7 @@ public final class Supervisor implements AutoCloseable {
   private Answer delay(Tracer launch, Held held, long endNanos) {
     return endNanos - System.nanoTime() > 0 && faults.isSlow()
         ? new Answer.Hold(() -> delay(launch, held, endNanos))
-        : enter(launch, held, false);
+        : enter(launch, held, Turn.AFTER_DELAY);
   }
 
   /**
@@ -449,7 +478,7 @@ public final class Supervisor implements AutoCloseable {
           () -> {
             List<PowerLoss.File> lost =
                 isBlind ? List.of() : cache.lose(file, UnsyncedFile::dropPages);
-            add(PowerLoss.of("failed fsync", lost, List.of(), Set.of(Loss.FAILED_SYNC)));
+            seen.add(PowerLoss.of("failed fsync", lost, List.of(), Set.of(Loss.FAILED_SYNC)));
           });
     }
     return failedSyncs.report(caller, target) || fails;
@@ -518,48 +547,25 @@ public final class Supervisor implements AutoCloseable {
         undone = journal.undo(kinds::add);
       }
     } catch (IOException e) {
-      note("its files could not be restored: " + e.getMessage());
+      seen.note("its files could not be restored: " + e.getMessage());
     }
     cache.clear();
     journal.commit();
     isBlind = false;
     faults.powerLost();
-    return add(PowerLoss.of(cause, files, undone, kinds));
+    points.ifPresent(CallPoints::synced);
+    return seen.add(PowerLoss.of(cause, files, undone, kinds));
   }
 
   private void goBlind(Exception cause) {
     if (!isBlind) {
       isBlind = true;
-      note(
+      seen.note(
           "its system calls cannot be followed: "
               + (cause instanceof AccessDeniedException
                   ? "access to /proc is denied, as for a process that changes its user or is not"
                       + " dumpable"
                   : cause.getMessage()));
-    }
-  }
-
-  private void note(String reason) {
-    if (unmodelled.size() < MAX_NOTES && unmodelled.add(reason)) {
-      log.accept("some unsynced data will survive a power loss: " + reason);
-    }
-  }
-
-  private PowerLoss add(PowerLoss loss) {
-    if (losses.size() == MAX_LOSSES) {
-      losses.removeFirst();
-    }
-    losses.addLast(loss);
-    log.accept("had a " + loss.cause() + ", which dropped " + PowerLoss.total(List.of(loss)));
-    return loss;
-  }
-
-  private void countSync() {
-    long period = System.currentTimeMillis() / DiskRecord.PERIOD_MILLIS * DiskRecord.PERIOD_MILLIS;
-    boolean isSame = !syncs.isEmpty() && syncs.getLast().atMillis() == period;
-    syncs.addLast(new Syncs(period, isSame ? syncs.removeLast().count() + 1 : 1));
-    if (syncs.size() > MAX_SYNC_PERIODS) {
-      syncs.removeFirst();
     }
   }
 

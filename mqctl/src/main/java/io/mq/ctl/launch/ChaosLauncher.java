@@ -3,6 +3,7 @@ package io.mq.ctl.launch;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
+import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.schedule.Schedule;
@@ -200,8 +201,9 @@ public final class ChaosLauncher {
     }
     List<String> victims =
         schedule.faults().stream()
-            .filter(fault -> fault.kind().needs().contains(Need.DISKS))
+            .filter(fault -> fault.needs(Need.DISKS))
             .flatMap(fault -> Stream.of(fault.nodes().strip().split("[\\s,]+")))
+            .filter(word -> !word.equals(Cue.SAME) && !word.equals(Cue.OTHERS))
             .toList();
     List<Container> containers = file.description().get(Fields.CONTAINERS);
     boolean areNamed =

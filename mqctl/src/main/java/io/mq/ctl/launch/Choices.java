@@ -70,6 +70,9 @@ public final class Choices {
   /** The time after which a test hangs, unless the options have one. */
   public Optional<Long> testTimeoutMillis = Optional.empty();
 
+  /** The test cases that fail under any outage, unless the options name them. */
+  public Optional<String> fragile = Optional.empty();
+
   public final List<WorkloadPlan.Option> options = new ArrayList<>();
 
   /** The driver's settings in an earlier run. They replace all of the above, except the tests. */
@@ -151,6 +154,9 @@ public final class Choices {
     testTimeoutMillis
         .filter(_ -> all.stream().noneMatch(option -> option.name().equals(TestPlan.TIMEOUT)))
         .ifPresent(limit -> all.add(time(TestPlan.TIMEOUT, limit)));
+    fragile
+        .filter(_ -> all.stream().noneMatch(option -> option.name().equals(TestPlan.FRAGILE)))
+        .ifPresent(cases -> all.add(new WorkloadPlan.Option(TestPlan.FRAGILE, cases)));
     return new WorkloadPlan(
         kind.name(),
         // Each built-in client stays with one node, so there must be one for each.

@@ -3,6 +3,7 @@ package io.mq.ctl.launch;
 import io.mq.ctl.chaos.ChaosRun;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Witness;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.files.RunFolder;
@@ -16,6 +17,7 @@ import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.config.Fields;
+import io.mq.ctl.fault.NodePoints;
 import io.mq.ctl.report.Report;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -58,13 +60,26 @@ public final class Testbed implements AutoCloseable {
    * @param log receives progress messages from several threads
    */
   public RunResult run(Trial trial, Consumer<String> log) throws IOException {
+    return run(trial, Witness.ALL, log);
+  }
+
+  /** Does the same, and adds the points that the nodes have reached to the evidence. */
+  public RunResult runCountingPoints(Trial trial, Consumer<String> log) throws IOException {
+    system.points().ifPresent(NodePoints::count);
+    List<Witness> witnesses = new ArrayList<>(Witness.ALL);
+    witnesses.add(Cued::report);
+    return run(trial, witnesses, log);
+  }
+
+  private RunResult run(Trial trial, List<Witness> witnesses, Consumer<String> log)
+      throws IOException {
     Schedule schedule = draw(trial, system.traits());
     Optional<TestHost> testHost = tests.map(TestHost.class::cast);
     testHost.ifPresent(
         host -> trial.driver().tests().ifPresent(plan -> host.requireFolder(plan.directory())));
     Site site = new Site(system, testHost, wasUsed || !trial.system().isTemporary());
     wasUsed = true;
-    RunFolder folder = ChaosRun.record(trial, schedule, site, Witness.ALL, log);
+    RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);
     RunSpec spec = RunSpec.of(trial, usedVariables(trial, texts));
     return conclude(folder, spec.asMap(folder.schedule().toString()));
   }

@@ -12,9 +12,14 @@ import java.util.Map;
  * findings.
  *
  * @param sections the verdict first
+ * @param tables further ones, each with its headings first
  */
 public record SearchPage(
-    List<String> columns, List<List<Cell>> rows, String legend, List<Section> sections) {
+    List<String> columns,
+    List<List<Cell>> rows,
+    String legend,
+    List<Section> sections,
+    List<List<List<String>>> tables) {
 
   /**
    * A cell of the table.
@@ -47,6 +52,16 @@ public record SearchPage(
       if (!section.lines().isEmpty()) {
         html.append(element("pre", String.join("\n", section.lines())));
       }
+    }
+    for (List<List<String>> table : tables) {
+      html.append("\n<table>");
+      for (int i = 0; i < table.size(); i++) {
+        String tag = i == 0 ? "th" : "td";
+        html.append("\n<tr>");
+        table.get(i).forEach(text -> html.append(element(tag, text)));
+        html.append("</tr>");
+      }
+      html.append("\n</table>");
     }
     RunFolder.write(file, PageFile.of("search.html", Map.of()).replace("<table></table>", html));
   }

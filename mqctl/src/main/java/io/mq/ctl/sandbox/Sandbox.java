@@ -28,9 +28,12 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The machines of one cluster, in a sidecar that has a {@link UserNamespace}. Thread-safe. */
 public final class Sandbox implements Hosts {
 
+  /** A forwarded port, and the type of service that marks its packets. */
+  private record Route(Port port, int mark) {}
+
   private final Path folder;
   private final Map<NodeId, Machine> machines = new ConcurrentHashMap<>();
-  private final Map<Port, PortForwarder> forwarders = new HashMap<>();
+  private final Map<Route, PortForwarder> forwarders = new HashMap<>();
   private final List<PortForwarder> onClients = new ArrayList<>();
   private final Probes probes = new Probes();
   private final List<NameServer> nameServers = new ArrayList<>();
@@ -52,7 +55,8 @@ public final class Sandbox implements Hosts {
     List<Port> published = new ArrayList<>();
     SandboxConfig wanted = SandboxConfig.read(folder);
     for (Port port : wanted.ports()) {
-      published.add(new Port(port.node(), port.inside(), forward(port).getPort()));
+      int outside = forward(new Route(port, PacketSwitch.PUBLISHED_TRAFFIC)).getPort();
+      published.add(new Port(port.node(), port.inside(), outside));
     }
     for (Port port : wanted.onClients()) {
       forwardOnClients(port);
@@ -64,6 +68,7 @@ public final class Sandbox implements Hosts {
 
   private synchronized void serveNames(List<Names> all, PacketSwitch network) throws IOException {
     for (Names each : all) {
+      network.name(each.node(), each.names().getFirst());
       if (each.hasServer()) {
         Zone zone = new Zone(all, wanted -> resolves(each.node(), wanted, network));
         nameServers.add(new NameServer(machines.get(each.node()), zone));
@@ -79,13 +84,15 @@ public final class Sandbox implements Hosts {
     return isUp;
   }
 
-  private synchronized InetSocketAddress forward(Port port) throws IOException {
-    if (!forwarders.containsKey(port)) {
+  private synchronized InetSocketAddress forward(Route route) throws IOException {
+    if (!forwarders.containsKey(route)) {
+      Port port = route.port();
       forwarders.put(
-          port,
-          new PortForwarder(new ServerSocket(), port.outside(), target(port), this::openSocket));
+          route,
+          new PortForwarder(
+              new ServerSocket(), port.outside(), target(port), () -> openSocket(route.mark())));
     }
-    return forwarders.get(port).address();
+    return forwarders.get(route).address();
   }
 
   private synchronized void forwardOnClients(Port port) throws IOException {
@@ -114,7 +121,11 @@ public final class Sandbox implements Hosts {
 
   @Override
   public SocketChannel openSocket() throws IOException {
-    return openClientSocket().setOption(StandardSocketOptions.IP_TOS, PacketSwitch.OWN_TRAFFIC);
+    return openSocket(PacketSwitch.OWN_TRAFFIC);
+  }
+
+  private SocketChannel openSocket(int mark) throws IOException {
+    return openClientSocket().setOption(StandardSocketOptions.IP_TOS, mark);
   }
 
   private SocketChannel openClientSocket() throws IOException {
@@ -126,7 +137,7 @@ public final class Sandbox implements Hosts {
   /** Ignores the host: whatever it is called, this machine can only reach it through its node. */
   @Override
   public InetSocketAddress route(NodeId node, String host, int port) throws IOException {
-    return forward(new Port(node, port, 0));
+    return forward(new Route(new Port(node, port, 0), PacketSwitch.OWN_TRAFFIC));
   }
 
   @Override

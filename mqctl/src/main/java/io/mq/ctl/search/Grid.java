@@ -2,11 +2,13 @@ package io.mq.ctl.search;
 
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.support.ClusterException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * The services of a system, and the outages that fit them.
@@ -23,22 +25,54 @@ record Grid(List<Service> services, Traits traits) {
    * @throws ClusterException if there is none
    */
   List<Cell> cells(Selection selection) {
-    List<Service> targets = services.subList(0, traits.nodes());
+    List<Service> targets = targets();
     List<Cell> cells = new ArrayList<>();
     for (Outage outage : Outage.values()) {
       for (Service service : targets) {
-        if (selection.includes(service, outage, targets)
-            && !outage.faults(service, traits, services.size(), 0, 0).isEmpty()) {
+        if (selection.includes(service, outage, targets) && fits(service, outage)) {
           cells.add(Cell.untried(service.name(), outage));
         }
       }
     }
-    if (cells.isEmpty()) {
+    if (cells.isEmpty() && !(selection.hasPoints() && hasPoints())) {
       throw ClusterException.usage(
           "no fault that fits a service is left; change --only or --skip"
               + (traits.keepsData() ? "." : ", or write keeps_data: true in the cluster file."));
     }
     return cells;
+  }
+
+  /** Returns the services on which faults act. */
+  List<Service> targets() {
+    return services.subList(0, traits.nodes());
+  }
+
+  boolean fits(Service service, Outage outage) {
+    return !outage.faults(service, traits, services.size(), 0, 0).isEmpty();
+  }
+
+  /** Returns true if a supervisor or a packet switch can see points. */
+  boolean hasPoints() {
+    return !traits.isMqnode()
+        && (traits.offers().refusal(List.of(Need.SANDBOX)).isEmpty()
+            || targets().stream().anyMatch(service -> fits(service, Outage.POWER_LOSS)));
+  }
+
+  /** Returns faults for which a cluster gets supervisors, if some of these services have data. */
+  Schedule equipment(Predicate<Service> isWanted) {
+    return together(
+        targets().stream()
+            .filter(isWanted)
+            .map(service -> Cell.untried(service.name(), Outage.POWER_LOSS))
+            .toList());
+  }
+
+  /** Returns the service of a node, such as n2. */
+  Service service(String node) {
+    return services.stream()
+        .filter(each -> each.node().toString().equals(node))
+        .findFirst()
+        .orElseThrow();
   }
 
   Service service(Cell cell) {

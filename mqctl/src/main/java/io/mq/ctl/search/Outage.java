@@ -47,6 +47,10 @@ public enum Outage {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
+  String phrase() {
+    return phrase;
+  }
+
   /** Returns the start of a sentence, such as {@code After db was killed}. */
   String after(String service) {
     return "After " + service + " " + phrase;

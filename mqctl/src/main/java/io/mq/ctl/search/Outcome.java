@@ -1,6 +1,7 @@
 package io.mq.ctl.search;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * What one trial has shown.
@@ -12,6 +13,8 @@ import java.util.List;
  * @param command repeats the run
  * @param failures runs of the tests, or requests, that failed until the system was back
  * @param millis until the system was back; of a finding, from the start of the run until it showed
+ * @param failedCases counts the runs in which each test case failed although it may have got an
+ *     answer
  */
 public record Outcome(
     Kind kind,
@@ -21,7 +24,8 @@ public record Outcome(
     String folder,
     String command,
     long failures,
-    long millis) {
+    long millis,
+    Map<String, Integer> failedCases) {
 
   static final Outcome UNTRIED = without(Kind.UNTRIED, "not tried", "It has not been tried.");
 
@@ -40,7 +44,7 @@ public record Outcome(
 
   /** Returns the outcome of a cell that has no run. */
   static Outcome without(Kind kind, String text, String reason) {
-    return new Outcome(kind, text, reason, List.of(), "", "", 0, 0);
+    return new Outcome(kind, text, reason, List.of(), "", "", 0, 0, Map.of());
   }
 
   boolean isFinding() {
@@ -49,6 +53,7 @@ public record Outcome(
 
   /** Returns the same run as one that proves nothing. */
   Outcome doubted(String why) {
-    return new Outcome(Kind.DOUBT, "unclear", why, details, folder, command, failures, millis);
+    return new Outcome(
+        Kind.DOUBT, "unclear", why, details, folder, command, failures, millis, failedCases);
   }
 }

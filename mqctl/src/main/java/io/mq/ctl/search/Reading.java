@@ -2,18 +2,23 @@ package io.mq.ctl.search;
 
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
+import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
 import io.mq.ctl.chaos.nemesis.Recovery;
+import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.verdict.ExitRules;
 import io.mq.ctl.chaos.verdict.Facts;
+import io.mq.ctl.chaos.verdict.Rules;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
 import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.point.StableText;
 import io.mq.ctl.search.Outcome.Kind;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
@@ -21,9 +26,11 @@ import io.mq.shared.history.Operation;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +41,7 @@ final class Reading {
   private static final int LOG_LINES = 5;
   private static final int MAX_LOGS = 4;
   private static final int MAX_LINE = 200;
+  private static final int MAX_NAMED = 4;
 
   /**
    * What is wrong with a system.
@@ -53,10 +61,10 @@ final class Reading {
   private final long lostMillis;
 
   /** Takes a run, during which mqctl did not get a processor for {@code lostMillis}. */
-  Reading(RunResult result, List<Service> services, long lostMillis) {
+  Reading(RunResult result, List<Service> services, long lostMillis) throws IOException {
     this.lostMillis = lostMillis;
     this.result = result;
-    this.verdict = result.verdict();
+    this.verdict = result.verdict().without(Rules.MISSED_FAULT);
     this.facts = verdict.facts();
     this.services = services;
     this.tests = operations().filter(TestsWorkload.TEST::is).toList();
@@ -64,6 +72,26 @@ final class Reading {
 
   private Stream<Operation> operations() {
     return facts.history().history().operations().stream();
+  }
+
+  Evidence evidence() {
+    return facts.evidence();
+  }
+
+  boolean isOk() {
+    return verdict.status() == Status.OK;
+  }
+
+  String reason() {
+    return verdict.reason();
+  }
+
+  Path folder() {
+    return result.folder().path();
+  }
+
+  long endNanos() {
+    return facts.evidence().last(Course.End.class).map(Course.End::time).orElse(0L);
   }
 
   /** Returns true if the run reached its faults. */
@@ -78,6 +106,16 @@ final class Reading {
         && facts.evidence().last(Course.OwnFailure.class).isEmpty()
         && facts.faults().stream().allMatch(fault -> fault.escape().isEmpty())
         && (tests.isEmpty() || hasPassed(tests.getLast()));
+  }
+
+  /** Returns true if the system is not back, and nothing shows that it will stay that way. */
+  boolean mayNeedLonger() {
+    return !isWell()
+        && exit().isEmpty()
+        && wrongAssertion().isEmpty()
+        && (facts.recovery().filter(Recovery::succeeded).isEmpty()
+            || !hasFaults()
+            || TestEnd.of(tests.getLast()) != TestEnd.FAILED);
   }
 
   private static boolean hasPassed(Operation test) {
@@ -180,9 +218,97 @@ final class Reading {
         0);
   }
 
+  /** Returns the finding of a run whose faults were moves, if it has one. */
+  Optional<Outcome> afterMoves() throws IOException {
+    boolean brokeBefore = !hasFaults() && !tests.isEmpty() && !isWell();
+    if (verdict.status() != Status.VIOLATION && !brokeBefore) {
+      return Optional.empty();
+    }
+    Symptom symptom = symptom();
+    boolean isOfTime = List.of("NOT BACK", "HANGS", "STALLED").contains(symptom.text());
+    if (isOfTime && wasStarved()) {
+      return Optional.empty();
+    }
+    List<FaultBegun> faults = facts.evidence().all(FaultBegun.class);
+    return Optional.of(
+        outcome(
+            symptom.kind(),
+            symptom.text(),
+            story(faults) + ", " + sentence(symptom.clause()),
+            symptom.node().or(() -> faults.stream().flatMap(it -> it.nodes().stream()).findFirst()),
+            millis(endNanos())));
+  }
+
+  private String story(List<FaultBegun> faults) {
+    if (faults.isEmpty()) {
+      return "Before the next fault";
+    }
+    if (faults.size() > MAX_NAMED) {
+      long aimed = faults.stream().filter(fault -> !fault.point().isEmpty()).count();
+      return "After %d faults, %d of them at points".formatted(faults.size(), aimed);
+    }
+    return faults.stream()
+        .map(
+            fault ->
+                String.join(" and ", fault.nodes().stream().map(this::name).toList())
+                    + " "
+                    + Move.phrase(fault.name())
+                        .replaceFirst("^was", fault.nodes().size() > 1 ? "were" : "was")
+                    + (fault.point().isEmpty() ? "" : " before \"" + fault.point() + '"'))
+        .collect(Collectors.joining(", and then ", "After ", ""));
+  }
+
+  String symptomText() {
+    return symptom().text();
+  }
+
+  /** Returns a text that is the same for runs that fail alike. A checker has only its kinds. */
+  String signature() {
+    Symptom symptom = symptom();
+    return tests.isEmpty() && symptom.node().isEmpty()
+        ? symptom.text()
+        : StableText.of(symptom.text() + " " + symptom.clause());
+  }
+
+  /** Returns true if the test that decided the run may only have passed on an error of a disk. */
+  boolean hasFailedOnDiskError() {
+    List<Long> times =
+        facts.history().history().faults().stream()
+            .filter(fault -> Move.DISK_ERRORS.contains(fault.action()))
+            .map(FaultEvent::timeNanos)
+            .toList();
+    return !times.isEmpty()
+        && exit().isEmpty()
+        && wrongAssertion().isEmpty()
+        && trustedFailure().filter(test -> test.callNanos() <= times.getLast()).isPresent();
+  }
+
+  private Optional<Operation> trustedFailure() {
+    return tests.stream()
+        .filter(_ -> facts.history().history().header().options().containsKey(TestPlan.FRAGILE))
+        .filter(test -> TestEnd.of(test) == TestEnd.FAILED)
+        .filter(test -> !Phase.BEFORE.has(test) || test.equals(tests.getLast()))
+        .findFirst();
+  }
+
+  private Optional<Symptom> wrongAnswer() {
+    return trustedFailure()
+        .map(test -> symptom(Kind.BROKEN, "TEST FAILS", says(test) + lastWords(test)));
+  }
+
+  /** Quotes the line of a test's output that most likely says what was wrong. */
+  private static String lastWords(Operation test) {
+    List<String> lines = String.valueOf(test.error()).lines().skip(1).toList().reversed();
+    return lines.stream()
+        .filter(line -> line.toLowerCase(Locale.ROOT).matches(".*(assert|error|expected).*"))
+        .findFirst()
+        .or(() -> lines.stream().findFirst())
+        .map(line -> ": \"" + cut(line.strip()).replace('"', '\'') + '"')
+        .orElse("");
+  }
+
   private boolean wasStarved() {
-    long nanos = facts.evidence().last(Course.End.class).map(Course.End::time).orElse(0L);
-    return Recovery.isStarved(lostMillis, millis(nanos));
+    return Recovery.isStarved(lostMillis, millis(endNanos()));
   }
 
   private boolean hasActed() {
@@ -225,6 +351,7 @@ final class Reading {
     return wrongAssertion()
         .or(this::exit)
         .or(this::hang)
+        .or(this::wrongAnswer)
         .or(this::absence)
         .orElseGet(this::otherViolation);
   }
@@ -327,7 +454,10 @@ final class Reading {
         result.folder().path().getFileName().toString(),
         Json.parse(Files.readString(result.folder().verdict())).object("run").text("command"),
         failures(),
-        millis);
+        millis,
+        facts.evidence().all(Course.FailedCase.class).stream()
+            .collect(
+                Collectors.toMap(Course.FailedCase::name, Course.FailedCase::runs, Math::max)));
   }
 
   /** Returns the last lines of the services that have logged any, and what the verdict rests on. */

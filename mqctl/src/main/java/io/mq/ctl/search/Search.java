@@ -1,9 +1,6 @@
 package io.mq.ctl.search;
 
-import io.mq.ctl.chaos.RunResult;
-import io.mq.ctl.chaos.nemesis.StarvationMeter;
 import io.mq.ctl.chaos.schedule.Schedule;
-import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.config.Durations;
 import io.mq.ctl.launch.ChaosLauncher;
@@ -17,8 +14,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -28,7 +23,7 @@ public final class Search {
   /** Long enough for a built-in workload to show that it is served. */
   private static final long LEARN_MILLIS = 1_000;
 
-  private static final long REMIND_SECONDS = 20;
+  private static final String TIME_ENDED = "The time has ended";
 
   /**
    * What the user has asked for.
@@ -36,6 +31,7 @@ public final class Search {
    * @param timeMillis after which no further trial begins
    * @param outageMillis how long each outage lasts; 0 to fit it to the tests
    * @param confirmations on how many new clusters each finding is tried
+   * @param jobs how many clusters try points at a time
    * @param isFresh whether to ignore an unfinished search
    */
   public record Settings(
@@ -43,19 +39,26 @@ public final class Search {
       long timeMillis,
       long outageMillis,
       int confirmations,
+      int jobs,
       boolean isFresh,
-      Path runs) {}
+      Path runs) {
+
+    private Settings among(List<Service> services) {
+      return new Settings(
+          selection.among(services), timeMillis, outageMillis, confirmations, jobs, isFresh, runs);
+    }
+  }
 
   /** Where a search says what it is doing. */
   public record Log(Consumer<String> steps, Consumer<String> details) {}
 
-  private final ChaosLauncher launcher;
-  private final Choices choices;
+  private final Trials trials;
   private final Settings settings;
   private final Log log;
   private final Grid grid;
   private final SearchFolder folder;
   private Progress progress;
+  private Optional<PointSearch> points = Optional.empty();
 
   /** The cluster that the trials share, while it is well. */
   private Optional<Testbed> testbed = Optional.empty();
@@ -72,8 +75,7 @@ public final class Search {
       Log log,
       Grid grid,
       SearchFolder folder) {
-    this.launcher = launcher;
-    this.choices = choices;
+    this.trials = new Trials(launcher, choices, grid, folder.path(), log);
     this.settings = settings;
     this.log = log;
     this.grid = grid;
@@ -87,26 +89,44 @@ public final class Search {
    * @param choices of a temporary system, without faults
    * @throws ClusterException if the settings are wrong, or the first cluster does not start
    */
-  public static SearchResult run(
-      ChaosLauncher launcher, Choices choices, Settings settings, Log log) throws IOException {
-    long endNanos = System.nanoTime() + settings.timeMillis() * 1_000_000;
-    Trial trial = choices.trial(settings.runs(), "search");
+  public static SearchResult run(ChaosLauncher launcher, Choices choices, Settings chosen, Log log)
+      throws IOException {
+    long endNanos = System.nanoTime() + chosen.timeMillis() * 1_000_000;
+    Trial trial = choices.trial(chosen.runs(), "search");
     Grid grid = new Grid(Service.of(trial.system()), ChaosLauncher.traitsForAimedFaults(trial));
+    Settings settings = chosen.among(grid.targets());
     Progress start = Progress.start(settings.confirmations(), grid.cells(settings.selection()));
     Inputs inputs = Inputs.of(trial, settings);
-    try (SearchFolder folder = SearchFolder.open(settings, inputs, start, log.steps())) {
+    try (SearchFolder folder =
+        SearchFolder.open(settings, inputs, start, hasPoints(grid, settings), log.steps())) {
       Search search = new Search(launcher, choices, settings, log, grid, folder);
       Optional<String> stop = search.work(endNanos);
       SearchResult result =
           new SearchResult(
               folder.path(),
-              grid.services().subList(0, grid.traits().nodes()),
+              grid.targets(),
               search.progress,
-              choices.backWithinMillis.map(Durations::format),
+              search.points.map(PointSearch::coverage),
+              search.aboutPoints(),
+              search.trials.backWithinMillis().map(Durations::format),
               stop);
       folder.write(result);
       return result;
     }
+  }
+
+  private static boolean hasPoints(Grid grid, Settings settings) {
+    return settings.selection().hasPoints() && grid.hasPoints();
+  }
+
+  /** Returns why there is no coverage of points, unless the user has left them out. */
+  private String aboutPoints() {
+    if (!settings.selection().hasPoints() || points.isPresent()) {
+      return "";
+    }
+    return grid.hasPoints()
+        ? "No point was tried yet."
+        : "Points need sandbox: true in a cluster file, and were not tried.";
   }
 
   /** Returns why work is left, if any is. */
@@ -116,13 +136,16 @@ public final class Search {
       for (Optional<Step> step = progress.next(); step.isPresent(); step = progress.next()) {
         // However short the time is, each call gets further than the one before.
         if (hasAdvanced && System.nanoTime() - endNanos >= 0) {
-          return Optional.of("The time has ended");
+          return Optional.of(TIME_ENDED);
         }
         take(step.get());
-        folder.save(progress);
+        folder.save(progress, Optional.empty());
         hasAdvanced = true;
       }
-      return Optional.empty();
+      discard();
+      return progress.obstacle().isEmpty() && hasPoints(grid, settings)
+          ? searchPoints(endNanos, !hasAdvanced)
+          : Optional.empty();
     } catch (InterruptedException e) {
       return Optional.of(SearchResult.INTERRUPTED);
     } catch (ClusterException e) {
@@ -139,6 +162,17 @@ public final class Search {
     }
   }
 
+  private Optional<String> searchPoints(long endNanos, boolean mustAdvance)
+      throws IOException, InterruptedException {
+    trials.keep(progress.pace());
+    PointProgress saved = folder.points().orElseGet(() -> PointProgress.start(progress));
+    PointSearch search = new PointSearch(trials, grid, settings, log, progress, saved);
+    points = Optional.of(search);
+    search.work(endNanos, mustAdvance, known -> folder.save(progress, Optional.of(known)));
+    boolean isDone = search.progress().isFinished() || search.coverage().isComplete();
+    return Optional.of(TIME_ENDED).filter(_ -> !isDone);
+  }
+
   private void take(Step step) throws IOException, InterruptedException {
     switch (step) {
       case Step.Learn _ -> learn();
@@ -150,12 +184,12 @@ public final class Search {
 
   private void learn() throws IOException, InterruptedException {
     // The first cell needs nothing else from a cluster than this trial, unless it is a power loss.
-    provide(progress.cells().getFirst());
-    log.steps().accept("Running " + load() + " without faults.");
-    Reading reading = run(calm(choices.tests.isPresent() ? 0 : LEARN_MILLIS), "learn");
+    provide(progress.cells().stream().map(Cell::outage).findFirst().orElse(Outage.KILL));
+    log.steps().accept("Running " + trials.load() + " without faults.");
+    Reading reading = run(Trials.calm(trials.hasTests() ? 0 : LEARN_MILLIS), "learn");
     progress =
         reading
-            .obstacle(!isTemplate())
+            .obstacle(!trials.isTemplate())
             .map(progress::endedBy)
             .orElseGet(
                 () -> progress.with(Pace.of(reading.usualMillis(), settings.outageMillis())));
@@ -163,7 +197,7 @@ public final class Search {
 
   private void attempt(Cell cell) throws IOException, InterruptedException {
     try {
-      provide(cell);
+      provide(cell.outage());
     } catch (ClusterException e) {
       if (cell.outage() != Outage.POWER_LOSS || Thread.currentThread().isInterrupted()) {
         throw e;
@@ -183,9 +217,16 @@ public final class Search {
       record(cell.with(Outcome.without(Kind.IDLE, "no data", reason)));
       return;
     }
-    provide(cell);
+    provide(cell.outage());
     Optional<Cell> before = previous;
-    Reading reading = run(cell);
+    Optional<Long> limitMillis = firstLimitMillis();
+    Reading reading = run(cell, limitMillis);
+    if (limitMillis.isPresent() && reading.mayNeedLonger()) {
+      before = Optional.empty();
+      discard();
+      provide(cell.outage());
+      reading = run(cell, Optional.empty());
+    }
     Outcome outcome = read(reading, cell);
     if (before.isPresent() && !reading.isWell() && !reading.hasFaults() && !outcome.isFinding()) {
       // It broke between two trials. This cell stays untried, and gets the next cluster.
@@ -199,12 +240,37 @@ public final class Search {
   }
 
   /**
+   * Returns a shorter limit for the first trial of a cell, if the tests have so far ridden out all
+   * outages. When such tests keep failing on their answers, the outage has most likely hit a narrow
+   * window by luck. That is not worth the whole limit, which the trials on new clusters then get.
+   */
+  private Optional<Long> firstLimitMillis() {
+    List<Cell> back = progress.cells().stream().filter(cell -> cell.is(Kind.BACK)).toList();
+    long millis = firstLimitOfPace();
+    boolean isSteady =
+        !back.isEmpty()
+            && back.stream()
+                .allMatch(
+                    cell ->
+                        cell.outcome().failedCases().values().stream().allMatch(runs -> runs == 1));
+    return trials
+        .backWithinMillis()
+        .filter(limit -> trials.hasTests() && isSteady && limit > 2 * millis)
+        .filter(_ -> testbed.orElseThrow().wasUsed())
+        .map(_ -> millis);
+  }
+
+  private long firstLimitOfPace() {
+    return 3 * pace().forMillis();
+  }
+
+  /**
    * A service may write nothing until it is used, so a new cluster has to serve the tests first.
    */
   private boolean hasNoData(Cell cell) throws IOException, InterruptedException {
     Predicate<Testbed> isEmpty = it -> it.hasUnusedVolumes(grid.service(cell).node());
     if (testbed.filter(it -> !it.wasUsed()).filter(isEmpty).isPresent()) {
-      var _ = run(calm(LEARN_MILLIS), "fill");
+      var _ = run(Trials.calm(LEARN_MILLIS), "fill");
     }
     return testbed.filter(isEmpty).isPresent();
   }
@@ -224,6 +290,17 @@ public final class Search {
 
   private void confirm(Cell cell) throws IOException, InterruptedException {
     Outcome again = onNewCluster(cell);
+    // A system that needs longer than the first trial has waited is only slow.
+    boolean isSlow =
+        cell.tries() == 0
+            && cell.outcome().text().equals("NOT BACK")
+            && again.kind() == Kind.BACK
+            && again.millis() > firstLimitOfPace() / 2
+            && cell.outcome().reason().endsWith(" " + Durations.format(firstLimitOfPace()) + ".");
+    if (isSlow) {
+      record(progress.current(cell).cleared(again));
+      return;
+    }
     Cell known = progress.current(cell).triedAgain(again);
     progress = progress.with(known);
     log.steps()
@@ -262,20 +339,20 @@ public final class Search {
 
   private Outcome onNewCluster(Cell cell) throws IOException, InterruptedException {
     discard();
-    provide(cell);
-    return read(run(cell), cell);
+    provide(cell.outage());
+    return read(run(cell, Optional.empty()), cell);
   }
 
   private void compare(Cell cell, Control control) throws IOException, InterruptedException {
     discard();
-    provide(cell);
+    provide(cell.outage());
     log.steps()
         .accept(
             "Running %s for %d s without faults, for comparison."
-                .formatted(load(), Math.ceilDiv(control.millis(), 1_000)));
+                .formatted(trials.load(), Math.ceilDiv(control.millis(), 1_000)));
     progress =
-        run(calm(control.millis()), "control")
-            .obstacle(!isTemplate())
+        run(Trials.calm(control.millis()), "control")
+            .obstacle(!trials.isTemplate())
             .map(progress::endedBy)
             .orElseGet(() -> progress.with(control));
   }
@@ -289,18 +366,16 @@ public final class Search {
                 .formatted(done, progress.cells().size(), cell.name(), cell.outcome().text()));
   }
 
-  /** Makes sure that a cluster runs which is equipped as {@code chaos run} would for this cell. */
-  private void provide(Cell cell) throws IOException {
-    boolean needsSupervisor = cell.outage() == Outage.POWER_LOSS;
+  /** Makes sure that a cluster runs which is equipped as {@code chaos run} would for an outage. */
+  private void provide(Outage outage) throws IOException {
+    boolean needsSupervisor = outage == Outage.POWER_LOSS;
     if (needsSupervisor != isSupervised) {
       discard();
     }
     if (testbed.isEmpty()) {
       // The cluster may serve the power losses of other services, too.
-      List<Cell> cells =
-          progress.cells().stream().filter(each -> each.outage() == cell.outage()).toList();
-      Trial trial = trial(grid.together(cells), "search");
-      testbed = Optional.of(launcher.open(trial, log.steps()));
+      List<Cell> cells = progress.cells().stream().filter(each -> each.outage() == outage).toList();
+      testbed = Optional.of(trials.open(grid.together(cells), log.steps()));
       isSupervised = needsSupervisor;
     }
   }
@@ -312,10 +387,11 @@ public final class Search {
     old.ifPresent(Testbed::close);
   }
 
-  private Reading run(Cell cell) throws IOException, InterruptedException {
+  private Reading run(Cell cell, Optional<Long> limitMillis)
+      throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
-    String name = (cell.service() + "-" + cell.outage().word()).replaceAll("[^\\w.-]", "_");
-    Reading reading = run(grid.schedule(cell, pace()), name);
+    String name = cell.service() + "-" + cell.outage().word();
+    Reading reading = run(grid.schedule(cell, pace()), name, limitMillis);
     progress =
         progress.with(
             progress.current(cell).spending((System.nanoTime() - startNanos) / 1_000_000));
@@ -328,65 +404,26 @@ public final class Search {
   }
 
   private Reading run(Schedule schedule, String name) throws IOException, InterruptedException {
-    Thread reminder = Thread.ofVirtual().name("search").start(() -> remind(name));
-    RunResult result;
-    long lostMillis;
-    try (StarvationMeter meter = StarvationMeter.start()) {
-      result = testbed.orElseThrow().run(trial(schedule, name), log.details());
-      lostMillis = meter.lostMillis();
-    } finally {
-      reminder.interrupt();
-    }
-    if (result.wasInterrupted() || Thread.interrupted()) {
-      throw new InterruptedException();
-    }
-    Reading reading = new Reading(result, grid.services(), lostMillis);
+    return run(schedule, name, Optional.empty());
+  }
+
+  private Reading run(Schedule schedule, String name, Optional<Long> limitMillis)
+      throws IOException, InterruptedException {
+    trials.keep(progress.pace());
+    Trials.Manner manner = new Trials.Manner(false, Optional.empty(), limitMillis);
+    Reading reading = trials.run(testbed.orElseThrow(), schedule, name, manner);
     // The first and last commands of a template expect a cluster of their own.
-    if (!reading.isWell() || isTemplate()) {
+    if (!reading.isWell() || trials.isTemplate()) {
       discard();
     }
     return reading;
-  }
-
-  /** Shows that the search is alive while it waits for a system that does not come back. */
-  private void remind(String trial) {
-    try {
-      for (long seconds = REMIND_SECONDS; ; seconds += REMIND_SECONDS) {
-        TimeUnit.SECONDS.sleep(REMIND_SECONDS);
-        log.steps().accept("  still in the trial " + trial + ", after " + seconds + " s");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   private Outcome read(Reading reading, Cell cell) throws IOException {
     return reading.of(cell, grid.service(cell), pace());
   }
 
-  private Trial trial(Schedule schedule, String name) {
-    choices.schedule = Optional.of(schedule);
-    choices.testTimeoutMillis =
-        progress
-            .pace()
-            .filter(_ -> choices.tests.isPresent() && !isTemplate())
-            .map(pace -> pace.hangMillis(choices.backWithinMillis.orElseThrow()));
-    return choices.trial(folder.path(), name);
-  }
-
-  private static Schedule calm(long millis) {
-    return new Schedule(OptionalLong.of(1), millis, List.of());
-  }
-
   private Pace pace() {
     return progress.pace().orElseThrow();
-  }
-
-  private boolean isTemplate() {
-    return choices.tests.flatMap(TestPlan::template).isPresent();
-  }
-
-  private String load() {
-    return choices.tests.isPresent() ? "the tests" : "the workload";
   }
 }

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * <pre>
  * search.json     the verdict and the cells
  * report.html     the same as a page
+ * points.tsv      each point, and what was tried there
  * progress.json   what a later call needs to continue; its format may change
  * TIME-db-kill-seed1/   the run of each trial
  * </pre>
@@ -33,7 +35,14 @@ final class SearchFolder implements Closeable {
 
   static final String STATE = "progress.json";
 
-  public record Saved(Inputs inputs, Progress progress) {}
+  public record Saved(Inputs inputs, Progress progress, Optional<PointProgress> points) {
+    private boolean isFinished(boolean hasPoints) {
+      return progress.next().isEmpty()
+          && (!hasPoints
+              || progress.obstacle().isPresent()
+              || points.filter(PointProgress::isFinished).isPresent());
+    }
+  }
 
   private final Path path;
   private final FileChannel lock;
@@ -47,7 +56,11 @@ final class SearchFolder implements Closeable {
 
   /** Opens the latest search of the same command if it can be continued, or else a new one. */
   static SearchFolder open(
-      Search.Settings settings, Inputs inputs, Progress start, Consumer<String> log)
+      Search.Settings settings,
+      Inputs inputs,
+      Progress start,
+      boolean hasPoints,
+      Consumer<String> log)
       throws IOException {
     Files.createDirectories(settings.runs());
     for (Path earlier : settings.isFresh() ? List.<Path>of() : searches(settings.runs())) {
@@ -55,7 +68,7 @@ final class SearchFolder implements Closeable {
       if (saved.filter(each -> each.inputs().command().equals(inputs.command())).isEmpty()) {
         continue;
       }
-      if (saved.get().progress().next().isEmpty()) {
+      if (saved.get().isFinished(hasPoints)) {
         break;
       }
       if (!saved.get().inputs().equals(inputs)) {
@@ -71,7 +84,8 @@ final class SearchFolder implements Closeable {
     }
     LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
     Path path = RunFolder.create(settings.runs(), "search", 1, now).path();
-    return new SearchFolder(path, lock(path).orElseThrow(), new Saved(inputs, start));
+    return new SearchFolder(
+        path, lock(path).orElseThrow(), new Saved(inputs, start, Optional.empty()));
   }
 
   /** Returns the folders of earlier searches, the latest first. */
@@ -120,15 +134,27 @@ final class SearchFolder implements Closeable {
     return saved.progress();
   }
 
-  void save(Progress progress) throws IOException {
+  Optional<PointProgress> points() {
+    return saved.points();
+  }
+
+  void save(Progress progress, Optional<PointProgress> points) throws IOException {
     try (AtomicFile file = AtomicFile.replacing(path.resolve(STATE))) {
-      Files.writeString(file.draft(), Json.write(Json.fields(new Saved(saved.inputs(), progress))));
+      Files.writeString(
+          file.draft(), Json.write(Json.fields(new Saved(saved.inputs(), progress, points))));
       file.commitWithoutSync();
     }
   }
 
   void write(SearchResult result) throws IOException {
     RunFolder.write(path.resolve("search.json"), Json.writePretty(result.asMap()) + "\n");
+    if (!result.points().isEmpty()) {
+      RunFolder.write(
+          path.resolve("points.tsv"),
+          result.points().stream()
+              .map(row -> String.join("\t", row) + "\n")
+              .collect(Collectors.joining()));
+    }
     result.page().write(new RunFolder(path).report());
   }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The verdict and the table of a search, for people, programs and CI servers. */
@@ -34,12 +35,15 @@ public final class SearchResult {
   private final Path folder;
   private final List<Service> services;
   private final Progress progress;
+  private final Optional<Coverage> coverage;
+  private final String aboutPoints;
   private final Optional<String> backWithin;
   private final Optional<String> stop;
 
   /**
    * Creates the result of a call.
    *
+   * @param aboutPoints why there is no coverage, or empty
    * @param backWithin the limit for coming back; a template has none
    * @param stop why work is left, if any is
    */
@@ -47,11 +51,15 @@ public final class SearchResult {
       Path folder,
       List<Service> services,
       Progress progress,
+      Optional<Coverage> coverage,
+      String aboutPoints,
       Optional<String> backWithin,
       Optional<String> stop) {
     this.folder = folder;
     this.services = services;
     this.progress = progress;
+    this.coverage = coverage;
+    this.aboutPoints = aboutPoints;
     this.backWithin = backWithin;
     this.stop = stop;
   }
@@ -81,11 +89,16 @@ public final class SearchResult {
             entries.add(
                 new Entry(
                     Status.UNDECIDED,
-                    why + "; the same command continues. Left: " + some(left()) + ".",
+                    why
+                        + "; the same command continues. Left: "
+                        + some(left())
+                        + "."
+                        + coverage.map(it -> " " + it.sentence()).orElse(""),
                     List.of())));
     cells(cell -> cell.outcome().isFinding() || cell.is(Kind.DOUBT))
         .forEach(
             cell -> entries.add(new Entry(status(cell), reason(cell), details(cell.outcome()))));
+    coverage.map(Coverage::entries).ifPresent(entries::addAll);
     entries.sort(Comparator.comparing(entry -> entry.status() != Status.VIOLATION));
     return entries.isEmpty() ? List.of(ofGoodTable()) : entries;
   }
@@ -93,6 +106,10 @@ public final class SearchResult {
   private Entry ofGoodTable() {
     List<Cell> back = cells(cell -> cell.is(Kind.BACK)).toList();
     List<String> idle = cells(cell -> cell.is(Kind.IDLE)).map(Cell::name).toList();
+    String points = coverage.map(Coverage::sentence).orElse(aboutPoints);
+    if (back.isEmpty() && coverage.isPresent()) {
+      return new Entry(coverage.get().hasTried() ? Status.OK : Status.UNDECIDED, points, List.of());
+    }
     if (back.isEmpty()) {
       return new Entry(
           Status.UNDECIDED, "No fault had anything to act on: " + some(idle) + ".", List.of());
@@ -101,10 +118,11 @@ public final class SearchResult {
     return new Entry(
         Status.OK,
         "The system came back from %s, within %d s.%s"
-            .formatted(
-                back.size() == 1 ? "the fault" : "all " + back.size() + " faults",
-                Math.max(1, Math.ceilDiv(slowest, 1_000)),
-                idle.isEmpty() ? "" : " These had nothing to act on: " + some(idle) + "."),
+                .formatted(
+                    back.size() == 1 ? "the fault" : "all " + back.size() + " faults",
+                    Math.max(1, Math.ceilDiv(slowest, 1_000)),
+                    idle.isEmpty() ? "" : " These had nothing to act on: " + some(idle) + ".")
+            + (points.isEmpty() ? "" : " " + points),
         List.of());
   }
 
@@ -116,9 +134,11 @@ public final class SearchResult {
   }
 
   private List<String> left() {
-    return Stream.concat(
+    return Stream.of(
             cells(cell -> cell.is(Kind.UNTRIED)).map(Cell::name),
-            cells(progress::needsConfirmation).map(cell -> "confirming " + cell.name()))
+            cells(progress::needsConfirmation).map(cell -> "confirming " + cell.name()),
+            coverage.stream().flatMap(it -> it.left().stream()))
+        .flatMap(names -> names)
         .toList();
   }
 
@@ -204,6 +224,16 @@ public final class SearchResult {
         text(cell), run.isEmpty() ? "" : run + "/report.html", cell.outcome().isFinding());
   }
 
+  /** Returns the headings and rows of a table that counts the points; empty without any. */
+  public List<List<String>> coverage() {
+    return coverage.map(Coverage::summary).orElse(List.of());
+  }
+
+  /** Returns the headings and a row for each point; empty if none was looked for. */
+  List<List<String>> points() {
+    return coverage.map(Coverage::table).orElse(List.of());
+  }
+
   /** Returns a line that explains the table. */
   public String legend() {
     boolean hasCounts =
@@ -226,20 +256,30 @@ public final class SearchResult {
         entries().stream()
             .map(
                 each -> new SearchPage.Section(each.status() + " " + each.reason(), each.details()))
-            .toList());
+            .toList(),
+        Stream.of(coverage(), points()).filter(table -> table.size() > 1).toList());
   }
 
   /** Returns everything for programs. The names are stable. */
   public Map<String, Object> asMap() {
     Entry verdict = entries().getFirst();
     return Json.object(
-        "folder", folder.toString(),
-        "verdict", verdict.status().name(),
-        "reason", verdict.reason(),
-        "back_within", backWithin.orElse(null),
-        "fault_ms", progress.pace().map(Pace::forMillis).orElse(null),
-        "cells", cells(_ -> true).map(this::asMap).toList(),
-        "left", left());
+        "folder",
+        folder.toString(),
+        "verdict",
+        verdict.status().name(),
+        "reason",
+        verdict.reason(),
+        "back_within",
+        backWithin.orElse(null),
+        "fault_ms",
+        progress.pace().map(Pace::forMillis).orElse(null),
+        "cells",
+        cells(_ -> true).map(this::asMap).toList(),
+        "points",
+        coverage.map(it -> it.asMap(folder)).orElse(null),
+        "left",
+        left());
   }
 
   private Map<String, Object> asMap(Cell cell) {
@@ -277,6 +317,7 @@ public final class SearchResult {
               details(cell.outcome()),
               Duration.ofMillis(cell.spentMillis())));
     }
+    coverage.ifPresent(points -> cases.addAll(cases(points)));
     Entry verdict = entries().getFirst();
     if (progress.obstacle().isPresent()
         || cases.stream().noneMatch(each -> each.outcome() == outcome(verdict.status()))) {
@@ -289,6 +330,22 @@ public final class SearchResult {
               Duration.ZERO));
     }
     return cases;
+  }
+
+  private static List<JunitFile.Case> cases(Coverage points) {
+    List<Entry> entries = new ArrayList<>(points.entries());
+    Status status = points.isComplete() ? Status.OK : Status.UNDECIDED;
+    entries.addFirst(new Entry(status, points.sentence(), List.of()));
+    return IntStream.range(0, entries.size())
+        .mapToObj(
+            i ->
+                new JunitFile.Case(
+                    i == 0 ? "points" : "points:" + i,
+                    outcome(entries.get(i).status()),
+                    entries.get(i).reason(),
+                    entries.get(i).details(),
+                    Duration.ZERO))
+        .toList();
   }
 
   private static JunitFile.Outcome outcome(Status status) {

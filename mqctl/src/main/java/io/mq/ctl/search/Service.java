@@ -16,7 +16,13 @@ import java.util.Optional;
  * @param selector stands for it alone in a schedule
  * @param hasVolumes false for a container whose data a power loss cannot reach
  */
-record Service(NodeId node, String name, String group, String selector, boolean hasVolumes) {
+record Service(
+    NodeId node,
+    String name,
+    String group,
+    String selector,
+    boolean hasVolumes,
+    boolean isContainer) {
 
   /** Returns all nodes of a temporary cluster. Those on which faults act come first. */
   static List<Service> of(Subject system) {
@@ -41,12 +47,12 @@ record Service(NodeId node, String name, String group, String selector, boolean 
 
   /** Tells nodes apart that share a host name. */
   private Service numbered() {
-    return new Service(node, name + "." + node, group, selector, hasVolumes);
+    return new Service(node, name + "." + node, group, selector, hasVolumes, isContainer);
   }
 
   private static Service named(NodeId node, Optional<String> hostName) {
     String name = hostName.orElse(node.toString());
-    return new Service(node, name, name, node.toString(), true);
+    return new Service(node, name, name, node.toString(), true, false);
   }
 
   private static Service of(NodeId node, List<Container> all) {
@@ -63,7 +69,8 @@ record Service(NodeId node, String name, String group, String selector, boolean 
         name,
         service,
         isUnique ? name : node.toString(),
-        container.data() == Container.Data.IN_OWN_VOLUMES);
+        container.data() == Container.Data.IN_OWN_VOLUMES,
+        true);
   }
 
   private static long replicas(List<Container> containers, String service) {

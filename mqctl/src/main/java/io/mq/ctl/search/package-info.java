@@ -5,6 +5,11 @@
  * {@code SearchFolder} keeps the {@code Progress}, so that a later call can continue, and {@code
  * SearchResult} words it.
  *
+ * <p>{@code PointSearch} is the second stage. {@code PointCatalog} learns the points, {@code
+ * Planner} turns them into attempts, which are lists of {@code Move}s, and {@code PointQueue}
+ * orders those. {@code PlainOutages} says which tests to believe, {@code Findings} what a failure
+ * still needs, and {@code Coverage} words the result.
+ *
  * <p>Each trial is an ordinary run with a fixed schedule, judged by the ordinary rules. This
  * package decides only what to try next, and which violations have been shown well enough.
  *

@@ -45,6 +45,8 @@ import java.util.function.Function;
  * start                              cluster
  * select     nodes                   nodes, each with name, host, port, url, published
  * inject     kind, nodes, settings   fault, nodes
+ * arm        the same, and point     fault, nodes
+ * await      fault, millis           nodes
  * block      from, to                fault, nodes
  * clear      fault
  * run        options, own_client     the fields of chaos run, seed, report
@@ -158,6 +160,7 @@ public final class TestSession {
           Nodes nodes = started().nodes();
           yield Map.of("nodes", nodes.describe(nodes.select(request.text("nodes"))));
         }
+        case "await" -> started().faults().await(request.number("fault"), request.number("millis"));
         case "run" -> run(request);
         case "keep-logs" -> keepLogs(Path.of(request.text("folder")));
         default -> changeFaults(request);
@@ -188,11 +191,14 @@ public final class TestSession {
   private synchronized Map<String, Object> changeFaults(JsonObject request) throws IOException {
     StepFaults faults = started().faults();
     return switch (request.text("type")) {
-      case "inject" -> {
+      case "inject", "arm" -> {
         requireNoRun();
         Map<String, String> settings = new LinkedHashMap<>();
         request.object("settings").fields().forEach((key, value) -> settings.put(key, text(value)));
-        yield faults.inject(request.text("kind"), request.text("nodes"), settings);
+        String kind = request.text("kind");
+        yield request.text("type").equals("arm")
+            ? faults.arm(kind, request.text("nodes"), settings, request.text("point"))
+            : faults.inject(kind, request.text("nodes"), settings);
       }
       case "block" -> {
         requireNoRun();

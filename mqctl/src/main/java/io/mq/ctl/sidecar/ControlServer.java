@@ -42,10 +42,12 @@ final class ControlServer implements AutoCloseable {
   private final Sidecar sidecar;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final HttpServer server;
+  private final PointRequests points;
 
   ControlServer(SidecarConfig config, Sidecar sidecar) throws IOException {
     token = "Bearer " + config.token();
     this.sidecar = sidecar;
+    points = new PointRequests(sidecar.points());
     InetAddress address = InetAddress.getLoopbackAddress();
     server = HttpServer.create(new InetSocketAddress(address, config.controlPort()), 0);
     server.setExecutor(threads);
@@ -121,6 +123,7 @@ final class ControlServer implements AutoCloseable {
         ContactLog log = sidecar.contactsOf(action.equals("GET contacts") ? node : NodeId.CLIENT);
         respond(exchange, 200, Json.fields(log.since(number(exchange, "since").orElse(0))));
       }
+      case "POST points" -> respond(exchange, 200, points.answer(Json.parse(body(exchange))));
       case "GET clock" ->
           respond(exchange, 200, Json.fields(disks.of(node, Job.CLOCK).clockRecord()));
       default -> throw new Refusal("nodes that run another program do not support this");
@@ -219,6 +222,7 @@ final class ControlServer implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
+    points.close();
     threads.shutdownNow();
     try {
       var _ = threads.awaitTermination(1, TimeUnit.SECONDS);

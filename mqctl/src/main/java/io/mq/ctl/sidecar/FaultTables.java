@@ -1,5 +1,6 @@
 package io.mq.ctl.sidecar;
 
+import io.mq.ctl.point.Points;
 import io.mq.shared.fault.ActiveFault;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.Block;
@@ -27,6 +28,7 @@ public final class FaultTables implements AutoCloseable {
   private final SystemTimers timers = new SystemTimers();
   private final Map<NodeId, FaultTable> tables = new TreeMap<>();
   private final BiConsumer<NodeId, String> log;
+  private final Points points = new Points();
 
   /**
    * Creates an empty table for each node.
@@ -40,6 +42,11 @@ public final class FaultTables implements AutoCloseable {
       peers.remove(node);
       tables.put(node, new FaultTable(() -> peers, timers, text -> log.accept(node, text)));
     }
+  }
+
+  /** Returns the points of all nodes, with the faults that wait for them. */
+  public Points points() {
+    return points;
   }
 
   public Set<NodeId> nodes() {

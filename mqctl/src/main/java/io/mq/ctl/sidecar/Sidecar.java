@@ -2,6 +2,7 @@ package io.mq.ctl.sidecar;
 
 import io.mq.ctl.disk.Supervisor;
 import io.mq.ctl.disk.Supervisor.Job;
+import io.mq.ctl.point.Points;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultTable;
@@ -132,6 +133,10 @@ public final class Sidecar implements AutoCloseable {
 
   ContactLog contactsOf(NodeId host) throws Refusal {
     return network.contactsOf(host);
+  }
+
+  Points points() {
+    return faults.points();
   }
 
   SupervisedDisks disks() {

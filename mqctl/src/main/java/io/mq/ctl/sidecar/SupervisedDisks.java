@@ -56,6 +56,7 @@ final class SupervisedDisks implements AutoCloseable {
               start.jobs(),
               faults.of(node),
               line -> log.accept(node, line)));
+      supervisors.get(node).offerPoints(faults.points(), node.toString());
     }
     ProcessBuilder builder =
         new ProcessBuilder(start.command())

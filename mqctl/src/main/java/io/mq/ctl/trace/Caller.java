@@ -176,6 +176,25 @@ public final class Caller {
     throw new IOException("/proc does not show " + name);
   }
 
+  /**
+   * Returns the absolute path by which the caller knows what a path of this class leads to. Empty
+   * for a file that has been deleted.
+   */
+  public Optional<Path> ownName(Path throughProc) throws IOException {
+    if (!throughProc.startsWith(proc) || throughProc.getNameCount() < 3) {
+      return Optional.empty();
+    }
+    int linkParts = throughProc.getName(2).toString().equals("fd") ? 4 : 3;
+    int parts = throughProc.getNameCount();
+    Path link = throughProc.getRoot().resolve(throughProc.subpath(0, Math.min(linkParts, parts)));
+    Path start = Files.readSymbolicLink(link);
+    return Optional.of(
+            parts > linkParts
+                ? start.resolve(throughProc.subpath(linkParts, parts)).normalize()
+                : start)
+        .filter(name -> name.isAbsolute() && !start.toString().endsWith(" (deleted)"));
+  }
+
   /** Returns a path that leads to an absolute path of the caller, if that has no symbolic links. */
   public Path inRoot(Path absolute) {
     Path path = proc.resolve("root");

@@ -69,7 +69,7 @@ class SearchIT {
   /** Runs a search in the test's folder, whose files it takes for those of the application. */
   private Ended search(String options) throws IOException, InterruptedException {
     return shell(
-        "mqctl chaos search -f cluster.yaml --for 2s --confirm 1 %s -- sh ./test.sh"
+        "mqctl chaos search -f cluster.yaml --skip points --for 2s --confirm 1 %s -- sh ./test.sh"
             .formatted(options));
   }
 

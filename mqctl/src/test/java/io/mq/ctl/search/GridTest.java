@@ -1,6 +1,7 @@
 package io.mq.ctl.search;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,7 @@ import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.Offers;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.point.Point;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -21,9 +23,9 @@ class GridTest {
   private static final Offers SANDBOX = PLAIN.with(Need.SANDBOX, Need.DISKS);
   private static final List<Service> SERVICES =
       List.of(
-          new Service(new NodeId(1), "db", "db", "db", true),
-          new Service(new NodeId(2), "web-1", "web", "web-1", false),
-          new Service(new NodeId(3), "web-2", "web", "web-2", false));
+          new Service(new NodeId(1), "db", "db", "db", true, true),
+          new Service(new NodeId(2), "web-1", "web", "web-1", false, true),
+          new Service(new NodeId(3), "web-2", "web", "web-2", false, true));
 
   private static Grid grid(int nodes, Offers offers, boolean keepsData) {
     return new Grid(SERVICES.subList(0, nodes), new Traits(nodes, offers, keepsData));
@@ -59,6 +61,20 @@ class GridTest {
       assertTrue(message.startsWith("--skip takes a service (db, web, web-1, web-2)"), message);
     }
     assertThrows(ClusterException.class, () -> cells(grid, "web:power-loss", ""));
+  }
+
+  @Test
+  void names_of_points_choose_among_points_and_leave_out_the_table() {
+    Point sync = Point.named("sync wal/#.log after write");
+    Selection chosen = new Selection(words("sync wal/*"), words("kill before sync *,web"));
+
+    assertEquals("", cells(grid(3, SANDBOX, true), "sync wal/*", ""));
+    assertTrue(chosen.includes(SERVICES.getFirst(), "disk-fail", sync));
+    assertFalse(chosen.includes(SERVICES.getFirst(), "kill", sync));
+    assertFalse(chosen.includes(SERVICES.getLast(), "disk-fail", sync));
+    assertFalse(chosen.includes(SERVICES.getFirst(), "pause", Point.named("sync . after rename")));
+    assertFalse(new Selection(words("db:kill"), words("")).hasPoints());
+    assertThrows(ClusterException.class, () -> cells(grid(3, SANDBOX, true), "fsync log", ""));
   }
 
   @Test

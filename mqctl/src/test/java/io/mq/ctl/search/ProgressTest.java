@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The order of a search's steps, and the verdict at each of them. */
 class ProgressTest {
 
-  private static final Service DB = new Service(new NodeId(1), "db", "db", "db", true);
+  private static final Service DB = new Service(new NodeId(1), "db", "db", "db", true, true);
   private static final Outcome BACK = Outcome.without(Kind.BACK, "back in 1 s", "It is back.");
   private static final Outcome EXITS = Outcome.without(Kind.BROKEN, "web EXITS", "<web> exited.");
   private static final Outcome WRONG = Outcome.without(Kind.WRONG, "LOST", "A write is lost.");
@@ -64,7 +64,8 @@ class ProgressTest {
 
   private SearchResult result() {
     Optional<String> stop = progress.next().map(_ -> "The time has ended");
-    return new SearchResult(Path.of("runs"), List.of(DB), progress, Optional.of("60s"), stop);
+    return new SearchResult(
+        Path.of("runs"), List.of(DB), progress, Optional.empty(), "", Optional.of("60s"), stop);
   }
 
   private String verdict() {
@@ -150,13 +151,13 @@ class ProgressTest {
       throws IOException {
     Progress start = progress;
     Search.Settings settings =
-        new Search.Settings(new Selection(List.of(), List.of()), 1, 0, 2, false, runs);
+        new Search.Settings(new Selection(List.of(), List.of()), 1, 0, 2, 1, false, runs);
     Inputs inputs = new Inputs("command", "files");
     take(4, (_, _) -> EXITS);
     Path first;
-    try (SearchFolder folder = SearchFolder.open(settings, inputs, start, _ -> {})) {
+    try (SearchFolder folder = SearchFolder.open(settings, inputs, start, false, _ -> {})) {
       first = folder.path();
-      folder.save(progress);
+      folder.save(progress, Optional.empty());
       folder.write(result());
       assertEquals(start, opened(settings, inputs, start), "another process works on it");
     }
@@ -164,17 +165,17 @@ class ProgressTest {
     assertTrue(Files.readString(first.resolve("report.html")).contains("&lt;web> exited"));
     assertEquals(start, opened(settings, new Inputs("other", "files"), start));
     assertEquals(start, opened(settings, new Inputs("command", "edited"), start));
-    try (SearchFolder folder = SearchFolder.open(settings, inputs, start, _ -> {})) {
+    try (SearchFolder folder = SearchFolder.open(settings, inputs, start, false, _ -> {})) {
       assertEquals(progress, folder.progress());
       take(99, (_, _) -> EXITS);
-      folder.save(progress);
+      folder.save(progress, Optional.empty());
     }
     assertEquals(start, opened(settings, inputs, start));
   }
 
   private static Progress opened(Search.Settings settings, Inputs inputs, Progress start)
       throws IOException {
-    try (SearchFolder folder = SearchFolder.open(settings, inputs, start, _ -> {})) {
+    try (SearchFolder folder = SearchFolder.open(settings, inputs, start, false, _ -> {})) {
       return folder.progress();
     }
   }

@@ -172,6 +172,11 @@ public final class Json {
     return switch (value) {
       case Record record -> fields(record);
       case List<?> list -> list.stream().map(Json::plain).toList();
+      case Map<?, ?> map -> {
+        Map<Object, Object> values = new LinkedHashMap<>();
+        map.forEach((key, each) -> values.put(key, plain(each)));
+        yield values;
+      }
       case Optional<?> optional -> optional.map(Json::plain).orElse(null);
       case null, default -> value;
     };

@@ -4,6 +4,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,8 +137,8 @@ public record JsonObject(Map<String, Object> fields, String path) {
 
   /**
    * Returns a public record with these fields: the inverse of {@link Json#fields}. Missing numbers
-   * become 0, missing booleans false, missing lists and optional values empty, and everything else
-   * null.
+   * become 0, missing booleans false, missing lists, maps and optional values empty, and everything
+   * else null.
    */
   public <R extends Record> R as(Class<R> type) throws JsonException {
     RecordComponent[] components = type.getRecordComponents();
@@ -161,8 +162,23 @@ public record JsonObject(Map<String, Object> fields, String path) {
 
   private Object value(String name, Type type) throws JsonException {
     if (type instanceof ParameterizedType generic) {
+      Type last = generic.getActualTypeArguments()[generic.getActualTypeArguments().length - 1];
+      if (generic.getRawType() == Map.class) {
+        Map<String, Object> map = new LinkedHashMap<>();
+        JsonObject entries = has(name) ? object(name) : new JsonObject(Map.of());
+        for (String key : entries.fields.keySet()) {
+          map.put(key, entries.value(key, last));
+        }
+        return map;
+      }
       List<Object> records = new ArrayList<>();
-      Class<?> element = (Class<?>) generic.getActualTypeArguments()[0];
+      if (last instanceof ParameterizedType) {
+        for (Object each : fields.get(name) instanceof List<?> lists ? lists : List.of()) {
+          records.add(new JsonObject(Json.object(name, each), path).value(name, last));
+        }
+        return records;
+      }
+      Class<?> element = (Class<?>) last;
       if (generic.getRawType() == Optional.class) {
         return has(name) ? Optional.of(value(name, element)) : Optional.empty();
       }
@@ -178,7 +194,7 @@ public record JsonObject(Map<String, Object> fields, String path) {
     if (plain.isRecord()) {
       return object(name).as(plain.asSubclass(Record.class));
     }
-    if (plain == int.class) {
+    if (plain == int.class || plain == Integer.class) {
       return Math.toIntExact(number(name, 0));
     }
     if (plain.isEnum()) {

@@ -79,7 +79,7 @@ public final class CommandDriver implements Driver {
   public void work(Nemesis nemesis) throws InterruptedException {
     tests.watch(() -> nemesis.spans().stream().map(this::outage).toList());
     tests.start();
-    nemesis.run((_, _) -> tests.isOver());
+    nemesis.run((_, _) -> tests.isOver(), tests::hasPassedSince);
     tests.stop();
   }
 
@@ -114,6 +114,11 @@ public final class CommandDriver implements Driver {
               .orElseGet(run::convergeMillis));
     }
     tests.noteGaps();
+    tests
+        .failedCases()
+        .forEach(
+            (name, runs) ->
+                run.evidence().add(new Course.FailedCase(run.clock().nanos(), name, runs)));
     run.evidence()
         .add(new Course.Drain(run.clock().nanos(), 0, "")); // Tests leave nothing to read.
   }

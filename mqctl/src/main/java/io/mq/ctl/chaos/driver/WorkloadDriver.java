@@ -131,7 +131,8 @@ public final class WorkloadDriver implements Driver {
                   .accept("nothing is acknowledged, although no fault is active; ending the run");
             }
             return isQuiet && !hasFaultsLeft;
-          });
+          },
+          nanos -> load.counts().lastDoneNanos() >= nanos);
     }
     load.stop();
   }

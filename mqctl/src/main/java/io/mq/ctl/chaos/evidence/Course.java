@@ -51,6 +51,13 @@ public final class Course {
    */
   public record LastServed(long time, Optional<Long> chokedAt) implements Observation {}
 
+  /**
+   * In so many runs of the tests, a case failed although it may have got an answer.
+   *
+   * @param name empty for a command without a report, and for one that did not run all its cases
+   */
+  public record FailedCase(long time, String name, int runs) implements Observation {}
+
   /** A part of mqctl itself has failed. */
   public record OwnFailure(long time, String reason) implements Observation {}
 

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.faults;
 
+import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.trigger.Condition;
 import io.mq.shared.config.ConfigException;
@@ -21,7 +22,20 @@ public record PlannedFault(
     String name,
     String nodes,
     Settings settings,
-    long forMillis) {
+    long forMillis,
+    Cue cue) {
+
+  /** Creates a fault that waits neither for other faults nor for a point. */
+  public PlannedFault(
+      long atMillis,
+      Optional<Trigger> trigger,
+      FaultKind kind,
+      String name,
+      String nodes,
+      Settings settings,
+      long forMillis) {
+    this(atMillis, trigger, kind, name, nodes, settings, forMillis, Cue.NONE);
+  }
 
   /**
    * A condition that the fault waits for, such as {@code leader(n3) and lag(n2) > 50}.
@@ -54,7 +68,17 @@ public record PlannedFault(
   /** Returns the same fault with one more setting. */
   public <T> PlannedFault with(Setting<T> setting, T value) {
     return new PlannedFault(
-        atMillis, trigger, kind, name, nodes, settings.with(setting, value), forMillis);
+        atMillis, trigger, kind, name, nodes, settings.with(setting, value), forMillis, cue);
+  }
+
+  /** Returns the same fault on other nodes. */
+  public PlannedFault on(String selectors) {
+    return new PlannedFault(atMillis, trigger, kind, name, selectors, settings, forMillis, cue);
+  }
+
+  /** Returns true if its kind or its point needs that from a cluster. */
+  public boolean needs(Need need) {
+    return kind.needs().contains(need) || cue.aim().filter(aim -> aim.need() == need).isPresent();
   }
 
   /** Injects the fault; see {@link FaultKind.Injector}. */

@@ -47,6 +47,7 @@ public record SupportedFaults(Traits traits) {
   public void require(List<PlannedFault> faults) {
     for (PlannedFault fault : faults) {
       var _ = named(fault.name());
+      fault.cue().aim().ifPresent(aim -> requirePoint(fault, aim));
       if (Effects.needsSandbox(fault) && traits.offers().lacking().containsKey(Need.SANDBOX)) {
         throw ClusterException.usage(
             fault.describe()
@@ -59,6 +60,21 @@ public record SupportedFaults(Traits traits) {
       if (MemberFaults.addsNode(fault) && !traits.isMqnode()) {
         throw ClusterException.usage(fault.describe() + ": " + Members.NO_NEW_NODES + ".");
       }
+    }
+  }
+
+  private void requirePoint(PlannedFault fault, Cue.Aim aim) {
+    Optional<String> refusal =
+        AimedFault.misfit(fault.kind(), aim.point().kind())
+            .or(
+                () ->
+                    traits.isMqnode()
+                        ? Optional.of("it needs sandbox: true in the cluster file")
+                        : traits.offers().refusal(List.of(aim.need())));
+    if (refusal.isPresent()) {
+      throw ClusterException.usage(
+          "%s cannot strike before \"%s\": %s."
+              .formatted(fault.name(), aim.point().text(), refusal.get()));
     }
   }
 

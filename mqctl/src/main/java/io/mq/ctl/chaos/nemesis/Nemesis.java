@@ -1,15 +1,19 @@
 package io.mq.ctl.chaos.nemesis;
 
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.faults.AimedFault;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Injected;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.nemesis.Agenda.Item;
 import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.point.Trap;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.trigger.Condition;
 import io.mq.shared.fault.FaultEvidence;
@@ -22,10 +26,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Carries out a schedule. One thread injects and clears faults one after the other, so a slow fault
@@ -35,6 +43,7 @@ public final class Nemesis {
 
   private static final long POLL_MILLIS = 5;
   private static final long RETRY_MILLIS = 1_000;
+  private static final long STATUS_MILLIS = 50;
 
   /** Is asked every few milliseconds whether the schedule should end early. */
   public interface Ending {
@@ -56,14 +65,22 @@ public final class Nemesis {
    */
   public record Span(FaultKind kind, List<NodeId> victims, long fromNanos, long toNanos) {}
 
+  private record Armed(Item item, AimedFault fault, long sinceMillis) {}
+
   private record Active(
-      PlannedFault plan,
+      Item item,
+      Optional<AimedFault> aimed,
       Injected injected,
       long op,
       long endMillis,
       boolean isRetry,
       long beganNanos,
-      List<NodeId> behind) {}
+      List<NodeId> behind) {
+
+    PlannedFault plan() {
+      return item.plan;
+    }
+  }
 
   private static final Comparator<Active> QUORUM_LAST =
       Comparator.comparing(active -> active.injected().needsQuorum());
@@ -76,7 +93,8 @@ public final class Nemesis {
   private final ExitWatch exits;
   private final Predicate<Condition> conditions;
   private final Consumer<String> log;
-  private final List<PlannedFault> waiting;
+  private final Agenda agenda;
+  private final List<Armed> armed = new ArrayList<>();
   private final List<Active> active = new ArrayList<>();
   private final List<FaultOutcome> results = new ArrayList<>();
 
@@ -88,6 +106,8 @@ public final class Nemesis {
 
   /** The numbers of the faults whose victims were all still starting. */
   private final Set<Long> early = new HashSet<>();
+
+  private long nextStatusMillis;
 
   /**
    * Creates a nemesis; {@link #run} starts it.
@@ -112,27 +132,58 @@ public final class Nemesis {
     this.exits = exits;
     this.conditions = conditions;
     this.log = log;
-    this.waiting = new ArrayList<>(schedule.faults());
-    waiting.sort(Comparator.comparingLong(PlannedFault::atMillis));
+    this.agenda = new Agenda(schedule.faults());
   }
 
-  /** Runs until the end of the schedule, or an earlier one. Active faults then remain so. */
-  public void run(Ending ending) throws InterruptedException {
+  /**
+   * Runs until the end of the schedule, or an earlier one. Active faults then remain so.
+   *
+   * @param hasServed tests whether a request or test has succeeded since some nanosecond of the run
+   */
+  public void run(Ending ending, LongPredicate hasServed) throws InterruptedException {
+    follow(ending, hasServed);
+    endWaiting();
+  }
+
+  private void follow(Ending ending, LongPredicate hasServed) throws InterruptedException {
     target.system().endStartUp();
     RunClock scheduleClock = RunClock.startNow();
+    agenda.start(clock.millis());
     long disturbedMillis = 0;
     while (scheduleClock.millis() < schedule.durationMillis()) {
       disturbedMillis = active.isEmpty() ? disturbedMillis : clock.millis();
       exits.pollIfDue(this::mayEnd);
-      if (hasLostNode() || ending.isDue(disturbedMillis, !waiting.isEmpty())) {
+      boolean isStuck = agenda.awaitsService();
+      boolean hasFaultsLeft = !armed.isEmpty() || (!agenda.waiting().isEmpty() && !isStuck);
+      if (hasLostNode()
+          || (isStuck && !exits.down().isEmpty())
+          || hasLingered()
+          || ending.isDue(disturbedMillis, hasFaultsLeft)) {
         return;
       }
       clearExpired();
       target.catchUp().poll();
-      injectDue(scheduleClock);
+      strike(disturbedMillis, false);
+      injectDue(scheduleClock, hasServed);
       Thread.sleep(POLL_MILLIS);
     }
-    injectDue(scheduleClock); // On a busy machine the time may have passed before the last faults.
+    // On a busy machine the time may have passed before the last faults.
+    injectDue(scheduleClock, hasServed);
+  }
+
+  private boolean hasLingered() {
+    return schedule.lingerMillis().stream()
+        .anyMatch(millis -> agenda.hasLingered(millis, clock.millis()));
+  }
+
+  /** Gives up the faults that still wait, so that none holds a node while no one looks after it. */
+  private void endWaiting() {
+    strike(0, true);
+    for (Item item : agenda.waiting()) {
+      if (item.isCued()) {
+        miss(item, false, "never began, because the run ended first");
+      }
+    }
   }
 
   private boolean mayEnd(NodeId node) {
@@ -157,6 +208,7 @@ public final class Nemesis {
 
   /** Clears all active faults. */
   public void clearAll() {
+    endWaiting();
     active.sort(QUORUM_LAST);
     while (!active.isEmpty()) {
       Active last = active.removeFirst();
@@ -200,7 +252,8 @@ public final class Nemesis {
         long retryMillis = clock.millis() + RETRY_MILLIS;
         active.add(
             new Active(
-                each.plan(),
+                each.item(),
+                each.aimed(),
                 each.injected(),
                 each.op(),
                 retryMillis,
@@ -211,59 +264,163 @@ public final class Nemesis {
     }
   }
 
-  private void injectDue(RunClock scheduleClock) throws InterruptedException {
-    for (PlannedFault plan : List.copyOf(waiting)) {
+  private void injectDue(RunClock scheduleClock, LongPredicate hasServed)
+      throws InterruptedException {
+    for (Item item : agenda.waiting()) {
+      PlannedFault plan = item.plan;
+      boolean isInTime = scheduleClock.millis() < schedule.durationMillis();
       boolean due =
           scheduleClock.millis() >= plan.atMillis()
+              && agenda.isDue(item, clock.millis(), millis -> isServing(hasServed, millis))
               && plan.trigger().map(trigger -> conditions.test(trigger.condition())).orElse(true)
-              && (plan.trigger().isEmpty() || scheduleClock.millis() < schedule.durationMillis())
+              && ((plan.trigger().isEmpty() && !item.isCued()) || isInTime)
               && (target.mayStopNodes() || !plan.kind().has(Impact.RESTARTS));
       if (due) {
-        waiting.remove(plan);
-        inject(plan);
+        begin(item);
         // Checks here because clients of the cluster may have swallowed the exception.
         if (Thread.interrupted()) {
           throw new InterruptedException();
         }
-        clearExpired();
+        // A fault that waits for the recovery must be armed before its node starts again.
+        if (agenda.waiting().stream().noneMatch(next -> next.index > item.index && next.isCued())) {
+          clearExpired();
+        }
       }
     }
   }
 
-  private void inject(PlannedFault plan) {
+  private boolean isServing(LongPredicate hasServed, long sinceMillis) {
+    if (clock.millis() < nextStatusMillis
+        || !hasServed.test(TimeUnit.MILLISECONDS.toNanos(sinceMillis + 1))) {
+      return false;
+    }
+    boolean areUp = target.starting().isEmpty();
+    nextStatusMillis = areUp ? 0 : clock.millis() + STATUS_MILLIS;
+    return areUp;
+  }
+
+  private void begin(Item item) {
+    Optional<PlannedFault> plan = agenda.resolve(item, target.all());
+    if (plan.isEmpty()) {
+      agenda.ended(item, clock.millis());
+    } else if (item.plan.cue().aim().isEmpty()) {
+      inject(item, Optional.empty(), "", () -> plan.get().inject(target));
+    } else {
+      try {
+        armed.add(new Armed(item, AimedFault.arm(plan.get(), target), clock.millis()));
+        item.state = Agenda.State.ARMED;
+      } catch (ClusterException e) {
+        miss(item, false, "could not be armed: " + e.getMessage());
+      }
+    }
+  }
+
+  /** Injects the faults whose points have come, and gives up those that have waited too long. */
+  private void strike(long disturbedMillis, boolean isLastCall) {
+    for (Armed each : List.copyOf(armed)) {
+      OptionalLong within = each.item().plan.cue().aim().orElseThrow().withinMillis();
+      long waitedMillis = clock.millis() - Math.max(each.sinceMillis(), disturbedMillis);
+      if (each.fault().strike().isEmpty()
+          && !isLastCall
+          && waitedMillis < within.orElse(Long.MAX_VALUE)) {
+        continue;
+      }
+      armed.remove(each);
+      try {
+        Optional<Trap.Strike> strike = each.fault().strike().or(each.fault()::giveUp);
+        if (strike.isEmpty()) {
+          miss(each.item(), true, "never struck, because the point did not come");
+        } else {
+          inject(
+              each.item(),
+              Optional.of(each.fault()),
+              strike.get().point(),
+              () -> each.fault().inject(strike.get()));
+        }
+      } catch (ClusterException e) {
+        miss(each.item(), false, "never struck: " + e.getMessage());
+      }
+    }
+  }
+
+  private void miss(Item item, boolean wasArmed, String why) {
+    PlannedFault plan = item.plan;
+    String reason =
+        "%s of %s%s %s"
+            .formatted(
+                plan.name(),
+                plan.nodes(),
+                plan.cue().aim().map(aim -> before(aim.point().text())).orElse(""),
+                why);
+    agenda.ended(item, clock.millis());
+    evidence.add(new Cued.FaultMissed(clock.nanos(), item.index, wasArmed, reason));
+    log.accept(reason);
+  }
+
+  private static String before(String point) {
+    return point.isEmpty() ? "" : " before \"" + point + '"';
+  }
+
+  private void inject(
+      Item item, Optional<AimedFault> aimed, String point, Supplier<Injected> injection) {
+    PlannedFault plan = item.plan;
     exits.pollNow(this::mayEnd);
-    Set<NodeId> starting = target.starting();
+    // A fault at a point of the recovery is meant for a node that does not serve yet.
+    Set<NodeId> starting = aimed.isPresent() ? Set.of() : target.starting();
     long beganNanos = clock.nanos();
     List<NodeId> behind =
         plan.kind().has(Impact.RESTARTS) ? target.catchUp().unconfirmed() : List.of();
     spans.put(beganNanos, new Span(plan.kind(), List.of(), beganNanos, Long.MAX_VALUE));
     try {
-      Injected injected = plan.inject(target);
+      Injected injected = injection.get();
       spans.put(beganNanos, new Span(plan.kind(), injected.victims(), beganNanos, Long.MAX_VALUE));
       String nodes = names(injected.victims());
       if (injected.victims().isEmpty()) {
         log.accept(plan.describe() + " had no effect");
-        add(FaultOutcome.missed(beganNanos, plan.name(), ""));
+        fail(item, beganNanos, "");
         return;
       }
-      long op = recorder.beginFault(beganNanos, plan.name(), injected.detail(), nodes);
+      String detail = injected.detail() + before(point);
+      long op = recorder.beginFault(beganNanos, plan.name(), detail, nodes);
       if (starting.containsAll(injected.victims())) {
         early.add(op);
       }
       target.takeEscape().ifPresent(escape -> escapes.put(op, escape));
-      log.accept(plan.name() + ": " + nodes + " " + injected.detail());
+      log.accept(plan.name() + ": " + nodes + " " + detail);
+      agenda.begun(item, injected.victims(), clock.millis());
+      if (item.isCued()) {
+        evidence.add(
+            new Cued.FaultBegun(
+                beganNanos,
+                clock.nanos(),
+                item.index,
+                plan.name(),
+                words(injected.victims()),
+                point));
+      }
       // Counts from now: on a busy machine, injecting can take as long as the fault should last.
-      active.add(
-          new Active(
-              plan, injected, op, clock.millis() + plan.forMillis(), false, beganNanos, behind));
+      long endMillis = clock.millis() + plan.forMillis();
+      active.add(new Active(item, aimed, injected, op, endMillis, false, beganNanos, behind));
     } catch (ClusterException e) {
       log.accept(plan.describe() + " failed: " + e.getMessage());
-      add(FaultOutcome.missed(beganNanos, plan.name(), e.getMessage()));
+      fail(item, beganNanos, e.getMessage());
     }
+  }
+
+  private void fail(Item item, long beganNanos, String problem) {
+    add(FaultOutcome.missed(beganNanos, item.plan.name(), problem));
+    if (item.isCued()) {
+      miss(item, false, ("had no effect. " + problem).strip());
+    }
+    agenda.ended(item, clock.millis());
   }
 
   private void recordEnd(Active ended, String problem) {
     PlannedFault plan = ended.plan();
+    agenda.ended(ended.item(), clock.millis());
+    if (ended.aimed().filter(fault -> !fault.wasExact()).isPresent()) {
+      miss(ended.item(), false, "struck late, because mqctl did not get to run");
+    }
     String nodes = names(ended.injected().victims());
     target.takeEscape().ifPresent(escape -> escapes.putIfAbsent(ended.op(), escape));
     Optional<FaultEvidence> traffic = ended.injected().evidence().get();

@@ -10,8 +10,15 @@ import java.util.OptionalLong;
  *
  * @param seed of the schedule, if it was generated, and of the clients
  * @param durationMillis how long the clients run
+ * @param lingerMillis the run ends so long after its last fault has ended, if that is earlier
  */
-public record Schedule(OptionalLong seed, long durationMillis, List<PlannedFault> faults) {
+public record Schedule(
+    OptionalLong seed, long durationMillis, List<PlannedFault> faults, OptionalLong lingerMillis) {
+
+  /** Creates a schedule that lasts for all of its duration. */
+  public Schedule(OptionalLong seed, long durationMillis, List<PlannedFault> faults) {
+    this(seed, durationMillis, faults, OptionalLong.empty());
+  }
 
   /** Copies the list. */
   public Schedule {
@@ -20,17 +27,17 @@ public record Schedule(OptionalLong seed, long durationMillis, List<PlannedFault
 
   /** Returns true if one of the faults has that need. */
   public boolean needs(Need need) {
-    return faults.stream().anyMatch(fault -> fault.kind().needs().contains(need));
+    return faults.stream().anyMatch(fault -> fault.needs(need));
   }
 
   /** Returns the same schedule with another seed of the clients. */
   public Schedule withSeed(long other) {
-    return new Schedule(OptionalLong.of(other), durationMillis, faults);
+    return new Schedule(OptionalLong.of(other), durationMillis, faults, lingerMillis);
   }
 
   /** Returns the same schedule with other faults. */
   Schedule withFaults(List<PlannedFault> others) {
-    return new Schedule(seed, durationMillis, others);
+    return new Schedule(seed, durationMillis, others, lingerMillis);
   }
 
   /** Returns the schedule without the faults that begin after a time; it then ends there. */
@@ -38,11 +45,11 @@ public record Schedule(OptionalLong seed, long durationMillis, List<PlannedFault
     List<PlannedFault> begun = faults.stream().filter(each -> each.atMillis() <= millis).toList();
     return begun.equals(faults)
         ? this
-        : new Schedule(seed, Math.min(millis, durationMillis), begun);
+        : new Schedule(seed, Math.min(millis, durationMillis), begun, lingerMillis);
   }
 
   /** Returns the same schedule with another duration. */
   public Schedule withDuration(long millis) {
-    return new Schedule(seed, millis, faults);
+    return new Schedule(seed, millis, faults, lingerMillis);
   }
 }

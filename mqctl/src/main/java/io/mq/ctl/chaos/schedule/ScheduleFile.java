@@ -1,11 +1,13 @@
 package io.mq.ctl.chaos.schedule;
 
+import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
 import io.mq.ctl.chaos.faults.Settings;
 import io.mq.ctl.config.Durations;
+import io.mq.ctl.point.PointPattern;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import io.mq.shared.json.Yaml;
@@ -40,12 +42,14 @@ import java.util.stream.Collectors;
  * </pre>
  *
  * {@code at} and {@code for} default to 0s; {@code nodes} takes the same selectors as commands. All
- * other fields are settings of the kind.
+ * other fields are those of a {@link Cue}, or settings of the kind.
  */
 public final class ScheduleFile {
 
-  private static final Set<String> KNOWN = Set.of("seed", "duration", "faults");
-  private static final Set<String> KNOWN_OF_FAULT = Set.of("at", "when", "kind", "nodes", "for");
+  private static final Set<String> KNOWN = Set.of("seed", "duration", "linger", "faults");
+  private static final Set<String> KNOWN_OF_FAULT =
+      Set.of("at", "when", "after", "during", "before", "times", "within", "kind", "nodes", "for");
+  private static final int MAX_TIMES = 1_000_000;
 
   private ScheduleFile() {}
 
@@ -75,7 +79,7 @@ public final class ScheduleFile {
     ConfigValue root = ConfigValue.parse(text, false, "the field duration is required");
     for (Map.Entry<String, ConfigValue> field : root.fields().entrySet()) {
       if (!KNOWN.contains(field.getKey())) {
-        throw field.getValue().wrong("unknown field; expected seed, duration or faults");
+        throw field.getValue().wrong("unknown field; expected seed, duration, linger or faults");
       }
     }
     Optional<ConfigValue> seed = root.field("seed");
@@ -96,7 +100,8 @@ public final class ScheduleFile {
             ? OptionalLong.of(seed.get().wholeNumber().orElseThrow())
             : OptionalLong.empty(),
         millis(duration),
-        faults);
+        faults,
+        optionalMillis(root, "linger"));
   }
 
   private static PlannedFault fault(ConfigValue fault) throws ConfigException {
@@ -116,9 +121,45 @@ public final class ScheduleFile {
         when.isPresent() ? Optional.of(trigger(when.get())) : Optional.empty(),
         kind,
         name.text(),
-        nodes.isPresent() ? nodes.get().text() : "random",
+        nodes.isPresent() ? nodes.get().text() : anyNode(fault),
         settings(fault, kind, settings),
-        millis(fault, "for"));
+        millis(fault, "for"),
+        cue(fault));
+  }
+
+  /** A fault at a point takes whichever node gets there first. */
+  private static String anyNode(ConfigValue fault) throws ConfigException {
+    return fault.field("before").isPresent() ? "all" : "random";
+  }
+
+  private static Cue cue(ConfigValue fault) throws ConfigException {
+    OptionalLong after = optionalMillis(fault, "after");
+    OptionalLong during = optionalMillis(fault, "during");
+    OptionalLong within = optionalMillis(fault, "within");
+    Optional<ConfigValue> times = fault.field("times");
+    Optional<ConfigValue> before = fault.field("before");
+    if (after.isPresent() && during.isPresent()) {
+      throw new ConfigException(fault.place() + "after and during exclude each other");
+    }
+    if (before.isEmpty()) {
+      if (within.isPresent()) {
+        throw new ConfigException(fault.place() + "within requires the field before");
+      }
+      return new Cue(after, during, Optional.empty());
+    }
+    try {
+      PointPattern point = new PointPattern(before.get().text().strip());
+      int count = times.isPresent() ? times.get().number(1, MAX_TIMES) : 1;
+      return new Cue(after, during, Optional.of(new Cue.Aim(point, count, within)));
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(before.get().place() + e.getMessage());
+    }
+  }
+
+  private static OptionalLong optionalMillis(ConfigValue parent, String field)
+      throws ConfigException {
+    Optional<ConfigValue> found = parent.field(field);
+    return found.isPresent() ? OptionalLong.of(millis(found.get())) : OptionalLong.empty();
   }
 
   private static FaultKind kind(ConfigValue name) throws ConfigException {
@@ -162,8 +203,7 @@ public final class ScheduleFile {
   }
 
   private static long millis(ConfigValue fault, String field) throws ConfigException {
-    Optional<ConfigValue> found = fault.field(field);
-    return found.isPresent() ? millis(found.get()) : 0;
+    return optionalMillis(fault, field).orElse(0);
   }
 
   private static long millis(ConfigValue time) throws ConfigException {
@@ -179,16 +219,30 @@ public final class ScheduleFile {
     Map<String, Object> file = new LinkedHashMap<>();
     schedule.seed().ifPresent(seed -> file.put("seed", seed));
     file.put("duration", Durations.format(schedule.durationMillis()));
+    schedule.lingerMillis().ifPresent(millis -> file.put("linger", Durations.format(millis)));
     file.put("faults", schedule.faults().stream().map(ScheduleFile::fields).toList());
     return Yaml.write(file);
   }
 
   private static Map<String, Object> fields(PlannedFault fault) {
     Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("at", Durations.format(fault.atMillis()));
+    Cue cue = fault.cue();
+    if (fault.atMillis() > 0 || cue.equals(Cue.NONE)) {
+      fields.put("at", Durations.format(fault.atMillis()));
+    }
+    cue.afterMillis().ifPresent(millis -> fields.put("after", Durations.format(millis)));
+    cue.duringMillis().ifPresent(millis -> fields.put("during", Durations.format(millis)));
     fault.trigger().ifPresent(trigger -> fields.put("when", trigger.text()));
     fields.put("kind", fault.name());
     fields.put("nodes", fault.nodes());
+    if (cue.aim().isPresent()) {
+      Cue.Aim aim = cue.aim().get();
+      fields.put("before", aim.point().text());
+      if (aim.times() > 1) {
+        fields.put("times", (long) aim.times());
+      }
+      aim.withinMillis().ifPresent(millis -> fields.put("within", Durations.format(millis)));
+    }
     fields.putAll(fault.settings().written());
     fields.put("for", Durations.format(fault.forMillis()));
     return fields;

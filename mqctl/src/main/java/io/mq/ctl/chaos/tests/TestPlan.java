@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.tests;
 
+import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
@@ -25,6 +26,12 @@ public record TestPlan(List<String> command, Optional<String> template, Path dir
 
   /** The option with a pattern for the output of failures that are no violation. */
   public static final String TOLERATE = "tolerate";
+
+  /**
+   * The option with a pattern for the names of the cases that fail under any outage. With it, the
+   * others must not fail on an answer, even before the system is back.
+   */
+  public static final String FRAGILE = TestsWorkload.FRAGILE;
 
   /** The option with the time to wait for a node to report {@code setup_complete}. */
   public static final String AWAIT_SETUP = "await-setup";

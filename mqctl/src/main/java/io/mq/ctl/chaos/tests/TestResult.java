@@ -2,8 +2,10 @@ package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.chaos.tests.TestCase.Status;
 import io.mq.ctl.chaos.workload.TestEnd;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -12,8 +14,13 @@ import java.util.stream.Stream;
  *
  * @param detail such as {@code exit code 1}
  * @param output printable lines
+ * @param failedCases the names of those that failed although they may have got an answer
  */
-record TestResult(TestEnd end, String detail, List<String> output) {
+record TestResult(TestEnd end, String detail, List<String> output, List<String> failedCases) {
+
+  TestResult(TestEnd end, String detail, List<String> output) {
+    this(end, detail, output, List.of());
+  }
 
   /** EX_TEMPFAIL of sysexits.h, with which a test says that it could not decide. */
   private static final int TEMPORARY_FAILURE = 75;
@@ -45,11 +52,16 @@ record TestResult(TestEnd end, String detail, List<String> output) {
 
   /** Judges each failed case by itself. The command has the end of the worst one. */
   static TestResult of(Ended run, Optional<Pattern> tolerated) {
+    return of(run, tolerated, _ -> false);
+  }
+
+  /** Does the same, but never holds a failure against a case that fails under any outage. */
+  static TestResult of(Ended run, Optional<Pattern> tolerated, Predicate<String> isFragile) {
     String code = "exit code " + run.exitCode();
     List<TestCase> ran =
         run.cases().stream().filter(each -> each.status() != Status.SKIPPED).toList();
     if (ran.stream().anyMatch(TestCase::hasFailed)) {
-      return ofFailures(run, ran, tolerated);
+      return ofFailures(run, ran, tolerated, isFragile);
     }
     return switch (run.exitCode()) {
       case 0 ->
@@ -62,18 +74,20 @@ record TestResult(TestEnd end, String detail, List<String> output) {
           ofFailures(
               run,
               List.of(new TestCase("", Status.FAILED, "", List.of(), Optional.empty())),
-              tolerated);
+              tolerated,
+              isFragile);
     };
   }
 
   private static TestResult ofFailures(
-      Ended run, List<TestCase> cases, Optional<Pattern> tolerated) {
+      Ended run, List<TestCase> cases, Optional<Pattern> tolerated, Predicate<String> isFragile) {
     FailureJudge judge =
         new FailureJudge(cases, run.traffic(), run.outages(), run.fromMillis(), run.toMillis());
     long failures = cases.stream().filter(TestCase::hasFailed).count();
     TestEnd worst = null;
     TestCase blamed = null;
-    for (int i = 0; i < cases.size() && worst != TestEnd.FAILED; i++) {
+    List<String> failed = new ArrayList<>();
+    for (int i = 0; i < cases.size(); i++) {
       TestCase each = cases.get(i);
       if (!each.hasFailed()) {
         continue;
@@ -90,12 +104,16 @@ record TestResult(TestEnd end, String detail, List<String> output) {
       if (run.exitCode() == TEMPORARY_FAILURE && !(isCheck && end == TestEnd.FAILED)) {
         end = TestEnd.TOLERATED;
       }
+      if (end == TestEnd.FAILED || end == TestEnd.UNCLEAR) {
+        failed.add(each.name());
+        end = isFragile.test(each.name()) ? TestEnd.UNCLEAR : end;
+      }
       if (worst == null || WEIGHTS.indexOf(end) > WEIGHTS.indexOf(worst)) {
         worst = end;
         blamed = each;
       }
     }
-    return new TestResult(worst, detail(run.exitCode(), blamed, failures), run.output());
+    return new TestResult(worst, detail(run.exitCode(), blamed, failures), run.output(), failed);
   }
 
   /** A failed check is about its message, and not about the errors that the test has handled. */

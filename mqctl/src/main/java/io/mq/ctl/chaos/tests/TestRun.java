@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -50,6 +51,12 @@ public final class TestRun implements AutoCloseable {
   /** Whether any failure may be that of an outage; see {@link TestsWorkload#BACK_WITHIN}. */
   private final boolean awaitsReturn;
 
+  /** Whether a failure on an answer counts all the same; see {@link TestPlan#FRAGILE}. */
+  private final boolean isTrusted;
+
+  /** When the latest test began that has passed. */
+  private final AtomicLong passedNanos = new AtomicLong(-1);
+
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("test-", 1).factory());
 
@@ -78,6 +85,7 @@ public final class TestRun implements AutoCloseable {
     this.recorder = new TestRecorder(history, clock);
     this.runner = new TestRunner(plan, options, host, recorder, seed);
     this.awaitsReturn = options.containsKey(TestsWorkload.BACK_WITHIN);
+    this.isTrusted = options.containsKey(TestPlan.FRAGILE);
     this.mustAllPass =
         Availability.parse(options.getOrDefault(Availability.OPTION, "0"))
             .filter(share -> share.compareTo(BigDecimal.ONE) == 0)
@@ -137,7 +145,8 @@ public final class TestRun implements AutoCloseable {
     while (true) {
       boolean isLast = plan.template().isPresent() || clock.millis() >= endMillis;
       TestEnd end = runner.run("c1", command, phase);
-      if (isLast || !mayBeOutage(end) || end == TestEnd.HUNG || hasFailed()) {
+      boolean convicts = isTrusted && end == TestEnd.FAILED && phase == Phase.AFTER;
+      if (isLast || convicts || !mayBeOutage(end) || end == TestEnd.HUNG || hasFailed()) {
         return end;
       }
       Thread.sleep(RETRY_MILLIS);
@@ -200,8 +209,13 @@ public final class TestRun implements AutoCloseable {
   }
 
   private void run(String client, Command command) throws InterruptedException {
+    long beganNanos = clock.nanos();
     TestEnd end = runner.run(client, command, Phase.DURING);
+    if (end == TestEnd.PASSED) {
+      passedNanos.accumulateAndGet(beganNanos, Math::max);
+    }
     if (end == (awaitsReturn ? TestEnd.HUNG : TestEnd.FAILED)
+        || (isTrusted && end == TestEnd.FAILED)
         || end == TestEnd.UNSTARTABLE
         || (mustAllPass && mayBeOutage(end))) {
       isDecided = true;
@@ -209,6 +223,16 @@ public final class TestRun implements AutoCloseable {
     if (command.kind() == Kind.SINGLETON_DRIVER) {
       isStopping = true;
     }
+  }
+
+  /** Returns true if a test has passed that began at that nanosecond of the run, or later. */
+  public boolean hasPassedSince(long nanos) {
+    return passedNanos.get() >= nanos;
+  }
+
+  /** Counts the runs in which each case has failed although it may have got an answer. */
+  public Map<String, Integer> failedCases() {
+    return runner.failedCases();
   }
 
   /** Returns true if more faults would show nothing: a test has failed, or none will start. */

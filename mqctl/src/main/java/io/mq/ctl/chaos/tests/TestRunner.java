@@ -22,8 +22,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,6 +38,7 @@ final class TestRunner implements AutoCloseable {
   private static final long POLL_MILLIS = 10;
 
   private static final long LISTING_MILLIS = 60_000;
+  private static final int MAX_FAILED_CASES = 200;
 
   /** The jobs of one mqctl share a working directory, and so the reports in it. */
   private static final Overlaps IN_DIRECTORY = new Overlaps();
@@ -57,6 +60,8 @@ final class TestRunner implements AutoCloseable {
   private final String timeout;
   private final long timeoutMillis;
   private final Optional<Pattern> tolerated;
+  private final Predicate<String> isFragile;
+  private final Map<String, Integer> failedCases = new ConcurrentHashMap<>();
 
   /** Guarded by this object. */
   private final List<SdkFiles> followed = new ArrayList<>();
@@ -75,6 +80,24 @@ final class TestRunner implements AutoCloseable {
     this.timeout = options.getOrDefault(TestPlan.TIMEOUT, TestPlan.DEFAULT_TIMEOUT);
     this.timeoutMillis = millis(TestPlan.TIMEOUT, timeout);
     this.tolerated = Optional.ofNullable(options.get(TestPlan.TOLERATE)).map(Pattern::compile);
+    this.isFragile =
+        Optional.ofNullable(options.get(TestPlan.FRAGILE))
+            .map(pattern -> Pattern.compile(pattern).asMatchPredicate())
+            .orElse(_ -> false);
+  }
+
+  /** Counts the runs in which each case has failed since the faults began. */
+  Map<String, Integer> failedCases() {
+    return new TreeMap<>(failedCases);
+  }
+
+  private void countFailures(TestResult result, List<TestCase> cases, Command command) {
+    // A suite that stops at its first failure says nothing about its other cases.
+    boolean isPartial = cases.size() < passedBefore.getOrDefault(command.name(), Set.of()).size();
+    result.failedCases().stream()
+        .map(name -> isPartial || failedCases.size() >= MAX_FAILED_CASES ? "" : name)
+        .distinct()
+        .forEach(name -> failedCases.merge(name, 1, Integer::sum));
   }
 
   static long millis(String option, String text) {
@@ -193,7 +216,11 @@ final class TestRunner implements AutoCloseable {
               outages.get(),
               fromMillis,
               System.currentTimeMillis());
-      return inPhase(TestResult.of(ended, tolerated), ended.cases(), command, phase);
+      TestResult result = TestResult.of(ended, tolerated, isFragile);
+      if (phase != Phase.BEFORE) {
+        countFailures(result, ended.cases(), command);
+      }
+      return inPhase(result, ended.cases(), command, phase);
     }
   }
 

@@ -103,8 +103,10 @@ public record DiskFindings(
       if (!losses.isEmpty() && (suspects.size() == 1 || 2 * reached > nodes)) {
         String phrase =
             "After the %s of %s"
-                .formatted(
-                    losses.values().iterator().next().cause(), String.join(" ", losses.keySet()));
+                    .formatted(
+                        losses.values().iterator().next().cause(),
+                        String.join(" ", losses.keySet()))
+                + (fault.point().isEmpty() ? "" : " before \"" + fault.point() + '"');
         return Optional.of(new Cause(phrase, explain(losses, scene), details(losses)));
       }
     }

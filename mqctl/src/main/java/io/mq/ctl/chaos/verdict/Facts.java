@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.NodeNames;
@@ -148,7 +149,10 @@ public record Facts(
 
   /** Returns the faults that have acted, each from its beginning to its end. */
   List<FaultSpan> spans() {
-    return FaultSpan.of(history.history().faults(), faults);
+    List<Cued.FaultBegun> cued = evidence.all(Cued.FaultBegun.class);
+    return FaultSpan.of(history.history().faults(), faults).stream()
+        .map(span -> span.withPoint(cued))
+        .toList();
   }
 
   /** Returns true if a server has kept serving although it was stopped or paused. */

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.files.SentMessages;
@@ -24,6 +25,13 @@ final class FaultRules {
             fault -> fault.doubt().map(why -> fault.describe() + " is unproven: " + why).stream())
         .findFirst()
         .map(Answer::doubt);
+  }
+
+  /** The rule that each fault with a cue must have happened. */
+  static Optional<Answer> missedFault(Facts facts) {
+    return facts.evidence().all(Cued.FaultMissed.class).stream()
+        .findFirst()
+        .map(missed -> Answer.doubt(missed.reason()));
   }
 
   static Optional<Answer> incompleteLoss(Facts facts) {

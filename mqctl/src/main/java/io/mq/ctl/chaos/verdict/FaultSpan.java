@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
@@ -13,8 +14,22 @@ import java.util.Map;
  * A fault from its beginning to its end.
  *
  * @param toNanos {@link Long#MAX_VALUE} if it never ended
+ * @param point the name of the point before which it struck, or empty
  */
-record FaultSpan(String kind, List<String> victims, long fromNanos, long toNanos) {
+record FaultSpan(String kind, List<String> victims, long fromNanos, long toNanos, String point) {
+
+  FaultSpan(String kind, List<String> victims, long fromNanos, long toNanos) {
+    this(kind, victims, fromNanos, toNanos, "");
+  }
+
+  /** Returns this fault with its point, if it is one of those that had a cue. */
+  FaultSpan withPoint(List<Cued.FaultBegun> cued) {
+    return cued.stream()
+        .filter(begun -> begun.time() == fromNanos)
+        .findFirst()
+        .map(begun -> new FaultSpan(kind, victims, fromNanos, toNanos, begun.point()))
+        .orElse(this);
+  }
 
   /** Returns the faults of a history by their beginnings, except those that touched nothing. */
   static List<FaultSpan> of(List<FaultEvent> events, List<FaultOutcome> results) {
@@ -43,7 +58,10 @@ record FaultSpan(String kind, List<String> victims, long fromNanos, long toNanos
   String name() {
     return has(Impact.CLIENTS) || victims.isEmpty()
         ? kind
-        : kind + " of " + String.join(" ", victims);
+        : kind
+            + " of "
+            + String.join(" ", victims)
+            + (point.isEmpty() ? "" : " before \"" + point + '"');
   }
 
   /** Returns a text such as {@code kill of n1 n2 at 7012.00 ms}. */

@@ -5,6 +5,9 @@ import java.util.List;
 /** The rules of all runs. */
 public final class Rules {
 
+  /** A search asks which of its faults struck, and judges the run by the other rules. */
+  public static final Rule MISSED_FAULT = FaultRules::missedFault;
+
   /**
    * Their order never changes whether a run is OK, a violation or undecided. It chooses the
    * sentence among answers of equal weight, so causes come before their consequences.
@@ -30,6 +33,7 @@ public final class Rules {
           FaultRules::incompleteLoss,
           RunRules::failedRecovery,
           RunRules::failedDrain,
+          MISSED_FAULT,
           HistoryRule::undecided,
           FaultRules::unprovenFault,
           FaultRules::ineffectiveNetwork,

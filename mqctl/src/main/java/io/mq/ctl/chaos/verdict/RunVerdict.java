@@ -60,7 +60,15 @@ public record RunVerdict(
    * @throws IOException if its files cannot be read
    */
   public static RunVerdict judge(RunFolder folder, List<Rule> rules) throws IOException {
-    Facts facts = Facts.read(folder);
+    return judge(Facts.read(folder), rules);
+  }
+
+  /** Judges the same run again, without one of the usual rules. */
+  public RunVerdict without(Rule rule) throws IOException {
+    return judge(facts, Rules.ALL.stream().filter(each -> !each.equals(rule)).toList());
+  }
+
+  private static RunVerdict judge(Facts facts, List<Rule> rules) throws IOException {
     List<Answer> answers = new ArrayList<>();
     for (Rule rule : rules) {
       rule.judge(facts).ifPresent(answers::add);

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
 import io.mq.ctl.chaos.workload.TestEnd;
@@ -52,12 +53,15 @@ public final class TestVerdict {
 
   /** The checker knows why the tests ended before the first fault, so its sentence comes early. */
   static Optional<Answer> endedBeforeFaults(Facts facts) {
-    return HistoryRule.undecided(facts).filter(_ -> facts.isOfTests() && facts.faults().isEmpty());
+    return HistoryRule.undecided(facts)
+        .filter(_ -> facts.isOfTests() && facts.faults().isEmpty())
+        .filter(_ -> facts.evidence().all(Cued.FaultMissed.class).isEmpty());
   }
 
   /** The rule that a test must have run while a fault acted. */
   static Optional<Answer> unmetFaults(Facts facts) {
-    if (!facts.isOfTests()) {
+    // A fault at a point may lie between two tests, as in a recovery, and the next one checks it.
+    if (!facts.isOfTests() || facts.spans().stream().anyMatch(fault -> !fault.point().isEmpty())) {
       return Optional.empty();
     }
     List<FaultSpan> faults = facts.spans();
@@ -140,13 +144,23 @@ public final class TestVerdict {
     }
     List<FaultSpan> active =
         earlier.stream().filter(fault -> fault.overlaps(fromNanos, toNanos)).toList();
-    if (active.isEmpty()) {
+    if (active.isEmpty() || (isShortSequence() && earlier.size() > 1)) {
       return "After "
-          + (earlier.size() == 1 ? earlier.getFirst().name() : earlier.size() + " faults");
+          + (earlier.size() == 1 || isShortSequence()
+              ? names(earlier, ", then ")
+              : earlier.size() + " faults");
     }
     return "During "
-        + (active.size() > MAX_NAMED
-            ? active.size() + " faults"
-            : active.stream().map(FaultSpan::name).collect(Collectors.joining(" and ")));
+        + (active.size() > MAX_NAMED ? active.size() + " faults" : names(active, " and "));
+  }
+
+  /** Faults at points belong together, whichever of them the failed test has met. */
+  private boolean isShortSequence() {
+    return earlier.size() <= MAX_NAMED
+        && earlier.stream().anyMatch(fault -> !fault.point().isEmpty());
+  }
+
+  private static String names(List<FaultSpan> faults, String between) {
+    return faults.stream().map(FaultSpan::name).collect(Collectors.joining(between));
   }
 }

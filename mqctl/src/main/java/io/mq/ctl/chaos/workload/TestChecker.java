@@ -136,9 +136,15 @@ final class TestChecker {
   private void checkOutage(Operation test) {
     if (TestEnd.of(test) == TestEnd.UNSTARTABLE) {
       doubt(test, "");
-    } else if (TestEnd.of(test) == TestEnd.HUNG) {
+    } else if (TestEnd.of(test) == TestEnd.HUNG || isTrustedFailure(test)) {
       violation(test, "");
     }
+  }
+
+  /** The runner has recorded the failures of fragile cases as unclear. */
+  private boolean isTrustedFailure(Operation test) {
+    return TestEnd.of(test) == TestEnd.FAILED
+        && history.header().options().containsKey(TestsWorkload.FRAGILE);
   }
 
   private boolean isMissed(Operation test) {
@@ -156,7 +162,8 @@ final class TestChecker {
 
   private void checkAfter(Operation test) {
     String when =
-        backWithin.map(limit -> " for " + limit).orElse("") + " after all faults were cleared";
+        backWithin.filter(_ -> !isTrustedFailure(test)).map(limit -> " for " + limit).orElse("")
+            + " after all faults were cleared";
     if (backWithin.isPresent()
         && List.of(TestEnd.TOLERATED, TestEnd.SKIPPED).contains(TestEnd.of(test))) {
       violation(test, when);

@@ -34,6 +34,9 @@ public final class TestsWorkload implements Workload {
    */
   public static final String BACK_WITHIN = "back-within";
 
+  /** The option that narrows the tolerance of {@link #BACK_WITHIN} to some cases. */
+  public static final String FRAGILE = "fragile";
+
   /** The field of a verdict with the output of the test that decided it, in lines. */
   public static final String OUTPUT = "test_output";
 

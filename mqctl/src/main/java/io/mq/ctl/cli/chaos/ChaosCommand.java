@@ -38,6 +38,7 @@ public final class ChaosCommand extends CommandGroup {
         new ChaosCommand(),
         new ChaosRunCommand(),
         new ChaosSearchCommand(),
+        new ChaosPointsCommand(),
         new ChaosGradeCommand(),
         new ChaosCrashCommand(),
         new ChaosRebuildCommand(),

@@ -1,6 +1,5 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
@@ -35,6 +34,7 @@ import picocli.CommandLine.Option;
       "",
       "Kills, restarts, pauses, cuts off, resets and slows each service, and cuts the",
       "power of those with data. After each fault, waits until the tests pass again.",
+      "Then tries each fault at each point: a call on a file, a request or a reply.",
       "Findings are confirmed on new clusters. If the time ends first, the same",
       "command continues. Exit code 4 for a violation, 5 if undecided."
     },
@@ -47,6 +47,7 @@ final class ChaosSearchCommand extends BaseCommand {
 
   private static final long TIME_MILLIS = 600_000;
   private static final int MAX_CONFIRMATIONS = 100;
+  private static final int MAX_JOBS = 64;
 
   @Mixin FileOptions files = new FileOptions();
 
@@ -66,7 +67,9 @@ final class ChaosSearchCommand extends BaseCommand {
       names = "--only",
       paramLabel = "WHAT",
       split = ",",
-      description = "Services, faults, or SERVICE:FAULT to try. Faults: ${COMPLETION-CANDIDATES}",
+      description =
+          "Services, faults, SERVICE:FAULT, points, or names of points to try. Faults:"
+              + " ${COMPLETION-CANDIDATES}",
       completionCandidates = Outages.class)
   List<String> only = new ArrayList<>();
 
@@ -74,7 +77,7 @@ final class ChaosSearchCommand extends BaseCommand {
       names = "--skip",
       paramLabel = "WHAT",
       split = ",",
-      description = "Services, faults, or SERVICE:FAULT to leave out",
+      description = "The same, to leave out",
       completionCandidates = Outages.class)
   List<String> skip = new ArrayList<>();
 
@@ -89,6 +92,12 @@ final class ChaosSearchCommand extends BaseCommand {
       paramLabel = "N",
       description = "New clusters on which each finding is tried again (default: 3)")
   int confirmations = 3;
+
+  @Option(
+      names = {"-j", "--jobs"},
+      paramLabel = "N",
+      description = "Clusters that try points at the same time (default: 1)")
+  int jobs = 1;
 
   @Option(names = "--fresh", description = "Start again instead of continuing an unfinished search")
   boolean isFresh;
@@ -117,12 +126,14 @@ final class ChaosSearchCommand extends BaseCommand {
 
   private ExitCode search() throws Exception {
     requireRange("--confirm", confirmations, 1, MAX_CONFIRMATIONS);
+    requireRange("--jobs", jobs, 1, MAX_JOBS);
     Search.Settings settings =
         new Search.Settings(
             new Selection(List.copyOf(only), List.copyOf(skip)),
             DriverOptions.millis("--time", time).orElse(TIME_MILLIS),
             DriverOptions.millis("--for", outage).orElse(0L),
             confirmations,
+            jobs,
             isFresh,
             runs);
     Choices choices = choices();
@@ -160,11 +171,7 @@ final class ChaosSearchCommand extends BaseCommand {
             Optional.empty());
     Choices choices = new Choices(system, this::cluster);
     driver.choose(choices, spec.commandLine().getParseResult(), false);
-    choices.minimum =
-        Optional.of(1); // A trial is short, and its only node may be down for most of it.
-    if (choices.backWithinMillis.isEmpty() && choices.tests.flatMap(TestPlan::template).isEmpty()) {
-      choices.backWithinMillis = Optional.of(choices.defaultPatience().recoveryMillis());
-    }
+    DriverOptions.tolerateOutages(choices);
     return choices;
   }
 
@@ -181,6 +188,11 @@ final class ChaosSearchCommand extends BaseCommand {
     }
     if (result.hasTable() && !isQuiet()) {
       out().println(result.legend());
+    }
+    if (!result.coverage().isEmpty()) {
+      Table table = new Table(result.coverage().getFirst().toArray(String[]::new));
+      result.coverage().stream().skip(1).forEach(row -> table.add(row.toArray()));
+      printer().rows(table);
     }
     List<SearchResult.Entry> entries = result.entries();
     for (SearchResult.Entry entry : isQuiet() ? entries.subList(0, 1) : entries) {

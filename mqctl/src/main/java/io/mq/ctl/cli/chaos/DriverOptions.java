@@ -124,6 +124,15 @@ final class DriverOptions {
     choices.backWithinMillis = millis("--back-within", backWithin);
   }
 
+  /** Adds the defaults of commands that stop nodes to see what follows. */
+  static void tolerateOutages(Choices choices) {
+    // A trial is short, and its only node may be down for most of it.
+    choices.minimum = Optional.of(1);
+    if (choices.backWithinMillis.isEmpty() && choices.tests.flatMap(TestPlan::template).isEmpty()) {
+      choices.backWithinMillis = Optional.of(choices.defaultPatience().recoveryMillis());
+    }
+  }
+
   /** Returns the value of an option, after checking that it is neither a moment nor for ever. */
   static Optional<Long> millis(String option, TimeSpan time) {
     if (time != null && (time.millis() < MIN_MILLIS || time.millis() > MAX_MILLIS)) {

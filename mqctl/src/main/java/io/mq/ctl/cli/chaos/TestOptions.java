@@ -52,6 +52,14 @@ final class TestOptions {
   String tolerate;
 
   @Option(
+      names = "--fragile",
+      paramLabel = "REGEX",
+      description =
+          "With --back-within: the only test cases that may fail on an answer until the system is"
+              + " back, or none (default: all)")
+  String fragile;
+
+  @Option(
       names = "--await-setup",
       paramLabel = "TIME",
       description = "Wait this long for a node to report setup_complete")
@@ -65,6 +73,7 @@ final class TestOptions {
           "needs --tests DIR or -- COMMAND",
           "--test-timeout",
           "--tolerate",
+          "--fragile",
           "--await-setup");
       return Optional.empty();
     }
@@ -121,6 +130,15 @@ final class TestOptions {
                 .formatted(tolerate, e.getDescription()));
       }
       given.add(new WorkloadPlan.Option(TestPlan.TOLERATE, tolerate));
+    }
+    if (fragile != null) {
+      try {
+        given.add(new WorkloadPlan.Option(TestPlan.FRAGILE, Pattern.compile(fragile).pattern()));
+      } catch (PatternSyntaxException e) {
+        throw ClusterException.usage(
+            "--fragile must be a regular expression; got \"%s\": %s."
+                .formatted(fragile, e.getDescription()));
+      }
     }
     return given;
   }

@@ -146,11 +146,23 @@ public final class SupervisorClient {
     }
   }
 
+  /** Makes a request about the points of all nodes. */
+  public static JsonObject points(ClusterState state, Map<String, Object> request)
+      throws IOException {
+    return send(
+        state,
+        state.nodeIds().getFirst(),
+        HttpRequest.json("POST", "/admin/points", Json.write(request)));
+  }
+
   private static JsonObject ask(ClusterState state, NodeId node, String method, String route)
       throws IOException {
-    HttpRequest request =
-        HttpRequest.of(method, "/admin/" + route)
-            .with("Authorization", "Bearer " + state.adminToken());
+    return send(state, node, HttpRequest.of(method, "/admin/" + route));
+  }
+
+  private static JsonObject send(ClusterState state, NodeId node, HttpRequest plain)
+      throws IOException {
+    HttpRequest request = plain.with("Authorization", "Bearer " + state.adminToken());
     try (Http http = new Http(CONNECT_TIMEOUT_MILLIS, 1)) {
       HttpResponse answer = http.send(state.node(node).adminUrl(), request, TIMEOUT_MILLIS);
       if (answer.status() == 401) {

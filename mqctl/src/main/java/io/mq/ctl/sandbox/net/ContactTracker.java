@@ -33,7 +33,9 @@ final class ContactTracker {
   }
 
   synchronized void sent(NodeId to, Packet packet) {
-    if (packet.ports() == 0 || packet.typeOfService() == PacketSwitch.OWN_TRAFFIC) {
+    if (packet.ports() == 0
+        || packet.typeOfService() == PacketSwitch.OWN_TRAFFIC
+        || packet.typeOfService() == PacketSwitch.PUBLISHED_TRAFFIC) {
       return;
     }
     Key key = new Key(Addresses.bits(to), packet.ports(), packet.isTcp());

@@ -1,6 +1,9 @@
 package io.mq.ctl.sandbox.net;
 
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /**
  * An IPv4 packet (RFC 791), and as much of TCP (RFC 9293) and UDP as faults need. A header that is
@@ -118,6 +121,37 @@ final class Packet {
     return ports;
   }
 
+  int sourcePort() {
+    return ports >>> Short.SIZE;
+  }
+
+  int destinationPort() {
+    return ports & 0xffff;
+  }
+
+  private int dataAt() {
+    return headerBytes() + (bytes.get(headerBytes() + DATA_OFFSET_AT) >> 4 & 0xf) * 4;
+  }
+
+  /** Returns the sequence number after the data of a TCP segment. */
+  int dataEnd() {
+    return bytes.getInt(headerBytes() + SEQUENCE_AT) + bytes.getChar(LENGTH_AT) - dataAt();
+  }
+
+  /** Returns the first bytes of the data of a TCP segment, one character for each. */
+  String dataAsText(int maxBytes) {
+    int from = Math.min(dataAt(), size());
+    return new String(array, from, Math.min(maxBytes, size() - from), StandardCharsets.ISO_8859_1);
+  }
+
+  /** Tells from its raw bytes, since the switch asks it of every packet. */
+  static boolean acceptsConnection(MemorySegment packet) {
+    int flagsAt = (packet.get(ValueLayout.JAVA_BYTE, 0) & 0xf) * Integer.BYTES + FLAGS_AT;
+    return packet.get(ValueLayout.JAVA_BYTE, PROTOCOL_AT) == TCP
+        && flagsAt < packet.byteSize()
+        && (packet.get(ValueLayout.JAVA_BYTE, flagsAt) & (SYN | ACK)) == (SYN | ACK);
+  }
+
   /** Returns this fragment with the ports that only the first one has in its bytes. */
   Packet withPorts(int ofFirstFragment) {
     return new Packet(array, ofFirstFragment);
@@ -130,7 +164,7 @@ final class Packet {
         && !isLaterFragment()
         && size() > tcp + TCP_BYTES
         && (bytes.get(tcp + FLAGS_AT) & (ACK | RST)) == ACK
-        && bytes.getChar(LENGTH_AT) > tcp + (bytes.get(tcp + DATA_OFFSET_AT) >> 4 & 0xf) * 4;
+        && bytes.getChar(LENGTH_AT) > dataAt();
   }
 
   /** Returns the reset that the receiver of this TCP segment accepts in its place. */

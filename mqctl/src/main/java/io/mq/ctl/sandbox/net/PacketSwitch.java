@@ -40,8 +40,11 @@ public final class PacketSwitch implements Network {
   /** The type of service that marks mqctl's own connections, which are no contacts of tests. */
   public static final int OWN_TRAFFIC = 0x04;
 
-  /** Enough for the longest headers of IP and TCP, and one byte of data. */
-  private static final int HEADER_BYTES = 121;
+  /** Marks what comes in through a published port. Its replies are points, but it is no test. */
+  public static final int PUBLISHED_TRAFFIC = 0x08;
+
+  /** Enough for the longest headers of IP and TCP, and the first word of the data. */
+  private static final int HEADER_BYTES = 120 + FirstWord.MAX_BYTES;
 
   private record Host(NodeId id, Cable cable) {}
 
@@ -50,6 +53,7 @@ public final class PacketSwitch implements Network {
   private final IntPredicate isOwnPort;
   private final FaultyLinks links;
   private final MissedPackets missed;
+  private final MessagePoints messages;
   private volatile boolean isClosed;
 
   /**
@@ -61,6 +65,24 @@ public final class PacketSwitch implements Network {
     this.isOwnPort = isOwnPort;
     links = new FaultyLinks(faults, this::deliver);
     missed = new MissedPackets(faults, this::kernelDrops);
+    MessagePoints.Wire wire =
+        new MessagePoints.Wire() {
+          @Override
+          public void carry(NodeId from, NodeId to, Packet packet) {
+            links.carry(from, to, packet);
+          }
+
+          @Override
+          public void deliver(NodeId to, Packet packet) {
+            PacketSwitch.this.deliver(to, packet);
+          }
+        };
+    messages = new MessagePoints(faults.points(), wire, isOwnPort);
+  }
+
+  /** Sets the name by which points know a node as a receiver. */
+  public void name(NodeId node, String name) {
+    messages.name(node, name);
   }
 
   /**
@@ -92,10 +114,17 @@ public final class PacketSwitch implements Network {
           continue;
         }
         MemorySegment bytes = buffer.asSlice(0, length);
+        if (Packet.acceptsConnection(bytes)) {
+          messages.accepted(sender.id(), headers(bytes));
+        }
         for (Host receiver : receivers(sender, bytes.get(ADDRESS, Packet.DESTINATION_AT))) {
           ContactTracker tracker = trackers.get(sender.id());
           if (tracker != null && !Addresses.isForAll(bytes.get(ADDRESS, Packet.DESTINATION_AT))) {
             tracker.sent(receiver.id(), headers(bytes));
+          }
+          if (messages.isWatching()
+              && messages.takes(sender.id(), receiver.id(), bytes, headers(bytes))) {
+            continue;
           }
           if (links.isClear(sender.id(), receiver.id())) {
             deliver(receiver, bytes);

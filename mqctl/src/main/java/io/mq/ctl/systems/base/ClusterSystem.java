@@ -37,6 +37,7 @@ import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Faults;
 import io.mq.ctl.fault.Minority;
+import io.mq.ctl.fault.NodePoints;
 import io.mq.ctl.fault.ProgramDisks;
 import io.mq.ctl.sidecar.ClientProgram;
 import io.mq.ctl.sidecar.SidecarConfig;
@@ -289,6 +290,11 @@ public abstract class ClusterSystem implements SystemUnderTest {
       case NodeKind.Mqnode _ -> Optional.empty();
       case NodeKind.Other _ -> Optional.of(new ProgramDisks(cluster));
     };
+  }
+
+  @Override
+  public final Optional<NodePoints> points() {
+    return sidecar.map(_ -> new NodePoints(cluster.state()));
   }
 
   @Override

@@ -1,0 +1,57 @@
+package io.mq.ctl.chaos.evidence;
+
+import io.mq.ctl.chaos.load.RunClock;
+import io.mq.ctl.chaos.system.SystemUnderTest;
+import io.mq.ctl.point.Point;
+import io.mq.ctl.point.Points;
+import java.time.Instant;
+import java.util.List;
+
+/** What became of the faults that wait for other faults or for points, and the points of a run. */
+public final class Cued {
+
+  private Cued() {}
+
+  /**
+   * Such a fault has begun.
+   *
+   * @param time the same as in the history
+   * @param injected the time from which it was in effect; a graceful stop takes a while
+   * @param index its position in the schedule, from 0
+   * @param point the name of the point at which it struck, or empty
+   */
+  public record FaultBegun(
+      long time, long injected, int index, String name, List<String> nodes, String point)
+      implements Observation {}
+
+  /**
+   * Such a fault did not happen as planned.
+   *
+   * @param wasArmed whether it has waited for its point in vain
+   */
+  public record FaultMissed(long time, int index, boolean wasArmed, String reason)
+      implements Observation {}
+
+  /** How often a node has reached a point, from that time on. */
+  public record PointReached(long time, String node, Point point, long count)
+      implements Observation {}
+
+  /** The nodes have reached more points than can be counted. */
+  public record PointsCutOff(long time) implements Observation {}
+
+  /** Reports the points that were counted since the run began. */
+  public static void report(SystemUnderTest system, RunClock clock, EvidenceLog log) {
+    if (system.points().isEmpty() || system.ownFailure().isPresent()) {
+      return;
+    }
+    Points.Report report = system.points().get().report();
+    for (Points.Count each : report.counts()) {
+      // The time is rounded up, so that a point never seems to come before its cause.
+      long time = clock.nanosOf(Instant.ofEpochMilli(each.firstMillis() + 1));
+      log.add(new PointReached(time, each.node(), each.point(), each.count()));
+    }
+    if (!report.isComplete()) {
+      log.add(new PointsCutOff(clock.nanos()));
+    }
+  }
+}

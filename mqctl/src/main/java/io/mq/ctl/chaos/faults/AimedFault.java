@@ -1,0 +1,165 @@
+package io.mq.ctl.chaos.faults;
+
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.fault.NodePoints;
+import io.mq.ctl.point.Point;
+import io.mq.ctl.point.Trap;
+import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
+import io.mq.shared.id.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A fault that waits for a point. A trap holds the node there while the ordinary fault is injected,
+ * so that the held call or packet comes after the fault, or never. For one thread at a time.
+ */
+public final class AimedFault {
+
+  /** The other threads of a node get so long to answer their clients before it is killed. */
+  private static final long HOLD_MILLIS = 50;
+
+  private static final List<FaultKind> STOPPING =
+      List.of(ProcessFaults.KILL, ProcessFaults.RESTART, DiskFaults.POWER_LOSS);
+  private static final List<FaultKind> RESETTING =
+      List.of(LinkFaults.RESET, ClientLinkFaults.LOST_REPLY);
+
+  private final PlannedFault plan;
+  private final Target target;
+  private final NodePoints.Armed trap;
+  private boolean wasExact = true;
+
+  private AimedFault(PlannedFault plan, Target target, NodePoints.Armed trap) {
+    this.plan = plan;
+    this.target = target;
+    this.trap = trap;
+  }
+
+  /** Returns the faults that a search tries at a point. */
+  public static List<String> fitting(Point point) {
+    List<String> kinds = new ArrayList<>(List.of("kill"));
+    if (point.unsyncedBytes() > 0) {
+      kinds.add("power-loss");
+    }
+    Stream.of("disk-fail", "disk-full")
+        .filter(name -> fit(FaultCatalog.find(name).orElseThrow()).includes(point))
+        .forEach(kinds::add);
+    if (point.kind() == Point.Kind.MESSAGE) {
+      kinds.add("reset");
+    }
+    kinds.add("pause");
+    return kinds;
+  }
+
+  private static Trap.Fit fit(FaultKind kind) {
+    if (kind.equals(DiskFaults.FAIL_FORCE)) {
+      return Trap.Fit.SYNC;
+    }
+    return kind.equals(DiskFaults.FULL_DISK) ? Trap.Fit.GROWTH : Trap.Fit.ANY;
+  }
+
+  /** Returns why a kind of fault cannot strike before a point, if it cannot. */
+  static Optional<String> misfit(FaultKind kind, Point.Kind point) {
+    if (RESETTING.contains(kind)) {
+      return Optional.of("it needs a request or a reply").filter(_ -> point != Point.Kind.MESSAGE);
+    }
+    if (fit(kind) != Trap.Fit.ANY) {
+      return Optional.of("it needs a call on a file").filter(_ -> point != Point.Kind.FILE);
+    }
+    boolean fits =
+        STOPPING.contains(kind)
+            || kind.equals(ProcessFaults.PAUSE)
+            || kind.equals(DiskFaults.SLOW_FORCE)
+            || kind.equals(DiskFaults.TORN_TAIL)
+            || kind.has(Impact.LINKS)
+            || kind.needs().contains(Need.CLOCKS);
+    return Optional.of("it cannot act while the node is held there").filter(_ -> !fits);
+  }
+
+  /**
+   * Sets the trap of a fault on its nodes, or on the first group of a partition.
+   *
+   * @throws ClusterException if that fails
+   */
+  public static AimedFault arm(PlannedFault plan, Target target) {
+    Cue.Aim aim = plan.cue().aim().orElseThrow();
+    List<String> nodes =
+        target.select(plan.nodes().split("[|]", 2)[0]).stream().map(NodeId::toString).toList();
+    Trap.Spec spec = new Trap.Spec(nodes, aim.point().text(), aim.times(), fit(plan.kind()));
+    NodePoints points =
+        target
+            .system()
+            .points()
+            .orElseThrow(() -> ClusterException.failed("no sidecar sees the points of the nodes."));
+    return new AimedFault(plan, target, points.arm(spec));
+  }
+
+  /** Returns where a node is held, if one is. Quick. */
+  public Optional<Trap.Strike> strike() {
+    return trap.strike();
+  }
+
+  /** Stops waiting. If it returns a node after all, the caller must {@link #inject} the fault. */
+  public Optional<Trap.Strike> giveUp() {
+    Optional<Trap.Strike> strike = trap.disarm();
+    if (strike.isEmpty()) {
+      var _ = trap.release(Trap.Release.PASS);
+    }
+    return strike;
+  }
+
+  /** Stops waiting, and lets a node go on that has just been caught. */
+  public void cancel() {
+    release(Trap.Release.PASS);
+  }
+
+  /** Returns false if the trap has let go too early, because mqctl did not get to run. */
+  public boolean wasExact() {
+    return wasExact;
+  }
+
+  /** Injects the fault into the node that is held; see {@link FaultKind.Injector}. */
+  public Injected inject(Trap.Strike strike) {
+    FaultKind kind = plan.kind();
+    List<NodeId> node = List.of(NodeId.parse(strike.node()).orElseThrow());
+    if (RESETTING.contains(kind)) {
+      release(Trap.Release.RESET);
+      return new Injected("had one connection reset", node, () -> {});
+    }
+    if (fit(kind) != Trap.Fit.ANY) {
+      boolean isSync = fit(kind) == Trap.Fit.SYNC;
+      release(isSync ? Trap.Release.FAIL_SYNC : Trap.Release.REFUSE_SPACE);
+      // A program may give up in any way after an error of its disk, so it is restarted.
+      Runnable restart =
+          () -> {
+            var _ = target.stop(node, false);
+            target.start(node);
+          };
+      return new Injected(isSync ? "had one sync fail" : "had no space for a call", node, restart);
+    }
+    Injected injected;
+    try {
+      if (STOPPING.contains(kind)
+          && Point.Kind.of(strike.point()).orElseThrow() != Point.Kind.MESSAGE) {
+        Threads.sleep(HOLD_MILLIS);
+      }
+      injected = (plan.nodes().contains("|") ? plan : plan.on(strike.node())).inject(target);
+    } catch (ClusterException e) {
+      release(Trap.Release.PASS);
+      throw e;
+    }
+    if (kind.equals(ProcessFaults.PAUSE) && !injected.victims().isEmpty()) {
+      // A held call would run before the signal stops its thread.
+      return injected.then(() -> release(Trap.Release.PASS));
+    }
+    release(STOPPING.contains(kind) ? Trap.Release.DISCARD : Trap.Release.PASS);
+    return injected;
+  }
+
+  private void release(Trap.Release how) {
+    wasExact &= trap.release(how);
+  }
+}

@@ -1,0 +1,48 @@
+package io.mq.ctl.chaos.faults;
+
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.point.Point;
+import io.mq.ctl.point.PointPattern;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What a fault waits for besides its time and its condition: the faults above it in its schedule,
+ * and a point.
+ *
+ * @param afterMillis it begins so long after those above have ended and the system serves again
+ * @param duringMillis it begins so long after those above have begun
+ */
+public record Cue(OptionalLong afterMillis, OptionalLong duringMillis, Optional<Aim> aim) {
+
+  public static final Cue NONE =
+      new Cue(OptionalLong.empty(), OptionalLong.empty(), Optional.empty());
+
+  /** Selects the nodes of the latest fault above that has chosen its own, or struck at a point. */
+  public static final String SAME = "same";
+
+  /** Selects all nodes but those of {@link #SAME}. */
+  public static final String OTHERS = "others";
+
+  /**
+   * The point before which a fault strikes.
+   *
+   * @param times it strikes when the point comes for that time
+   * @param withinMillis how long it waits while no other fault is active; empty until the run ends
+   */
+  public record Aim(PointPattern point, int times, OptionalLong withinMillis) {
+
+    /** Returns what a cluster needs to see the point. */
+    Need need() {
+      return point.kind() == Point.Kind.MESSAGE ? Need.SANDBOX : Need.DISKS;
+    }
+  }
+
+  /** Returns the cue of a fault that waits only for the next occurrence of a point. */
+  public static Cue before(PointPattern point) {
+    return new Cue(
+        OptionalLong.empty(),
+        OptionalLong.empty(),
+        Optional.of(new Aim(point, 1, OptionalLong.empty())));
+  }
+}

@@ -1,0 +1,65 @@
+package io.mq.ctl.search;
+
+import io.mq.ctl.point.Point;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A point that the search has seen, and the way to it. Nodes of one program share it.
+ *
+ * @param service the group of services that shows it; empty for the nodes of a cluster file
+ * @param nodes the ids of those that have shown it
+ * @param prefix the faults after which it first came; empty if it comes without any
+ * @param selector {@code same} or {@code others}, as seen from the prefix
+ * @param waitMillis how long to wait for it
+ */
+public record KnownPoint(
+    String service,
+    Point point,
+    List<String> nodes,
+    long count,
+    Origin origin,
+    List<Move> prefix,
+    String selector,
+    long waitMillis) {
+
+  /** Each so many unsynced bytes make a point seem rarer, because more is at stake there. */
+  private static final double BYTES_AT_STAKE = 64 << 10;
+
+  /** What brings a point about. */
+  public enum Origin {
+    WORK("at work"),
+    RECOVERY("after a restart"),
+    LONG_OUTAGE("after a long outage"),
+    FAULT_AT_POINT("after a fault at a point"),
+    /** A third fault would be needed, so it is not tried. */
+    TWO_FAULTS("after two faults at points");
+
+    final String words;
+
+    Origin(String words) {
+      this.words = words;
+    }
+  }
+
+  String key() {
+    return service + ":" + point.name();
+  }
+
+  double frequency() {
+    return count / (1 + point.unsyncedBytes() / BYTES_AT_STAKE);
+  }
+
+  /** Adds further occurrences, and keeps the way by which it was first reached. */
+  KnownPoint plus(KnownPoint other) {
+    return new KnownPoint(
+        service,
+        point.merge(other.point),
+        Stream.concat(nodes.stream(), other.nodes.stream()).distinct().sorted().toList(),
+        count + other.count,
+        origin,
+        prefix,
+        selector,
+        waitMillis);
+  }
+}

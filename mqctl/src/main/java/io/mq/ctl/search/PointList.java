@@ -1,0 +1,90 @@
+package io.mq.ctl.search;
+
+import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.launch.ChaosLauncher;
+import io.mq.ctl.launch.Choices;
+import io.mq.ctl.launch.Testbed;
+import io.mq.ctl.point.Point;
+import io.mq.ctl.support.ClusterException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The points that a load reaches, at work and while each node recovers from a kill.
+ *
+ * @param isComplete false if there were more than can be counted
+ */
+public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
+
+  private static final long SETTLE_MILLIS = 500;
+
+  /**
+   * A point of one node.
+   *
+   * @param isOfRecovery whether it first came after a kill
+   */
+  public record Row(String node, Point point, long count, boolean isOfRecovery) {}
+
+  /**
+   * Runs the load on a temporary cluster.
+   *
+   * @throws ClusterException if the points of such a cluster cannot be seen
+   */
+  public static PointList of(
+      ChaosLauncher launcher, Choices choices, long millis, Path runs, Consumer<String> log)
+      throws IOException {
+    Trial draft = choices.trial(runs, "points");
+    Grid grid = new Grid(Service.of(draft.system()), ChaosLauncher.traitsForAimedFaults(draft));
+    if (!grid.hasPoints()) {
+      throw ClusterException.usage(
+          "points need sandbox: true or keeps_data: true in the cluster file.");
+    }
+    List<Move> kills = new ArrayList<>();
+    grid.targets().stream()
+        .filter(service -> grid.fits(service, Outage.KILL))
+        .forEach(
+            service ->
+                kills.add(
+                    Move.after(
+                        kills.isEmpty() ? millis : SETTLE_MILLIS,
+                        Move.KILL,
+                        service.selector(),
+                        0)));
+    Schedule schedule =
+        kills.isEmpty()
+            ? Trials.calm(millis)
+            : Move.schedule(kills, draft.limits().patience().recoveryMillis(), SETTLE_MILLIS);
+    try (Testbed testbed = launcher.open(draft.with(grid.equipment(_ -> true)), log)) {
+      return read(testbed.runCountingPoints(draft.with(schedule), log), grid);
+    }
+  }
+
+  private static PointList read(RunResult run, Grid grid) {
+    Evidence evidence = run.verdict().facts().evidence();
+    long killNanos =
+        evidence.all(Cued.FaultBegun.class).stream()
+            .mapToLong(Cued.FaultBegun::time)
+            .min()
+            .orElse(Long.MAX_VALUE);
+    List<Row> rows =
+        evidence.all(Cued.PointReached.class).stream()
+            .map(
+                each ->
+                    new Row(
+                        grid.service(each.node()).name(),
+                        each.point(),
+                        each.count(),
+                        each.time() > killNanos))
+            .sorted(Comparator.comparing(Row::node).thenComparing(row -> row.point().kind()))
+            .toList();
+    return new PointList(run, rows, evidence.last(Cued.PointsCutOff.class).isEmpty());
+  }
+}

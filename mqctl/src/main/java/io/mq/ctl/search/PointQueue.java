@@ -1,0 +1,170 @@
+package io.mq.ctl.search;
+
+import io.mq.ctl.search.Attempt.Share;
+import io.mq.ctl.search.Planner.Slot;
+import io.mq.ctl.search.PointProgress.Result;
+import io.mq.ctl.search.PointProgress.State;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Knows which attempts are left, and chooses the next round of them. Not thread-safe. */
+final class PointQueue {
+
+  /** An attempt that misses its point or proves nothing gets one more run. */
+  private static final int MAX_RUNS = 2;
+
+  private static final int MAX_OUTAGES = 200;
+
+  /** Sequences wait for the first pass, unless that takes longer than this. */
+  private static final long SEQUENCES_AFTER_MILLIS = 180_000;
+
+  private final Planner planner;
+  private final PointCatalog catalog;
+  private final Map<String, Attempt> outages = new LinkedHashMap<>();
+  private final Map<String, Result> results = new LinkedHashMap<>();
+  private final Deque<List<Attempt>> halves;
+  private final Map<String, Long> spentMillis;
+  private final Set<String> running = new HashSet<>();
+
+  PointQueue(PointProgress saved, Planner planner, PointCatalog catalog) {
+    this.planner = planner;
+    this.catalog = catalog;
+    addOutages(saved.outages());
+    saved.results().forEach(result -> results.put(result.attempt(), result));
+    halves = new ArrayDeque<>(saved.halves());
+    spentMillis = new TreeMap<>(saved.spentMillis());
+  }
+
+  List<Attempt> outages() {
+    return List.copyOf(outages.values());
+  }
+
+  List<Result> results() {
+    return List.copyOf(results.values());
+  }
+
+  List<List<Attempt>> halves() {
+    return List.copyOf(halves);
+  }
+
+  Map<String, Long> spentMillis() {
+    return Map.copyOf(spentMillis);
+  }
+
+  void addOutages(List<Attempt> more) {
+    more.stream()
+        .filter(_ -> outages.size() < MAX_OUTAGES)
+        .forEach(attempt -> outages.putIfAbsent(attempt.key(), attempt));
+  }
+
+  /** Has the parts of a failed round run before anything else, the first of them first. */
+  void addHalves(List<Attempt> first, List<Attempt> second) {
+    halves.addFirst(List.copyOf(second));
+    halves.addFirst(List.copyOf(first));
+  }
+
+  Result record(Attempt attempt, State state, String reason) {
+    int runs = runs(attempt.key()) + 1;
+    Result result =
+        new Result(attempt.key(), attempt.point(), attempt.fault(), state, runs, reason);
+    results.put(attempt.key(), result);
+    return result;
+  }
+
+  private int runs(String key) {
+    return results.containsKey(key) ? results.get(key).runs() : 0;
+  }
+
+  private boolean isOpen(String key) {
+    return !results.containsKey(key) || (!results.get(key).hasStruck() && runs(key) < MAX_RUNS);
+  }
+
+  /** Returns the keys of the points that were waited for twice, and never came. */
+  Set<String> unreached() {
+    Map<String, Integer> misses = new HashMap<>();
+    results.values().stream()
+        .filter(result -> result.state() == State.MISSED)
+        .forEach(result -> misses.merge(result.point(), result.runs(), Integer::sum));
+    results.values().stream().filter(Result::hasStruck).map(Result::point).forEach(misses::remove);
+    misses.values().removeIf(count -> count < MAX_RUNS);
+    return misses.keySet();
+  }
+
+  /** Returns the faults at points that are left in a pass, the rarest points first. */
+  List<Slot> open(boolean isSecondPass) {
+    Set<String> unreached = unreached();
+    return catalog.all().stream()
+        .filter(point -> !unreached.contains(point.key()))
+        .flatMap(point -> planner.slots(point, isSecondPass).stream())
+        .filter(slot -> isSecondPass ? runs(slot.key()) == 0 : isOpen(slot.key()))
+        .sorted(
+            Comparator.comparingInt((Slot slot) -> runs(slot.key()))
+                .thenComparingInt(Slot::rank)
+                .thenComparingDouble(slot -> slot.point().frequency()))
+        .toList();
+  }
+
+  /** Returns the plain outages that are left. Only sequences are beyond the first pass. */
+  List<Attempt> openOutages(boolean withSequences) {
+    return outages.values().stream()
+        .filter(attempt -> withSequences || attempt.share() != Share.SEQUENCES)
+        .filter(attempt -> isOpen(attempt.key()))
+        .toList();
+  }
+
+  /** Returns the next round, which is empty if all that is left is running. Changes nothing. */
+  List<Attempt> peek(int maxAttempts) {
+    Optional<List<Attempt>> half =
+        halves.stream().filter(each -> !running.contains(each.getFirst().key())).findFirst();
+    if (half.isPresent()) {
+      return half.get();
+    }
+    Set<String> taken = new HashSet<>(running);
+    halves.forEach(each -> each.forEach(attempt -> taken.add(attempt.key())));
+    boolean isFirstPassDone = open(false).isEmpty() && openOutages(false).isEmpty();
+    long spent = spentMillis.values().stream().mapToLong(Long::longValue).sum();
+    List<Attempt> plain =
+        openOutages(isFirstPassDone || spent > SEQUENCES_AFTER_MILLIS).stream()
+            .filter(attempt -> !taken.contains(attempt.key()))
+            .toList();
+    List<Slot> slots =
+        open(isFirstPassDone).stream().filter(slot -> !taken.contains(slot.key())).toList();
+    return Stream.concat(plain.stream().map(Attempt::share), slots.stream().map(Slot::share))
+        .distinct()
+        .min(
+            Comparator.comparing((Share share) -> share != Share.LEARNING)
+                .thenComparingLong(it -> spentMillis.getOrDefault(it.name(), 0L) / it.weight)
+                .thenComparing(Comparator.naturalOrder()))
+        .map(
+            share ->
+                Stream.concat(
+                        plain.stream().filter(attempt -> attempt.share() == share),
+                        slots.stream()
+                            .filter(slot -> slot.share() == share)
+                            .map(slot -> planner.attempt(slot, runs(slot.key()) > 0)))
+                    // A long outage leaves the most behind when it begins on a new cluster.
+                    .limit(share.isLong() ? 1 : maxAttempts)
+                    .toList())
+        .orElse(List.of());
+  }
+
+  void begin(List<Attempt> round) {
+    round.forEach(attempt -> running.add(attempt.key()));
+  }
+
+  void end(List<Attempt> round, long millis) {
+    halves.remove(round);
+    round.forEach(attempt -> running.remove(attempt.key()));
+    spentMillis.merge(round.getFirst().share().name(), millis, Long::sum);
+  }
+}
