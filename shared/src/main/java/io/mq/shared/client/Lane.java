@@ -27,7 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 final class Lane {
 
   /** With one, two threads would take turns. With more, less gathers for each request. */
-  static final int MAX_UNDER_WAY = Integer.getInteger("mq.lanes", 2);
+  static final int MAX_UNDER_WAY = 2;
 
   /**
    * A request that takes several times as long as usual has stalled. It no longer counts as under
