@@ -12,6 +12,7 @@ public record Pace(long usualMillis, long atMillis, long forMillis) {
   private static final long SHORTEST_MILLIS = 3_000;
   private static final long LONGEST_MILLIS = 15_000;
   private static final long LATEST_MILLIS = 1_000;
+ private static final long OVERHEAD_MILLIS = 500;
 
   /**
    * Lets an outage begin while a test runs, and last until another one has met it.
@@ -24,6 +25,19 @@ public record Pace(long usualMillis, long atMillis, long forMillis) {
         usualMillis,
         usualMillis == 0 ? LATEST_MILLIS : Math.clamp(usualMillis / 200 * 100, 200, LATEST_MILLIS),
         chosenMillis > 0 ? chosenMillis : Math.clamp(fitting, SHORTEST_MILLIS, LONGEST_MILLIS));
+  }
+
+  /**
+   * Shortens the outages of quick tests, if a table would otherwise take more than its time.
+   *
+   * @param cellMillis the time that there is for each cell
+   */
+  Pace within(long cellMillis) {
+    long available = (cellMillis - atMillis - 3 * usualMillis - OVERHEAD_MILLIS) / 1_000 * 1_000;
+    long needed = Math.max(1_000, Math.ceilDiv(usualMillis * 3 / 2, 1_000) * 1_000);
+    return usualMillis == 0
+        ? this
+        : new Pace(usualMillis, atMillis, Math.min(forMillis, Math.max(needed, available)));
   }
 
   long endMillis() {

@@ -98,6 +98,8 @@ final class Planner {
     return AimedFault.fitting(point.point()).stream()
         .filter(_ -> point.origin() != Origin.TWO_FAULTS)
         .filter(fault -> mayPause || !fault.equals(Move.PAUSE))
+        // A kill before a sync leaves the same files as one after it.
+        .sorted(Comparator.comparing(fault -> point.point().syncs() && fault.equals(Move.KILL)))
         .toList();
   }
 

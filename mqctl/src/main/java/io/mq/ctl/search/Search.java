@@ -23,6 +23,8 @@ public final class Search {
   /** Long enough for a built-in workload to show that it is served. */
   private static final long LEARN_MILLIS = 1_000;
 
+ private static final long MIN_LIMIT_MILLIS = 5_000;
+
   private static final String TIME_ENDED = "The time has ended";
 
   /**
@@ -192,7 +194,15 @@ public final class Search {
             .obstacle(!trials.isTemplate())
             .map(progress::endedBy)
             .orElseGet(
-                () -> progress.with(Pace.of(reading.usualMillis(), settings.outageMillis())));
+                () -> progress.with(paceFor(reading.usualMillis())));
+  }
+
+  /** If points are to follow, the table gets a third of the time. */
+  private Pace paceFor(long usualMillis) {
+    Pace pace = Pace.of(usualMillis, settings.outageMillis());
+    return settings.outageMillis() == 0 && hasPoints(grid, settings) && !progress.cells().isEmpty()
+        ? pace.within(settings.timeMillis() / 3 / progress.cells().size())
+        : pace;
   }
 
   private void attempt(Cell cell) throws IOException, InterruptedException {
@@ -261,7 +271,7 @@ public final class Search {
   }
 
   private long firstLimitOfPace() {
-    return 3 * pace().forMillis();
+    return Math.max(MIN_LIMIT_MILLIS, 3 * pace().forMillis());
   }
 
   /**
