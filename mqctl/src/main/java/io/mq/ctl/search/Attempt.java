@@ -25,12 +25,12 @@ public record Attempt(
    * recovery, or the slow pauses, would keep all others waiting.
    */
   public enum Share {
-    WORK(6),
-    PAUSES(6),
-    LONG_OUTAGES(6),
-    RECOVERY(3),
+    WORK(8),
+/** Between a node's check and its use of the result lies a request. */
+PAUSED_REQUESTS(8),
+ LONG_OUTAGES(8), RECOVERY(4),
     SECOND_FAULTS(2),
-    SEQUENCES(2),
+    SEQUENCES(2), OTHER_PAUSES(1),
     /** Comes before all others. */
     LEARNING(1);
 

@@ -58,11 +58,10 @@ record Grid(List<Service> services, Traits traits) {
             || targets().stream().anyMatch(service -> fits(service, Outage.POWER_LOSS)));
   }
 
-  /** Returns faults for which a cluster gets supervisors, if some of these services have data. */
-  Schedule equipment(Predicate<Service> isWanted) {
+  /** Returns faults for which a cluster gets supervisors, if some service has data. */ Schedule equipment() {
     return together(
         targets().stream()
-            .filter(isWanted)
+            
             .map(service -> Cell.untried(service.name(), Outage.POWER_LOSS))
             .toList());
   }

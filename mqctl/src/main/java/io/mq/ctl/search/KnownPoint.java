@@ -46,8 +46,13 @@ public record KnownPoint(
     return service + ":" + point.name();
   }
 
-  double frequency() {
-    return count / (1 + point.unsyncedBytes() / BYTES_AT_STAKE);
+  boolean isRequest() {
+    return point.name().startsWith("request ");
+  }
+
+  /** Returns the order of magnitude of its count; smaller differences are chance. */
+  int frequency() {
+    return Math.getExponent(count / (1 + point.unsyncedBytes() / BYTES_AT_STAKE)) >> 1;
   }
 
   /** Adds further occurrences, and keeps the way by which it was first reached. */

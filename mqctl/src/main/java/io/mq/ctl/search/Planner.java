@@ -37,7 +37,7 @@ final class Planner {
 
     Share share() {
       if (fault.equals(Move.PAUSE)) {
-        return Share.PAUSES;
+        return point.isRequest() ? Share.PAUSED_REQUESTS : Share.OTHER_PAUSES;
       }
       return switch (point.origin()) {
         case WORK -> Share.WORK;
@@ -107,11 +107,8 @@ final class Planner {
     List<Slot> slots = new ArrayList<>();
     for (String fault : faults(point)) {
       if (!victims(point, fault).isEmpty()) {
-        // Between a node's check and its use of the result lies a request.
-        int rank =
-            fault.equals(Move.PAUSE)
-                ? (point.point().name().startsWith("request") ? 0 : 1)
-                : slots.size();
+        // A request is a step in a change of two nodes, so its reset is as telling as a kill.
+        int rank = point.isRequest() || fault.equals(Move.PAUSE) ? 0 : slots.size();
         slots.add(new Slot(point, fault, rank, isSecondPass));
       }
     }

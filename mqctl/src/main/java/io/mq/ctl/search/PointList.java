@@ -62,7 +62,7 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
         kills.isEmpty()
             ? Trials.calm(millis)
             : Move.schedule(kills, draft.limits().patience().recoveryMillis(), SETTLE_MILLIS);
-    try (Testbed testbed = launcher.open(draft.with(grid.equipment(_ -> true)), log)) {
+    try (Testbed testbed = launcher.open(draft.with(grid.equipment()), log)) {
       return read(testbed.runCountingPoints(draft.with(schedule), log), grid);
     }
   }

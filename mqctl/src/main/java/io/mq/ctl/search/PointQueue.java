@@ -110,7 +110,8 @@ final class PointQueue {
         .sorted(
             Comparator.comparingInt((Slot slot) -> runs(slot.key()))
                 .thenComparingInt(Slot::rank)
-                .thenComparingDouble(slot -> slot.point().frequency()))
+                .thenComparingInt(slot -> slot.point().frequency() - (slot.point().isRequest() ? 1 : 0))
+.thenComparing(slot -> !slot.point().isRequest()))
         .toList();
   }
 

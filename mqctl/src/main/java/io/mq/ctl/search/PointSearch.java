@@ -50,6 +50,7 @@ final class PointSearch {
   private final Search.Log log;
   private final Pace pace;
   private final long comebackMillis;
+ private final Schedule equipment;
   private final PlainOutages plain;
   private final Planner planner;
   private final PointCatalog catalog;
@@ -84,6 +85,11 @@ final class PointSearch {
             .max()
             .orElse(COMEBACK_MILLIS);
     comebackMillis = COMEBACK_MILLIS + 2 * slowest + 3 * pace.usualMillis();
+    // A cell without a run is unclear only if no cluster would start under supervisors.
+    boolean startsSupervised =
+        table.cells().stream()
+            .noneMatch(cell -> cell.is(Outcome.Kind.DOUBT) && cell.outcome().folder().isEmpty());
+    equipment = startsSupervised ? grid.equipment() : Trials.calm(0);
     plain = new PlainOutages(saved.plain(), pace);
     planner = new Planner(grid, settings, pace, plain);
     catalog = new PointCatalog(saved.catalog(), grid, pace);
@@ -127,7 +133,7 @@ final class PointSearch {
   void work(long endNanos, boolean mustAdvance, Saver saver)
       throws IOException, InterruptedException {
     hasBegun = !mustAdvance;
-    Schedule equipment = grid.equipment(service -> !plain.isBroken(service, Outage.POWER_LOSS));
+    
     boolean isShared = trials.hasTests() && !trials.isTemplate() && grid.traits().keepsData();
     Callable<Void> job =
         () -> {
@@ -173,7 +179,7 @@ final class PointSearch {
   }
 
   private synchronized Optional<Task> next(long endNanos) throws InterruptedException {
-    while (obstacle.isEmpty() && (!hasBegun || System.nanoTime() - endNanos < 0)) {
+    while (obstacle.isEmpty() && (!hasBegun || System.nanoTime() - endNanos < 0 || isCloseToVerdict())) {
       Optional<Task> task =
           isLearning ? Optional.empty() : choose((endNanos - System.nanoTime()) / 1_000_000);
       if (task.isPresent()) {
@@ -187,6 +193,15 @@ final class PointSearch {
       wait();
     }
     return Optional.empty();
+  }
+
+  /** The first finding gets its first repeat and its control even if the time has ended. */
+  private boolean isCloseToVerdict() {
+    return findings.all().stream().noneMatch(it -> it.isProven(findings.controlledMillis()))
+        && findings
+            .peek(!queue.halves().isEmpty())
+            .filter(job -> job.finding().tries() == 0 || job.kind() == Findings.Job.Kind.CONTROL)
+            .isPresent();
   }
 
   private Optional<Task> choose(long leftMillis) {

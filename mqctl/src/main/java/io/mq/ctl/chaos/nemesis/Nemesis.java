@@ -241,6 +241,10 @@ public final class Nemesis {
     expired.removeIf(each -> clock.millis() < each.endMillis());
     expired.sort(QUORUM_LAST);
     for (Active each : expired) {
+      if (each.aimed().isPresent()) {
+        // Such a fault is short, and its node may have given up since the last look.
+        exits.pollNow(this::mayEnd);
+      }
       active.remove(each);
       try {
         each.injected().clear().run();
