@@ -17,13 +17,13 @@ public final class StableText {
       Pattern.compile("[A-Z]+|([A-Z]{2,})?[A-Z]?[a-z]{2,}([A-Z][a-z]{2,})*([A-Z]{2,})?");
   private static final Pattern NUMBERS = Pattern.compile("#([-:.,_ ]{1,2}#)+");
   private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;?]*[A-Za-z]");
-  private static final Pattern BLANKS = Pattern.compile("[\\p{C}\\p{Z}\"]+");
+  private static final Pattern BLANKS = Pattern.compile("[\\p{C}\\p{Z}\"|]+");
 
   private StableText() {}
 
   /**
    * Returns one short, printable line with {@code #} in the place of numbers, ids and the random
-   * parts of temporary names. Quotes become blanks, because sentences quote the name.
+   * parts of temporary names. Quotes and bars become blanks, since sentences and patterns use them.
    */
   public static String of(String text) {
     String start = text.substring(0, Math.min(text.length(), 4 * MAX_CHARS));

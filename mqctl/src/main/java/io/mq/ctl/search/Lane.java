@@ -45,9 +45,10 @@ final class Lane implements AutoCloseable {
         testbed.orElseThrow(), schedule, name, new Trials.Manner(true, fragile, Optional.empty()));
   }
 
-  /** Returns true if the tests pass on the cluster as it is now. */
-  boolean passes() throws IOException, InterruptedException {
-    return run(Trials.calm(0), "again", Optional.empty()).isWell();
+  /** Returns true if the tests pass again within some time, on the cluster as it is now. */
+  boolean passes(long millis) throws IOException, InterruptedException {
+    Trials.Manner manner = new Trials.Manner(false, Optional.empty(), Optional.of(millis));
+    return trials.run(testbed.orElseThrow(), Trials.calm(0), "again", manner).isWell();
   }
 
   /** Ends a run of some attempts. */

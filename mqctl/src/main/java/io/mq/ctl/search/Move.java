@@ -53,7 +53,7 @@ public record Move(
     return new Move(kind, nodes, overlaps, delayMillis, Optional.of(other), forMillis, some);
   }
 
-  private Move on(String other) {
+  Move on(String other) {
     return new Move(kind, other, overlaps, delayMillis, aim, forMillis, dropsSome);
   }
 

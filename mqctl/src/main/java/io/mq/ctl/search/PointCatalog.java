@@ -59,7 +59,7 @@ final class PointCatalog {
   boolean addCalm(Reading run, long millis) {
     boolean isGrowing = false;
     for (PointReached each : reached(run)) {
-      long waitMillis = 3 * millis / each.count() + 2 * pace.usualMillis();
+      long waitMillis = 2 * millis / each.count() + 2 * pace.usualMillis();
       // The first call on a file comes once for each start, so a restart has to bring it.
       boolean isNew =
           !each.point().name().endsWith(" after start")

@@ -1,5 +1,7 @@
 package io.mq.ctl.search;
 
+import java.util.ArrayList;
+
 import io.mq.ctl.search.Attempt.Share;
 import io.mq.ctl.search.Planner.Slot;
 import io.mq.ctl.search.PointProgress.Result;
@@ -24,6 +26,15 @@ final class PointQueue {
   private static final int MAX_RUNS = 2;
 
   private static final int MAX_OUTAGES = 200;
+
+  /** Points with a longer wait are waited for together, and a round has only a few such waits. */
+  private static final long RARE_MILLIS = 4_000;
+
+  private static final int MAX_SLOW = 2;
+  private static final int MAX_TOGETHER = 50;
+
+  /** After a long outage the points come one after the other, and the first should be a good one. */
+  private static final int MAX_AFTER_LONG = 3;
 
   /** Sequences wait for the first pass, unless that takes longer than this. */
   private static final long SEQUENCES_AFTER_MILLIS = 180_000;
@@ -124,11 +135,11 @@ final class PointQueue {
   }
 
   /** Returns the next round, which is empty if all that is left is running. Changes nothing. */
-  List<Attempt> peek(int maxAttempts) {
+  List<Ambush> peek(int maxSize) {
     Optional<List<Attempt>> half =
         halves.stream().filter(each -> !running.contains(each.getFirst().key())).findFirst();
     if (half.isPresent()) {
-      return half.get();
+      return half.get().stream().map(attempt -> new Ambush(List.of(attempt))).toList();
     }
     Set<String> taken = new HashSet<>(running);
     halves.forEach(each -> each.forEach(attempt -> taken.add(attempt.key())));
@@ -146,17 +157,35 @@ final class PointQueue {
             Comparator.comparing((Share share) -> share != Share.LEARNING)
                 .thenComparingLong(it -> spentMillis.getOrDefault(it.name(), 0L) / it.weight)
                 .thenComparing(Comparator.naturalOrder()))
-        .map(
-            share ->
-                Stream.concat(
-                        plain.stream().filter(attempt -> attempt.share() == share),
-                        slots.stream()
-                            .filter(slot -> slot.share() == share)
-                            .map(slot -> planner.attempt(slot, runs(slot.key()) > 0)))
-                    // A long outage leaves the most behind when it begins on a new cluster.
-                    .limit(share.isLong() ? 1 : maxAttempts)
-                    .toList())
+        // A long outage leaves the most behind when it begins on a new cluster.
+        .map(share -> round(share, plain, slots, share.isLong() ? 1 : maxSize))
         .orElse(List.of());
+  }
+
+  private List<Ambush> round(Share share, List<Attempt> plain, List<Slot> slots, int size) {
+    List<Ambush> round = new ArrayList<>();
+    plain.stream()
+        .filter(attempt -> attempt.share() == share)
+        .limit(size)
+        .forEach(attempt -> round.add(new Ambush(List.of(attempt))));
+    List<Ambush> slow = new ArrayList<>();
+    for (Slot slot : slots.stream().filter(each -> each.share() == share).toList()) {
+      boolean isSlow = share.isLong() || slot.point().waitMillis() > RARE_MILLIS;
+      if (round.size() == size && (!isSlow || slow.isEmpty())) {
+        continue;
+      }
+      Attempt attempt = planner.attempt(slot, runs(slot.key()) > 0);
+      Optional<Ambush> company =
+          slow.stream().filter(each -> isSlow && each.takes(attempt)).findFirst();
+      if (company.isEmpty() && round.size() < size && (!isSlow || slow.size() < MAX_SLOW)) {
+        round.add(new Ambush(new ArrayList<>(List.of(attempt))));
+        slow.addAll(isSlow ? List.of(round.getLast()) : List.of());
+      }
+      company
+          .filter(each -> each.attempts().size() < (share.isLong() ? MAX_AFTER_LONG : MAX_TOGETHER))
+          .ifPresent(each -> each.attempts().add(attempt));
+    }
+    return round;
   }
 
   void begin(List<Attempt> round) {

@@ -215,7 +215,8 @@ final class PointSearch {
       return Optional.of(lane -> examine(lane, job.get()));
     }
     int size = trials.hasTests() ? 1 : Math.clamp(leftMillis / ATTEMPT_MILLIS, 1, roundSize);
-    List<Attempt> round = queue.peek(size);
+    List<Ambush> ambushes = queue.peek(size);
+ List<Attempt> round = Ambush.attempts(ambushes);
     if (round.isEmpty()) {
       return Optional.empty();
     }
@@ -228,7 +229,7 @@ final class PointSearch {
     boolean isTolerant = cells.isEmpty() || (toleratesDiskErrors && hasDiskError(round));
     Optional<String> fragile = isTolerant ? Optional.empty() : plain.fragile(cells);
     queue.begin(round);
-    return Optional.of(lane -> attempt(lane, round, fragile));
+    return Optional.of(lane -> attempt(lane, ambushes, fragile));
   }
 
   private static boolean hasDiskError(List<Attempt> round) {
@@ -278,19 +279,22 @@ final class PointSearch {
     }
   }
 
-  private void attempt(Lane lane, List<Attempt> round, Optional<String> fragile)
+  private void attempt(Lane lane, List<Ambush> ambushes, Optional<String> fragile)
       throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
-    long lingerMillis = planner.lingerMillis(round.getLast().share());
-    Schedule schedule = Move.schedule(Attempt.moves(round), comebackMillis, lingerMillis);
-    String name = round.size() == 1 ? round.getFirst().fault() : "round";
-    Round run = new Round(round, lane.run(schedule, name, fragile));
-    boolean isPassing = run.reading().hasFailedOnDiskError() && lane.passes();
+    List<Attempt> all = Ambush.attempts(ambushes);
+    long lingerMillis = planner.lingerMillis(all.getFirst().share());
+    List<Move> moves = ambushes.stream().flatMap(each -> each.moves().stream()).toList();
+    Schedule schedule = Move.schedule(moves, comebackMillis, lingerMillis);
+    String name = ambushes.size() == 1 ? all.getFirst().fault() : "round";
+    Round run = Round.of(ambushes, lane.run(schedule, name, fragile));
+    List<Attempt> round = run.attempts();
+    boolean isPassing = run.reading().hasFailedOnDiskError() && lane.passes(comebackMillis);
     List<Move> earlier = lane.earlier();
     lane.leave(run.reading(), round);
     Optional<PointFinding> found = run.finding(earlier, lingerMillis, fragile);
     synchronized (this) {
-      queue.end(round, (System.nanoTime() - startNanos) / 1_000_000);
+      queue.end(all, (System.nanoTime() - startNanos) / 1_000_000);
       catalog.add(round, run.reading()).stream()
           .filter(attempt -> attempt.point().isEmpty() && attempt.share().isLong())
           .forEach(kept -> queue.addOutages(planner.sequences(kept.moves(), catalog.all())));
@@ -301,7 +305,13 @@ final class PointSearch {
         fail(run, found.get());
       } else {
         roundSize = Math.min(MAX_ROUND, 2 * roundSize);
-        round.forEach(each -> record(run, each, run.state(each)));
+        for (int i = 0; i < round.size(); i++) {
+          State state = run.state(round.get(i));
+          if (state == State.MISSED) {
+            ambushes.get(i).attempts().stream().skip(1).forEach(it -> queue.record(it, state, ""));
+          }
+          record(run, round.get(i), state);
+        }
       }
     }
   }
@@ -371,7 +381,7 @@ final class PointSearch {
     List<Move> patient = moves.stream().map(it -> it.waitingLonger(NEW_CLUSTER_MILLIS)).toList();
     Schedule schedule = Move.schedule(patient, comebackMillis, finding.lingerMillis());
     Reading run = lane.run(schedule, "repeat", finding.fragile());
-    boolean isPassing = run.hasFailedOnDiskError() && lane.passes();
+    boolean isPassing = run.hasFailedOnDiskError() && lane.passes(comebackMillis);
     lane.close();
     Optional<Outcome> found =
         run.afterMoves()

@@ -11,6 +11,23 @@ import java.util.Optional;
 /** Reads from the evidence of one run what became of each of its attempts. */
 record Round(List<Attempt> attempts, Reading reading) {
 
+  /** Reads a run of ambushes as one of the attempts that have won them. */
+  static Round of(List<Ambush> ambushes, Reading reading) {
+    List<FaultBegun> begun = reading.evidence().all(FaultBegun.class);
+    List<Attempt> winners = new ArrayList<>();
+    for (Ambush ambush : ambushes) {
+      int first = Attempt.moves(winners).size();
+      winners.add(
+          ambush.winner(
+              index ->
+                  begun.stream()
+                      .filter(fault -> fault.index() == first + index)
+                      .map(FaultBegun::point)
+                      .findFirst()));
+    }
+    return new Round(winners, reading);
+  }
+
   private int first(Attempt attempt) {
     return Attempt.moves(attempts.subList(0, attempts.indexOf(attempt))).size();
   }

@@ -104,6 +104,27 @@ class PointFindingsTest {
         List.of("kill before sync log", "kill before write log"), findings.all().getFirst().also());
   }
 
+  private static Attempt attempt(String fault, String nodes, String point, long withinMillis) {
+    Move move = Move.after(0, fault, nodes, 0).before(new Move.Aim(point, 1, withinMillis), false);
+    return new Attempt(
+        point, point, fault, Attempt.Share.WORK, List.of(move, CHECK), List.of(), KnownPoint.Origin.FAULT_AT_POINT);
+  }
+
+  @Test
+  void rare_points_are_waited_for_together_and_the_one_that_comes_has_been_tried() {
+    Attempt snapshot = attempt("kill", "n1", "rename snap after sync", 9_000);
+    Attempt segment = attempt("kill", "n2", "unlink #.seg after sync", 20_000);
+    Ambush ambush = new Ambush(List.of(snapshot, segment));
+
+    assertTrue(ambush.takes(segment));
+    assertFalse(ambush.takes(attempt("pause", "n1", "unlink x", 1)));
+    assertFalse(ambush.takes(attempt("kill", "n1", "request X", 1)));
+    assertEquals(
+        attempt("kill", "n1 n2", "rename snap after sync | unlink #.seg after sync", 20_000).moves(),
+        ambush.moves());
+    assertEquals(segment, ambush.winner(_ -> Optional.of("unlink #.seg after sync")));
+  }
+
   @Test
   void a_shorter_schedule_keeps_its_fault_at_a_point_and_gives_it_nodes() {
     List<Move> moves = List.of(RESTART, AIMED, CHECK);
