@@ -1,13 +1,13 @@
 package io.mq.ctl.search;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Optional;
 import io.mq.ctl.point.Point;
 import io.mq.ctl.point.PointPattern;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -81,7 +81,10 @@ record Ambush(List<Attempt> attempts) {
         .filter(
             attempt ->
                 point
-                    .filter(name -> new PointPattern(aimed(attempt).aim().orElseThrow().point()).matches(name))
+                    .filter(
+                        name ->
+                            new PointPattern(aimed(attempt).aim().orElseThrow().point())
+                                .matches(name))
                     .isPresent())
         .findFirst()
         .orElse(first());

@@ -26,11 +26,13 @@ public record Attempt(
    */
   public enum Share {
     WORK(8),
-/** Between a node's check and its use of the result lies a request. */
-PAUSED_REQUESTS(8),
- LONG_OUTAGES(8), RECOVERY(4),
+    /** Between a node's check and its use of the result lies a request. */
+    PAUSED_REQUESTS(8),
+    LONG_OUTAGES(8),
+    RECOVERY(4),
     SECOND_FAULTS(2),
-    SEQUENCES(2), OTHER_PAUSES(1),
+    SEQUENCES(2),
+    OTHER_PAUSES(1),
     /** Comes before all others. */
     LEARNING(1);
 

@@ -8,7 +8,6 @@ import io.mq.ctl.support.ClusterException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
 
 /**
  * The services of a system, and the outages that fit them.
@@ -58,10 +57,10 @@ record Grid(List<Service> services, Traits traits) {
             || targets().stream().anyMatch(service -> fits(service, Outage.POWER_LOSS)));
   }
 
-  /** Returns faults for which a cluster gets supervisors, if some service has data. */ Schedule equipment() {
+  /** Returns faults for which a cluster gets supervisors, if some service has data. */
+  Schedule equipment() {
     return together(
         targets().stream()
-            
             .map(service -> Cell.untried(service.name(), Outage.POWER_LOSS))
             .toList());
   }

@@ -12,7 +12,7 @@ public record Pace(long usualMillis, long atMillis, long forMillis) {
   private static final long SHORTEST_MILLIS = 3_000;
   private static final long LONGEST_MILLIS = 15_000;
   private static final long LATEST_MILLIS = 1_000;
- private static final long OVERHEAD_MILLIS = 500;
+  private static final long OVERHEAD_MILLIS = 500;
 
   /**
    * Lets an outage begin while a test runs, and last until another one has met it.

@@ -1,12 +1,11 @@
 package io.mq.ctl.search;
 
-import java.util.ArrayList;
-
 import io.mq.ctl.search.Attempt.Share;
 import io.mq.ctl.search.Planner.Slot;
 import io.mq.ctl.search.PointProgress.Result;
 import io.mq.ctl.search.PointProgress.State;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -33,7 +32,9 @@ final class PointQueue {
   private static final int MAX_SLOW = 2;
   private static final int MAX_TOGETHER = 50;
 
-  /** After a long outage the points come one after the other, and the first should be a good one. */
+  /**
+   * After a long outage the points come one after the other, and the first should be a good one.
+   */
   private static final int MAX_AFTER_LONG = 3;
 
   /** Sequences wait for the first pass, unless that takes longer than this. */
@@ -121,8 +122,9 @@ final class PointQueue {
         .sorted(
             Comparator.comparingInt((Slot slot) -> runs(slot.key()))
                 .thenComparingInt(Slot::rank)
-                .thenComparingInt(slot -> slot.point().frequency() - (slot.point().isRequest() ? 1 : 0))
-.thenComparing(slot -> !slot.point().isRequest()))
+                .thenComparingInt(
+                    slot -> slot.point().frequency() - (slot.point().isRequest() ? 1 : 0))
+                .thenComparing(slot -> !slot.point().isRequest()))
         .toList();
   }
 

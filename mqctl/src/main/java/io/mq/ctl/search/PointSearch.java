@@ -50,7 +50,7 @@ final class PointSearch {
   private final Search.Log log;
   private final Pace pace;
   private final long comebackMillis;
- private final Schedule equipment;
+  private final Schedule equipment;
   private final PlainOutages plain;
   private final Planner planner;
   private final PointCatalog catalog;
@@ -133,7 +133,7 @@ final class PointSearch {
   void work(long endNanos, boolean mustAdvance, Saver saver)
       throws IOException, InterruptedException {
     hasBegun = !mustAdvance;
-    
+
     boolean isShared = trials.hasTests() && !trials.isTemplate() && grid.traits().keepsData();
     Callable<Void> job =
         () -> {
@@ -179,7 +179,8 @@ final class PointSearch {
   }
 
   private synchronized Optional<Task> next(long endNanos) throws InterruptedException {
-    while (obstacle.isEmpty() && (!hasBegun || System.nanoTime() - endNanos < 0 || isCloseToVerdict())) {
+    while (obstacle.isEmpty()
+        && (!hasBegun || System.nanoTime() - endNanos < 0 || isCloseToVerdict())) {
       Optional<Task> task =
           isLearning ? Optional.empty() : choose((endNanos - System.nanoTime()) / 1_000_000);
       if (task.isPresent()) {
@@ -216,7 +217,7 @@ final class PointSearch {
     }
     int size = trials.hasTests() ? 1 : Math.clamp(leftMillis / ATTEMPT_MILLIS, 1, roundSize);
     List<Ambush> ambushes = queue.peek(size);
- List<Attempt> round = Ambush.attempts(ambushes);
+    List<Attempt> round = Ambush.attempts(ambushes);
     if (round.isEmpty()) {
       return Optional.empty();
     }

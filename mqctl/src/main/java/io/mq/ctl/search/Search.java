@@ -23,7 +23,7 @@ public final class Search {
   /** Long enough for a built-in workload to show that it is served. */
   private static final long LEARN_MILLIS = 1_000;
 
- private static final long MIN_LIMIT_MILLIS = 5_000;
+  private static final long MIN_LIMIT_MILLIS = 5_000;
 
   private static final String TIME_ENDED = "The time has ended";
 
@@ -193,8 +193,7 @@ public final class Search {
         reading
             .obstacle(!trials.isTemplate())
             .map(progress::endedBy)
-            .orElseGet(
-                () -> progress.with(paceFor(reading.usualMillis())));
+            .orElseGet(() -> progress.with(paceFor(reading.usualMillis())));
   }
 
   /** If points are to follow, the table gets a third of the time. */

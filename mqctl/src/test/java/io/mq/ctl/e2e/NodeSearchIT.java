@@ -1,18 +1,18 @@
 package io.mq.ctl.e2e;
 
-import java.util.ArrayList;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.e2e.Tool.Ended;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@code chaos search} at the points of mqnode. */
 @EnabledOnOs(OS.LINUX)
@@ -40,7 +40,9 @@ class NodeSearchIT {
       Ended run = search(mqctl, "--only=" + AT_NEW_SNAPSHOT, "--skip=restart");
 
       assertEquals(0, run.status(), run.toString());
-      assertTrue(run.err().matches("(?s).*kill before rename \\S*snap\\S* after \\w+: ok.*"), run.toString());
+      assertTrue(
+          run.err().matches("(?s).*kill before rename \\S*snap\\S* after \\w+: ok.*"),
+          run.toString());
     }
   }
 

@@ -39,7 +39,8 @@ class PointsTest {
   @Test
   void a_pattern_matches_whole_words_from_the_start() {
     for (String pattern :
-        List.of("sync", "sync log", "sync l*", "sync * after write", "write | sync log", SYNC.name())) {
+        List.of(
+            "sync", "sync log", "sync l*", "sync * after write", "write | sync log", SYNC.name())) {
       assertTrue(new PointPattern(pattern).matches(SYNC.name()), pattern);
     }
     for (String pattern :

@@ -107,7 +107,13 @@ class PointFindingsTest {
   private static Attempt attempt(String fault, String nodes, String point, long withinMillis) {
     Move move = Move.after(0, fault, nodes, 0).before(new Move.Aim(point, 1, withinMillis), false);
     return new Attempt(
-        point, point, fault, Attempt.Share.WORK, List.of(move, CHECK), List.of(), KnownPoint.Origin.FAULT_AT_POINT);
+        point,
+        point,
+        fault,
+        Attempt.Share.WORK,
+        List.of(move, CHECK),
+        List.of(),
+        KnownPoint.Origin.FAULT_AT_POINT);
   }
 
   @Test
@@ -120,7 +126,8 @@ class PointFindingsTest {
     assertFalse(ambush.takes(attempt("pause", "n1", "unlink x", 1)));
     assertFalse(ambush.takes(attempt("kill", "n1", "request X", 1)));
     assertEquals(
-        attempt("kill", "n1 n2", "rename snap after sync | unlink #.seg after sync", 20_000).moves(),
+        attempt("kill", "n1 n2", "rename snap after sync | unlink #.seg after sync", 20_000)
+            .moves(),
         ambush.moves());
     assertEquals(segment, ambush.winner(_ -> Optional.of("unlink #.seg after sync")));
   }
