@@ -26,6 +26,8 @@ public record KnownPoint(
   /** Each so many unsynced bytes make a point seem rarer, because more is at stake there. */
   private static final double BYTES_AT_STAKE = 64 << 10;
 
+ private static final long MUCH_BYTES = 256 << 10;
+
   /** What brings a point about. */
   public enum Origin {
     WORK("at work"),
@@ -42,8 +44,18 @@ public record KnownPoint(
     }
   }
 
+  /** A name can stand for two points: as it comes at work, and after a long outage. */
   String key() {
+    return usualKey() + (origin == Origin.LONG_OUTAGE ? "|long" : "");
+  }
+
+  String usualKey() {
     return service + ":" + point.name();
+  }
+
+  /** Returns true if so much is unsynced here that it matters how the node got there. */
+  boolean risksMuch() {
+    return point.unsyncedBytes() > MUCH_BYTES;
   }
 
   boolean isRequest() {
@@ -55,11 +67,10 @@ public record KnownPoint(
     return Math.getExponent(count / (1 + point.unsyncedBytes() / BYTES_AT_STAKE)) >> 1;
   }
 
-  /** Adds further occurrences, and keeps the way by which it was first reached. */
+  /** Adds further occurrences. It keeps its way, and what was unsynced on that way. */
   KnownPoint plus(KnownPoint other) {
-    return new KnownPoint(
-        service,
-        point.merge(other.point),
+    long unsynced = Math.min(1, other.point.unsyncedBytes());
+    return new KnownPoint( service, point.merge(new Point("", other.point.syncs(), other.point.grows(), unsynced)),
         Stream.concat(nodes.stream(), other.nodes.stream()).distinct().sorted().toList(),
         count + other.count,
         origin,

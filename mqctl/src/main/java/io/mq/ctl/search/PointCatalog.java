@@ -64,7 +64,7 @@ final class PointCatalog {
       boolean isNew =
           !each.point().name().endsWith(" after start")
               && add(each, Origin.WORK, List.of(), "", waitMillis);
-      isGrowing |= isNew && each.time() > run.endNanos() - millis * 1_000_000 / 2;
+      isGrowing |= isNew && each.point().kind() != Point.Kind.LOG && each.time() > run.endNanos() - millis * 1_000_000 / 2;
     }
     return isGrowing;
   }
@@ -80,6 +80,9 @@ final class PointCatalog {
     for (PointReached each : reached(run)) {
       Optional<FaultBegun> cause =
           begun.reversed().stream().filter(fault -> fault.time() <= each.time()).findFirst();
+      if (isAfterLongOutage(each, attempts, begun)) {
+        cause = Optional.of(begun.getLast());
+      }
       if (cause.isEmpty() || isOfShutdown(each, cause.get())) {
         KnownPoint seen = known(each, Origin.WORK, List.of(), "", 0);
         points.computeIfPresent(seen.key(), (_, old) -> old.plus(seen));
@@ -94,6 +97,9 @@ final class PointCatalog {
       }
       List<Move> prefix = List.copyOf(attempt.moves().subList(0, cause.get().index() - first + 1));
       long sinceMillis = (each.time() - cause.get().time()) / 1_000_000;
+      if (sinceMillis < 0) {
+        sinceMillis = (run.endNanos() - cause.get().time()) / 2_000_000;
+      }
       long waitMillis = 2 * Math.max(0, sinceMillis - prefix.getLast().forMillis());
       boolean isSame = anchor(prefix, first, begun).contains(each.node());
       if (add(each, attempt.brings(), prefix, isSame ? Cue.SAME : Cue.OTHERS, waitMillis)) {
@@ -101,6 +107,19 @@ final class PointCatalog {
       }
     }
     return fruitful;
+  }
+
+  /**
+   * Only the first occurrence of a point has a time. If a node that was away has much unsynced at
+   * one of its usual points, that may well have been while it caught up.
+   */
+  private boolean isAfterLongOutage(
+      PointReached reached, List<Attempt> attempts, List<FaultBegun> begun) {
+    KnownPoint seen = known(reached, Origin.WORK, List.of(), "", 0);
+    return attempts.size() == 1
+        && attempts.getFirst().brings() == Origin.LONG_OUTAGE
+        && anchor(attempts.getFirst().moves(), 0, begun).contains(reached.node())
+        && seen.risksMuch();
   }
 
   /** No fault can wait for what a node does while mqctl is waiting for it to stop. */
@@ -137,6 +156,12 @@ final class PointCatalog {
       return logLines.size() < Points.MAX_OF_KIND && logLines.add(reached.point().name());
     }
     KnownPoint point = known(reached, origin, prefix, selector, waitMillis);
+    Optional<KnownPoint> usual = Optional.ofNullable(points.get(point.usualKey()));
+    // A node that catches up may make its usual calls, but leave out the syncs between them.
+    if (usual.isPresent() && !(origin == Origin.LONG_OUTAGE && selector.equals(Cue.SAME) && point.risksMuch())) {
+      points.put(point.usualKey(), usual.get().plus(point));
+      return false;
+    }
     boolean isNew = !points.containsKey(point.key());
     if (isNew && points.size() >= Points.MAX_OF_KIND) {
       isCutOff = true;
