@@ -74,8 +74,7 @@ public record KnownPoint(
         Stream.concat(nodes.stream(), other.nodes.stream()).distinct().sorted().toList(),
         count + other.count,
         origin,
-        prefix,
-        selector,
-        waitMillis);
-  }
+        prefix, selector,
+        // A later run without faults is longer, and so knows the distance better.
+        other.origin == Origin.WORK && origin == Origin.WORK && other.waitMillis > 0 ? other.waitMillis : waitMillis); }
 }

@@ -155,7 +155,8 @@ final class PointCatalog {
     if (reached.point().kind() == Point.Kind.LOG) {
       return logLines.size() < Points.MAX_OF_KIND && logLines.add(reached.point().name());
     }
-    KnownPoint point = known(reached, origin, prefix, selector, waitMillis);
+    long rounded = Math.ceilDiv(waitMillis + MIN_WAIT_MILLIS, 100) * 100;
+KnownPoint point = known(reached, origin, prefix, selector, Math.min(rounded, MAX_WAIT_MILLIS));
     Optional<KnownPoint> usual = Optional.ofNullable(points.get(point.usualKey()));
     // A node that catches up may make its usual calls, but leave out the syncs between them.
     if (usual.isPresent() && !(origin == Origin.LONG_OUTAGE && selector.equals(Cue.SAME) && point.risksMuch())) {
@@ -188,6 +189,6 @@ final class PointCatalog {
         origin,
         prefix,
         selector,
-        Math.min(Math.ceilDiv(waitMillis + MIN_WAIT_MILLIS, 100) * 100, MAX_WAIT_MILLIS));
+        waitMillis);
   }
 }

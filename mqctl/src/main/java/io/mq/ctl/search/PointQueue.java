@@ -27,7 +27,7 @@ final class PointQueue {
   private static final int MAX_OUTAGES = 200;
 
   /** Points with a longer wait are waited for together, and a round has only a few such waits. */
-  private static final long RARE_MILLIS = 4_000;
+  private static final long RARE_MILLIS = 8_000;
 
   private static final int MAX_SLOW = 2;
   private static final int MAX_TOGETHER = 50;

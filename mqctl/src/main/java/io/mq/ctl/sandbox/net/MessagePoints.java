@@ -136,6 +136,9 @@ final class MessagePoints {
       return Optional.empty();
     }
     Ends ends = isRequest ? new Ends(source, destination) : new Ends(destination, source);
+    if (!isRequest && to.equals(NodeId.CLIENT) && !flows.containsKey(ends)) {
+      return Optional.empty(); // Only a request tells whether the client is one of mqctl's probes.
+    }
     Flow flow = flow(ends, packet);
     int side = isRequest ? 0 : 1;
     if (flow.isProbe || (flow.sent[side] != null && packet.dataEnd() - flow.sent[side] <= 0)) {
