@@ -104,6 +104,10 @@ final class RunJournal {
 
   private void addNodes(List<NodeReport> reports) {
     Map<String, NodeReport> last = new HashMap<>();
+    // In a system without a leader, every node that is ready reports that role.
+    boolean hasRoles =
+        reports.stream()
+            .anyMatch(each -> each.term() > 0 || !List.of("", "leader").contains(each.role()));
     for (NodeReport report : reports) {
       String node = report.node();
       NodeReport before = last.put(node, report);
@@ -113,9 +117,9 @@ final class RunJournal {
             report.leads() && (isNew || !before.leads() || before.term() != report.term());
         String says =
             isElected
-                ? leads(report, reports)
+                ? (hasRoles ? leads(report, reports) : node + " is up.")
                 : !isNew && before.isDown() && !report.isDown() ? node + " is back." : "";
-        add(0, report.nanos(), node, says, new Detail.NodeChanged(state(report)));
+        add(0, report.nanos(), node, says, new Detail.NodeChanged(state(report, hasRoles)));
       }
       if (!isNew && !before.condition().equals(report.condition())) {
         addCondition(before, report);
@@ -142,8 +146,8 @@ final class RunJournal {
     }
   }
 
-  private static NodeState state(NodeReport report) {
-    String role = report.isDown() ? "down" : report.role();
+  private static NodeState state(NodeReport report, boolean hasRoles) {
+    String role = report.isDown() ? "down" : hasRoles ? report.role() : "";
     String membership = report.condition().equals("gone") ? "removed" : "voter";
     return new NodeState(
         role, report.term(), "", report.leader(), membership, 0, 0, List.of(), 0, 0, 0, List.of());

@@ -26,7 +26,7 @@ public record KnownPoint(
   /** Each so many unsynced bytes make a point seem rarer, because more is at stake there. */
   private static final double BYTES_AT_STAKE = 64 << 10;
 
- private static final long MUCH_BYTES = 256 << 10;
+  private static final long MUCH_BYTES = 256 << 10;
 
   /** What brings a point about. */
   public enum Origin {
@@ -70,11 +70,17 @@ public record KnownPoint(
   /** Adds further occurrences. It keeps its way, and what was unsynced on that way. */
   KnownPoint plus(KnownPoint other) {
     long unsynced = Math.min(1, other.point.unsyncedBytes());
-    return new KnownPoint( service, point.merge(new Point("", other.point.syncs(), other.point.grows(), unsynced)),
+    return new KnownPoint(
+        service,
+        point.merge(new Point("", other.point.syncs(), other.point.grows(), unsynced)),
         Stream.concat(nodes.stream(), other.nodes.stream()).distinct().sorted().toList(),
         count + other.count,
         origin,
-        prefix, selector,
+        prefix,
+        selector,
         // A later run without faults is longer, and so knows the distance better.
-        other.origin == Origin.WORK && origin == Origin.WORK && other.waitMillis > 0 ? other.waitMillis : waitMillis); }
+        other.origin == Origin.WORK && origin == Origin.WORK && other.waitMillis > 0
+            ? other.waitMillis
+            : waitMillis);
+  }
 }

@@ -64,7 +64,10 @@ final class PointCatalog {
       boolean isNew =
           !each.point().name().endsWith(" after start")
               && add(each, Origin.WORK, List.of(), "", waitMillis);
-      isGrowing |= isNew && each.point().kind() != Point.Kind.LOG && each.time() > run.endNanos() - millis * 1_000_000 / 2;
+      isGrowing |=
+          isNew
+              && each.point().kind() != Point.Kind.LOG
+              && each.time() > run.endNanos() - millis * 1_000_000 / 2;
     }
     return isGrowing;
   }
@@ -156,10 +159,11 @@ final class PointCatalog {
       return logLines.size() < Points.MAX_OF_KIND && logLines.add(reached.point().name());
     }
     long rounded = Math.ceilDiv(waitMillis + MIN_WAIT_MILLIS, 100) * 100;
-KnownPoint point = known(reached, origin, prefix, selector, Math.min(rounded, MAX_WAIT_MILLIS));
+    KnownPoint point = known(reached, origin, prefix, selector, Math.min(rounded, MAX_WAIT_MILLIS));
     Optional<KnownPoint> usual = Optional.ofNullable(points.get(point.usualKey()));
     // A node that catches up may make its usual calls, but leave out the syncs between them.
-    if (usual.isPresent() && !(origin == Origin.LONG_OUTAGE && selector.equals(Cue.SAME) && point.risksMuch())) {
+    if (usual.isPresent()
+        && !(origin == Origin.LONG_OUTAGE && selector.equals(Cue.SAME) && point.risksMuch())) {
       points.put(point.usualKey(), usual.get().plus(point));
       return false;
     }

@@ -306,7 +306,7 @@ public final class Nemesis {
   private void begin(Item item) {
     Optional<PlannedFault> plan = agenda.resolve(item, target.all());
     if (plan.isEmpty()) {
-      agenda.ended(item, clock.millis());
+      miss(item, false, "never began, because the faults above it left it no node");
     } else if (item.plan.cue().aim().isEmpty()) {
       inject(item, Optional.empty(), "", () -> plan.get().inject(target));
     } else {
