@@ -90,9 +90,8 @@ public final class SearchResult {
                 new Entry(
                     Status.UNDECIDED,
                     why
-                        + "; the same command continues. Left: "
-                        + some(left())
-                        + "."
+                        + "; the same command continues."
+                        + (left().isEmpty() ? "" : " Left: " + some(left()) + ".")
                         + coverage.map(it -> " " + it.sentence()).orElse(""),
                     List.of())));
     cells(cell -> cell.outcome().isFinding() || cell.is(Kind.DOUBT))

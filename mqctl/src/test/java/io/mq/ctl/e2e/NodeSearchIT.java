@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,37 +21,47 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeSearchIT {
 
   private static final Path EXAMPLE = Tool.root().resolve("examples/clusters/sandbox.yaml");
-  private static final String AT_NEW_SNAPSHOT = "kill before rename *snap";
+  private static final int MAX_RUNS = 12;
 
   @TempDir Path folder;
 
-  private Ended search(Tool mqctl, String... options) throws IOException {
+  /**
+   * Continues a search, a minute at a time, until its exit code is as wanted. So a slow machine
+   * gets the time that it needs, and a fast one stops early.
+   */
+  private Ended search(Tool mqctl, IntPredicate isEnd) throws IOException {
     Path file =
         Files.writeString(
             folder.resolve("one.yaml"), Files.readString(EXAMPLE).replace("nodes: 3", "nodes: 1"));
-    List<String> words =
-        new ArrayList<>(List.of("chaos", "search", "-f", file.toString(), "--runs=" + folder));
-    words.addAll(List.of("--rate=100", "--clients=2", "--confirm=1"));
-    words.addAll(List.of(options));
-    return mqctl.run("", words.toArray(String[]::new));
+    List<String> words = new ArrayList<>(List.of("chaos", "search", "-f", file.toString()));
+    words.addAll(List.of("--runs=" + folder.resolve("runs"), "--time=1m", "--confirm=1"));
+    words.addAll(List.of("--rate=100", "--clients=2"));
+    words.addAll(List.of("--only=kill before rename *.snap.*", "--skip=restart"));
+    Ended run;
+    int runs = 0;
+    do {
+      run = mqctl.run("", words.toArray(String[]::new));
+    } while (!isEnd.test(run.status()) && ++runs < MAX_RUNS);
+    return run;
   }
 
   @Test
   void a_node_survives_a_kill_before_it_renames_a_snapshot() throws IOException {
     try (Tool mqctl = new Tool()) {
-      Ended run = search(mqctl, "--only=" + AT_NEW_SNAPSHOT, "--skip=restart");
+      Ended run = search(mqctl, status -> status != 5);
 
       assertEquals(0, run.status(), run.toString());
-      assertTrue(
-          run.err().matches("(?s).*kill before rename \\S*snap\\S* after \\w+: ok.*"),
-          run.toString());
+      String points = Files.readString(folder.resolve("runs/latest/points.tsv"));
+      assertTrue(points.matches("(?s).*\\trename [^\\n]*snap[^\\n]*kill passed.*"), points);
     }
   }
 
+  /** The first snapshot has no older one, so this takes the search's second pass. */
   @Test
+  @Tag("soak")
   void a_node_that_deletes_its_old_snapshot_first_does_not() throws IOException {
     try (Tool mqctl = new Tool(MutantProgram.environment(folder, "deletes-snapshot-early"))) {
-      Ended run = search(mqctl, "--only=" + AT_NEW_SNAPSHOT, "--skip=restart");
+      Ended run = search(mqctl, status -> status == 4);
 
       assertEquals(4, run.status(), run.toString());
       assertTrue(run.out().contains("n1 was killed before \"rename "), run.toString());
