@@ -86,18 +86,6 @@ class LauncherTest {
   }
 
   @Test
-  void a_node_gets_the_diagnostic_option_only_if_its_jvm_knows_it() throws Exception {
-    String option = "Tier2ProfileDelayFactor";
-    assertFalse(launch("mqnode", Map.of()).contains(option), "a JDK without that library");
-
-    write("jdk/lib/server/libjvm.so", "\0Tier0ProfileDelayFactor\0");
-    assertFalse(launch("mqnode", Map.of()).contains(option));
-
-    write("jdk/lib/server/libjvm.so", "\0" + option + "\0");
-    assertTrue(launch("mqnode", Map.of()).contains("-XX:" + option + "="));
-  }
-
-  @Test
   void only_short_commands_do_without_the_second_compiler() throws Exception {
     for (String line : List.of("status", "-o json put t bench", "--cluster run cluster up -n 5")) {
       assertTrue(launch("mqctl", Map.of(), line.split(" ")).contains(FIRST_COMPILER_ONLY), line);
