@@ -120,7 +120,7 @@ final class Planner {
     return pace.usualMillis() > 0 ? 0 : SETTLE_MILLIS;
   }
 
-  /** Returns how long a run goes on after the last fault of an attempt. */
+  /** Returns how long a run continues after the last fault of an attempt. */
   long lingerMillis(Share share) {
     return share.isLong() ? CATCH_UP_MILLIS : settleMillis();
   }

@@ -53,7 +53,7 @@ public record Selection(List<String> only, List<String> skip) {
         && places(skip).stream().noneMatch(place -> place.matches(kind, point));
   }
 
-  /** Returns true if the search goes on to points. A value like {@code db:kill} names one cell. */
+  /** Returns true if the search also tries points. A value like {@code db:kill} names one cell. */
   boolean hasPoints() {
     return !skip.contains(POINTS)
         && (choosesPoints()

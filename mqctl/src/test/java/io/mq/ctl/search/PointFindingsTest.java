@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Whom a search believes at points, and what it takes to convict. */
+/** Which tests a search trusts at points, and when a failure is a violation. */
 class PointFindingsTest {
 
   private static final Cell KILL = Cell.untried("db", Outage.KILL);
