@@ -30,6 +30,7 @@ import java.util.Optional;
  */
 public final class SidecarProcess {
 
+  private static final long MIN_START_MILLIS = 60_000;
   private static final long POLL_MILLIS = 20;
   private static final long STOP_TIMEOUT_MILLIS = 5_000;
   private static final int LOG_LINES = 4;
@@ -87,7 +88,8 @@ public final class SidecarProcess {
     var _ =
         Threads.await(
             POLL_MILLIS,
-            timeoutMillis,
+            // A short start_timeout is meant for the user's program, not for ours.
+            Math.max(timeoutMillis, MIN_START_MILLIS),
             () -> !process.isAlive() || FreePorts.isListening(ProgramState.CONTROL_IP, port));
     if (!process.isAlive() || !FreePorts.isListening(ProgramState.CONTROL_IP, port)) {
       throw ClusterException.failed(
