@@ -16,7 +16,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code chaos search} at the points of mqnode. */
+/**
+ * {@code chaos search} at the points of mqnode. mqctl runs as a process here, because a sandbox
+ * finds a mutant in {@code /tmp} only through the environment of that process.
+ */
 @EnabledOnOs(OS.LINUX)
 class NodeSearchIT {
 
@@ -25,28 +28,30 @@ class NodeSearchIT {
 
   @TempDir Path folder;
 
+  private Path oneNode() throws IOException {
+    return Files.writeString(
+        folder.resolve("one.yaml"), Files.readString(EXAMPLE).replace("nodes: 3", "nodes: 1"));
+  }
+
   /**
    * Continues a search, a minute at a time, until its exit code is as wanted. So a slow machine
    * gets the time that it needs, and a fast one stops early.
    */
-  private Ended search(Tool mqctl, IntPredicate isEnd) throws IOException {
-    Path file =
-        Files.writeString(
-            folder.resolve("one.yaml"), Files.readString(EXAMPLE).replace("nodes: 3", "nodes: 1"));
-    List<String> words = new ArrayList<>(List.of("chaos", "search", "-f", file.toString()));
+  private Ended search(Tool mqctl, IntPredicate isEnd) throws Exception {
+    List<String> words = new ArrayList<>(List.of("chaos", "search", "-f", oneNode().toString()));
     words.addAll(List.of("--runs=" + folder.resolve("runs"), "--time=1m", "--confirm=1"));
     words.addAll(List.of("--rate=100", "--clients=2"));
     words.addAll(List.of("--only=kill before rename *.snap.*", "--skip=restart"));
     Ended run;
     int runs = 0;
     do {
-      run = mqctl.run("", words.toArray(String[]::new));
+      run = mqctl.runProgram(mqctl.launcher(), words.toArray(String[]::new));
     } while (!isEnd.test(run.status()) && ++runs < MAX_RUNS);
     return run;
   }
 
   @Test
-  void a_node_survives_a_kill_before_it_renames_a_snapshot() throws IOException {
+  void a_node_survives_a_kill_before_it_renames_a_snapshot() throws Exception {
     try (Tool mqctl = new Tool()) {
       Ended run = search(mqctl, status -> status != 5);
 
@@ -56,10 +61,35 @@ class NodeSearchIT {
     }
   }
 
+  /** The limits are longer than {@link Tool} waits for a command. */
+  @Test
+  void a_node_that_never_starts_again_is_not_waited_for() throws Exception {
+    Path schedule =
+        Files.writeString(
+            folder.resolve("schedule.yaml"),
+            """
+            duration: 1h
+            faults:
+              - {kind: kill, nodes: n1, before: rename *.snap.*, times: 3, for: 0s}
+              - {after: 0s, kind: kill, nodes: n1, for: 0s}
+            """);
+    try (Tool mqctl = new Tool(MutantProgram.environment(folder, "deletes-snapshot-early"))) {
+      Ended run =
+          mqctl.runProgram(
+              mqctl.launcher(),
+              "chaos run -f %s --schedule %s --back-within 1h --rate 100 -c 2 --runs %s"
+                  .formatted(oneNode(), schedule, folder)
+                  .split(" "));
+
+      assertEquals(4, run.status(), run.toString());
+      assertTrue(run.out().matches("(?s).*n1 exited with \\d+ and stayed down.*"), run.toString());
+    }
+  }
+
   /** The first snapshot has no older one, so this takes the search's second pass. */
   @Test
   @Tag("soak")
-  void a_node_that_deletes_its_old_snapshot_first_does_not() throws IOException {
+  void a_node_that_deletes_its_old_snapshot_first_does_not() throws Exception {
     try (Tool mqctl = new Tool(MutantProgram.environment(folder, "deletes-snapshot-early"))) {
       Ended run = search(mqctl, status -> status == 4);
 

@@ -6,8 +6,10 @@ import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
@@ -29,6 +31,9 @@ public final class ExitWatch {
   private static final long POLL_MILLIS = 100;
   private static final int MAX_RECORDED = 1_000;
   private static final int MAX_LINE_CHARS = 300;
+
+  /** A node that ends more often than this with no fault in between is in a crash loop. */
+  private static final int MAX_RESTARTS = 2;
 
   /**
    * A node has ended, and no fault had stopped it.
@@ -57,6 +62,7 @@ public final class ExitWatch {
   private final EvidenceLog evidence;
   private final Consumer<String> log;
   private final Set<NodeId> down = new TreeSet<>();
+  private final Map<NodeId, Integer> exitsSinceFault = new HashMap<>();
   private Set<Key> seen;
   private int recorded;
   private long polledMillis;
@@ -98,6 +104,11 @@ public final class ExitWatch {
     if (!system.traits().isMqnode()) {
       poll(isVictim);
     }
+  }
+
+  /** Notes a fault, which gives each node a new reason to end. */
+  public synchronized void noteFault() {
+    exitsSinceFault.clear();
   }
 
   /** Looks for new exits, while no fault is active. */
@@ -145,7 +156,13 @@ public final class ExitWatch {
   }
 
   private void handle(NodeExit exit) {
-    boolean isRestarted = exit.policy() != NodeExit.Policy.STAYS_DOWN;
+    int exits = exitsSinceFault.merge(exit.node(), 1, Integer::sum);
+    boolean isRestarted =
+        switch (exit.policy()) {
+          case STAYS_DOWN -> false;
+          case WAS_RESTARTED, RESTART -> true;
+          case RESTART_UNLESS_LOOPING -> exits <= MAX_RESTARTS;
+        };
     if (++recorded <= MAX_RECORDED || !isRestarted) {
       long time =
           exit.code().isPresent()
@@ -166,7 +183,7 @@ public final class ExitWatch {
                 exit.node(), isRestarted ? "its restart policy starts it again" : "stays down"));
     if (!isRestarted) {
       down.add(exit.node());
-    } else if (exit.policy() == NodeExit.Policy.RESTART) {
+    } else if (exit.policy() != NodeExit.Policy.WAS_RESTARTED) {
       try {
         system.start(List.of(exit.node()));
       } catch (ClusterException e) {

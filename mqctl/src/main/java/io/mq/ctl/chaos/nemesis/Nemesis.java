@@ -369,6 +369,7 @@ public final class Nemesis {
       Item item, Optional<AimedFault> aimed, String point, Supplier<Injected> injection) {
     PlannedFault plan = item.plan;
     exits.pollNow(this::mayEnd);
+    exits.noteFault();
     // A fault at a point of the recovery is meant for a node that does not serve yet.
     Set<NodeId> starting = aimed.isPresent() ? Set.of() : target.starting();
     long beganNanos = clock.nanos();

@@ -21,6 +21,10 @@ public record NodeExit(
     /** Its container has been started again. */
     WAS_RESTARTED,
     /** It is for mqctl to start the node again. */
-    RESTART
+    RESTART,
+    /**
+     * The same, for a program that needs nothing else to start: if it keeps ending, it always will.
+     */
+    RESTART_UNLESS_LOOPING
   }
 }

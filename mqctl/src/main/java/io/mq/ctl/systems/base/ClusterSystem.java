@@ -242,7 +242,10 @@ public abstract class ClusterSystem implements SystemUnderTest {
     if (Containers.of(state, node).isPresent()) {
       return end.isRestarted() ? NodeExit.Policy.WAS_RESTARTED : NodeExit.Policy.STAYS_DOWN;
     }
-    String restart = state.runsMqnode() ? "always" : state.description().get(Fields.RESTART);
+    if (state.runsMqnode()) {
+      return NodeExit.Policy.RESTART_UNLESS_LOOPING;
+    }
+    String restart = state.description().get(Fields.RESTART);
     return restart.equals("always") || (restart.equals("on-failure") && end.code().orElse(1) != 0)
         ? NodeExit.Policy.RESTART
         : NodeExit.Policy.STAYS_DOWN;
