@@ -35,9 +35,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * its data even if this JVM is killed.
  *
  * <p>Nodes are named {@code n1}, {@code n2} and so on, or by their compose service. Methods also
- * take the selectors {@code leader}, {@code followers}, {@code all}, {@code random}, {@code
- * minority} and {@code majority}, and wait up to a minute for a leader if they need one. They throw
- * an {@link MqException} if they fail, or if a fault hits no node. Thread-safe.
+ * take the selectors {@code leader}, {@code follower}, {@code followers}, {@code all}, {@code
+ * random}, {@code minority} and {@code majority}, and wait up to a minute for a leader if they need
+ * one. They throw an {@link MqException} if they fail, or if a fault hits no node. Thread-safe.
  */
 public final class MqCluster
     implements AutoCloseable,

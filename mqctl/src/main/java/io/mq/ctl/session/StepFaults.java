@@ -44,7 +44,7 @@ final class StepFaults {
 
   /** The selectors for which a schedule would take any node if there is no leader. */
   private static final Pattern NEEDS_LEADER =
-      Pattern.compile("(?<![^\\s,|])(leader|followers)(?![^\\s,|])");
+      Pattern.compile("(?<![^\\s,|])(leader|followers?)(?![^\\s,|])");
 
   private record Active(String name, Injected injected, Optional<String> escape) {}
 

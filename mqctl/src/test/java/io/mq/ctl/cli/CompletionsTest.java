@@ -75,9 +75,19 @@ class CompletionsTest {
   @Test
   void completes_nodes_and_selectors_in_lists() {
     assertEquals(
-        List.of("n1", "n2", "n3", "leader", "followers", "all", "random", "minority", "majority"),
+        List.of(
+            "n1",
+            "n2",
+            "n3",
+            "leader",
+            "follower",
+            "followers",
+            "all",
+            "random",
+            "minority",
+            "majority"),
         offered("kill "));
-    assertEquals(List.of("n1,followers"), offered("kill n1,f"));
+    assertEquals(List.of("n1,follower", "n1,followers"), offered("kill n1,f"));
     assertEquals(List.of("n2"), offered("pause n1 n2"));
     assertEquals(List.of("leader"), offered("get orders --node l"));
   }

@@ -95,7 +95,7 @@ public final class Target {
     return system.targets();
   }
 
-  /** Resolves selectors. Without a leader, {@code leader} selects any node. */
+  /** Resolves selectors. Without a leader, {@code leader} and {@code follower} select any node. */
   public List<NodeId> select(String selectors) {
     return select(List.of(selectors.strip().split("[\\s,]+")));
   }
@@ -108,8 +108,12 @@ public final class Target {
       if (e.kind() != ClusterException.Kind.UNREACHABLE) {
         throw e;
       }
-      return resolve(words.stream().map(word -> word.equals("leader") ? "random" : word).toList());
+      return resolve(words.stream().map(word -> needsLeader(word) ? "random" : word).toList());
     }
+  }
+
+  private boolean needsLeader(String word) {
+    return word.equals("leader") || (word.equals("follower") && system.nodesOf(word).equals(word));
   }
 
   private List<NodeId> resolve(List<String> words) {

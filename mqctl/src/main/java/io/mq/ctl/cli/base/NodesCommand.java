@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 public abstract class NodesCommand extends BaseCommand {
 
   public static final String SELECTORS =
-      "n1, n2, ..., leader, followers, all, random, minority or majority";
+      "n1, n2, ..., leader, follower, followers, all, random, minority or majority";
 
   @Parameters(arity = "1..*", paramLabel = "NODE", description = SELECTORS)
   List<String> nodes;

@@ -15,15 +15,15 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Resolves the words that select nodes: ids, {@code leader}, {@code followers}, {@code all}, {@code
- * random}, {@code minority} and {@code majority}. The minority is the largest possible one and
- * includes the leader; the majority is the rest.
+ * Resolves the words that select nodes: ids, {@code leader}, {@code follower}, {@code followers},
+ * {@code all}, {@code random}, {@code minority} and {@code majority}. The minority is the largest
+ * possible one and includes the leader; the majority is the rest.
  */
 public final class NodeSelector {
 
   /** All words except node ids. */
   public static final List<String> WORDS =
-      List.of("leader", "followers", "all", "random", "minority", "majority");
+      List.of("leader", "follower", "followers", "all", "random", "minority", "majority");
 
   private final List<NodeId> all;
   private final Supplier<SystemStatus> look;
@@ -84,8 +84,18 @@ public final class NodeSelector {
         List<NodeId> minority = minority();
         yield all.stream().filter(id -> !minority.contains(id)).toList();
       }
-      default -> Stream.of(names.apply(word).split(",", -1)).map(this::node).toList();
+      // A service of that name comes first.
+      case "follower" -> names.apply(word).equals(word) ? follower() : named(word);
+      default -> named(word);
     };
+  }
+
+  private List<NodeId> named(String word) {
+    return Stream.of(names.apply(word).split(",", -1)).map(this::node).toList();
+  }
+
+  private List<NodeId> follower() {
+    return resolve("followers").reversed().stream().limit(1).toList();
   }
 
   private NodeId node(String word) {

@@ -85,6 +85,18 @@ class NodeSelectorTest {
   }
 
   @Test
+  void follower_is_one_node_that_does_not_lead_unless_a_service_has_that_name() {
+    assertEquals("n3", select(3, 1, "follower"));
+    assertEquals("n2", select(3, 3, "follower"));
+
+    ClusterState cluster = cluster(3);
+    NodeSelector withService =
+        new NodeSelector(cluster.nodeIds(), () -> SystemStatus.of(health(cluster, 1)), null, RANDOM)
+            .withNames(name -> name.replace("follower", "n1"));
+    assertEquals(List.of(new NodeId(1)), withService.resolve(List.of("follower")));
+  }
+
+  @Test
   void the_minority_is_the_largest_one_and_includes_the_leader() {
     assertEquals("n1 n3", select(5, 3, "minority"));
     assertEquals("n2 n4 n5", select(5, 3, "majority"));
