@@ -15,8 +15,10 @@ public final class Points {
 
   private static final int MAX_TRAPS = 64;
 
-  /** How often a node has reached a point, and when first, in milliseconds since the epoch. */
-  public record Count(String node, Point point, long count, long firstMillis) {}
+  /**
+   * How often a node has reached a point, and when first and last, in milliseconds since the epoch.
+   */
+  public record Count(String node, Point point, long count, long firstMillis, long lastMillis) {}
 
   /**
    * What was counted.
@@ -67,12 +69,13 @@ public final class Points {
   private synchronized void add(String node, Point point) {
     Key key = new Key(node, point.name());
     Count old = counts.get(key);
+    long now = System.currentTimeMillis();
     if (old != null) {
       counts.put(
-          key, new Count(node, old.point().merge(point), old.count() + 1, old.firstMillis()));
+          key, new Count(node, old.point().merge(point), old.count() + 1, old.firstMillis(), now));
     } else if (sizes.getOrDefault(point.kind(), 0) < MAX_OF_KIND) {
       sizes.merge(point.kind(), 1, Integer::sum);
-      counts.put(key, new Count(node, point, 1, System.currentTimeMillis()));
+      counts.put(key, new Count(node, point, 1, now, now));
     } else {
       isComplete = false;
     }

@@ -43,8 +43,9 @@ public final class Trap {
    *
    * @param nodes the first of them that reaches the point is held
    * @param times it springs when the point comes for that time
+   * @param unsyncedBytes an occurrence counts only if the node has at least so much unsynced
    */
-  public record Spec(List<String> nodes, String pattern, int times, Fit fit) {}
+  public record Spec(List<String> nodes, String pattern, int times, int unsyncedBytes, Fit fit) {}
 
   /** The node that is held, and the full name of its point. */
   public record Strike(String node, String point) {}
@@ -75,6 +76,7 @@ public final class Trap {
     if (!isArmed
         || !spec.nodes().contains(node)
         || !spec.fit().includes(point)
+        || point.unsyncedBytes() < spec.unsyncedBytes()
         || !pattern.matches(point.name())
         || ++matches < spec.times()) {
       return false;

@@ -45,6 +45,7 @@ record Ambush(List<Attempt> attempts) {
         move.kind(),
         move.overlaps() ? move.nodes() : "",
         move.aim().orElseThrow().times(),
+        move.aim().orElseThrow().unsyncedBytes(),
         Point.Kind.of(move.aim().orElseThrow().point()));
   }
 
@@ -59,6 +60,7 @@ record Ambush(List<Attempt> attempts) {
         new Move.Aim(
             String.join(PointPattern.OR, aims.stream().map(Move.Aim::point).toList()),
             aims.getFirst().times(),
+            aims.getFirst().unsyncedBytes(),
             aims.stream().mapToLong(Move.Aim::withinMillis).max().orElseThrow());
     String nodes =
         all.stream()

@@ -42,6 +42,15 @@ public record Attempt(
       this.weight = weight;
     }
 
+    /** Returns the size of its rounds, if those of the weightiest shares have so many attempts. */
+    int roundSize(int maxSize) {
+      // A long outage leaves the most behind when it begins on a new cluster.
+      if (isLong()) {
+        return 1;
+      }
+      return this == LEARNING ? maxSize : Math.ceilDiv(maxSize * weight, WORK.weight);
+    }
+
     boolean isLong() {
       return this == LONG_OUTAGES || this == SEQUENCES;
     }

@@ -58,6 +58,17 @@ public record KnownPoint(
     return point.unsyncedBytes() > MUCH_BYTES;
   }
 
+  /**
+   * Returns how much must be unsynced for a fault to strike here. A node that catches up reaches
+   * its points first with nothing at stake. The amount is well below the peak, which differs from
+   * run to run, and a power of two, so that similar points can be waited for together.
+   */
+  int stakeBytes() {
+    return origin == Origin.LONG_OUTAGE && risksMuch()
+        ? Integer.highestOneBit((int) Math.min(point.unsyncedBytes() / 3, Integer.MAX_VALUE))
+        : 0;
+  }
+
   boolean isRequest() {
     return point.name().startsWith("request ");
   }

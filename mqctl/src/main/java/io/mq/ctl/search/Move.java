@@ -36,8 +36,11 @@ public record Move(
   static final String PAUSE = "pause";
   static final List<String> DISK_ERRORS = List.of("disk-fail", "disk-full");
 
-  /** A pattern of points, the occurrence to strike at, and how long to wait for it. */
-  public record Aim(String point, int times, long withinMillis) {}
+  /**
+   * A pattern of points, the occurrence to strike at, what must be unsynced there, and how long to
+   * wait for it.
+   */
+  public record Aim(String point, int times, int unsyncedBytes, long withinMillis) {}
 
   /** Returns a move that begins some time after the system has served again. */
   static Move after(long delayMillis, String kind, String nodes, long forMillis) {
@@ -59,8 +62,28 @@ public record Move(
 
   /** Returns the same move for a new cluster, which may need longer to get to the point. */
   Move waitingLonger(long moreMillis) {
-    return aim.map(it -> new Aim(it.point(), it.times(), 2 * it.withinMillis() + moreMillis))
+    return aim.map(
+            it ->
+                new Aim(
+                    it.point(), it.times(), it.unsyncedBytes(), 2 * it.withinMillis() + moreMillis))
         .map(longer -> before(longer, dropsSome))
+        .orElse(this);
+  }
+
+  /**
+   * Returns the same move for a later occurrence of its point. A point of a recovery may come only
+   * once, so a move that waits for one stays as it is.
+   */
+  Move later(int occurrences) {
+    return aim.filter(_ -> !overlaps)
+        .map(
+            it ->
+                new Aim(
+                    it.point(),
+                    it.times() + occurrences,
+                    it.unsyncedBytes(),
+                    (1 + occurrences) * it.withinMillis()))
+        .map(later -> before(later, dropsSome))
         .orElse(this);
   }
 
@@ -120,6 +143,7 @@ public record Move(
                     new Cue.Aim(
                         new PointPattern(it.point()),
                         it.times(),
+                        it.unsyncedBytes(),
                         OptionalLong.of(it.withinMillis()))));
     Settings settings = fault.read(dropsSome ? Map.of("drop", "some") : Map.of());
     return new PlannedFault(0, Optional.empty(), fault, kind, nodes, settings, forMillis, cue);

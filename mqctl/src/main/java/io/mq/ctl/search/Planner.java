@@ -144,7 +144,12 @@ final class Planner {
             ? Move.after(settleMillis(), slot.fault(), selectors(victims), forMillis(slot))
             : Move.during(0, slot.fault(), point.selector(), forMillis(slot));
     boolean isLaterLoss = slot.isSecondPass() && slot.fault().equals(Move.POWER_LOSS);
-    moves.add(fault.before(new Move.Aim(point.point().name(), times, waitMillis), isLaterLoss));
+    int stakeBytes = point.stakeBytes() / (isRetry ? 4 : 1);
+    // Where much is unsynced, losing parts of it leaves holes, and losing all only a shorter file.
+    boolean dropsSome =
+        slot.fault().equals(Move.POWER_LOSS) && slot.isSecondPass() == (stakeBytes == 0);
+    moves.add(
+        fault.before(new Move.Aim(point.point().name(), times, stakeBytes, waitMillis), dropsSome));
     boolean hitsAll = isLaterLoss && point.nodes().size() > 1 && allMayUse(Move.POWER_LOSS);
     if (hitsAll) {
       // Replicas hide a missing sync, unless they lose their power together.
@@ -202,7 +207,12 @@ final class Planner {
     }
     if (!replicas.isEmpty() && mayUse(replicas.getLast(), Move.KILL)) {
       List<Move> moves = new ArrayList<>();
-      moves.add(Move.after(0, Move.KILL, selectors(List.of(replicas.getLast())), longMillis()));
+      // Without a follower the others continue at once, so it misses more than a leader would.
+      String behind =
+          replicas.equals(targets()) && allMayUse(Move.KILL)
+              ? "follower"
+              : selectors(List.of(replicas.getLast()));
+      moves.add(Move.after(0, Move.KILL, behind, longMillis()));
       List<String> others = replicas.subList(0, replicas.size() - 1);
       if (replicas.equals(targets()) && others.stream().allMatch(it -> mayUse(it, "terminate"))) {
         // Many programs take a snapshot when they stop, and then cannot send their log any more.

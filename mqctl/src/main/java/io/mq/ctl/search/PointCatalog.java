@@ -59,7 +59,7 @@ final class PointCatalog {
   boolean addCalm(Reading run, long millis) {
     boolean isGrowing = false;
     for (PointReached each : reached(run)) {
-      long waitMillis = 2 * millis / each.count() + 2 * pace.usualMillis();
+      long waitMillis = calmWaitMillis(each, millis);
       // The first call on a file comes once for each start, so a restart has to bring it.
       boolean isNew =
           !each.point().name().endsWith(" after start")
@@ -67,9 +67,21 @@ final class PointCatalog {
       isGrowing |=
           isNew
               && each.point().kind() != Point.Kind.LOG
-              && each.time() > run.endNanos() - millis * 1_000_000 / 2;
+              && each.time() > run.loadEndNanos() - millis * 1_000_000 / 2;
     }
     return isGrowing;
+  }
+
+  /**
+   * Returns twice the usual distance of a point. One that a built-in workload reached only as it
+   * began, such as the greeting on a connection, will come as early on the next cluster or not at
+   * all. It gets the shortest wait that is shared with other rare points.
+   */
+  private long calmWaitMillis(PointReached point, long runMillis) {
+    long lastMillis = point.lastTime() / 1_000_000;
+    return pace.usualMillis() == 0 && lastMillis < runMillis / 4
+        ? Math.max(PointQueue.RARE_MILLIS, 2 * lastMillis)
+        : 2 * runMillis / point.count() + 2 * pace.usualMillis();
   }
 
   /**
@@ -101,7 +113,7 @@ final class PointCatalog {
       List<Move> prefix = List.copyOf(attempt.moves().subList(0, cause.get().index() - first + 1));
       long sinceMillis = (each.time() - cause.get().time()) / 1_000_000;
       if (sinceMillis < 0) {
-        sinceMillis = (run.endNanos() - cause.get().time()) / 2_000_000;
+        sinceMillis = (run.loadEndNanos() - cause.get().time()) / 2_000_000;
       }
       long waitMillis = 2 * Math.max(0, sinceMillis - prefix.getLast().forMillis());
       boolean isSame = anchor(prefix, first, begun).contains(each.node());
@@ -145,10 +157,13 @@ final class PointCatalog {
         .orElse(List.of());
   }
 
+  /** Leaves out what only the final reads have reached, because no fault strikes during them. */
   private List<PointReached> reached(Reading run) {
     isCutOff |= run.evidence().last(Cued.PointsCutOff.class).isPresent();
+    long endNanos = run.loadEndNanos();
     return run.evidence().all(PointReached.class).stream()
         .filter(each -> grid.targets().contains(grid.service(each.node())))
+        .filter(each -> each.time() <= endNanos)
         .sorted(Comparator.comparingLong(PointReached::time))
         .toList();
   }

@@ -73,10 +73,18 @@ public record PointFinding(
                 .isPresent();
     return with(
         isBetter ? again.orElseThrow() : outcome,
-        moves,
+        again.isPresent() ? nextTry() : moves,
         tries + 1,
         repeats + (again.isPresent() ? 1 : 0),
         needed);
+  }
+
+  /**
+   * Returns the moves for the next run on a new cluster. The first snapshot of a cluster has no
+   * older one to lose, so moves that no run has repeated yet aim at ever later occurrences.
+   */
+  List<Move> nextTry() {
+    return repeats > 0 ? moves : moves.stream().map(move -> move.later(tries)).toList();
   }
 
   /** Returns the position of the move to leave out next; negative if all have been tried. */

@@ -27,7 +27,7 @@ final class PointQueue {
   private static final int MAX_OUTAGES = 200;
 
   /** Points with a longer wait are waited for together, and a round has only a few such waits. */
-  private static final long RARE_MILLIS = 8_000;
+  static final long RARE_MILLIS = 8_000;
 
   private static final int MAX_SLOW = 2;
   private static final int MAX_TOGETHER = 50;
@@ -39,6 +39,9 @@ final class PointQueue {
 
   /** Sequences wait for the first pass, unless that takes longer than this. */
   private static final long SEQUENCES_AFTER_MILLIS = 180_000;
+
+  /** A generous time for one attempt on a small system. */
+  private static final long ATTEMPT_MILLIS = 5_000;
 
   private final Planner planner;
   private final PointCatalog catalog;
@@ -73,6 +76,16 @@ final class PointQueue {
     return Map.copyOf(spentMillis);
   }
 
+  /** Returns the time that an attempt is likely to take, by which the last round is sized. */
+  long attemptMillis() {
+    long struck = results.values().stream().filter(Result::hasStruck).count();
+    return Math.max(ATTEMPT_MILLIS, totalMillis() / Math.max(1, struck));
+  }
+
+  private long totalMillis() {
+    return spentMillis.values().stream().mapToLong(Long::longValue).sum();
+  }
+
   void addOutages(List<Attempt> more) {
     more.stream()
         .filter(_ -> outages.size() < MAX_OUTAGES)
@@ -95,6 +108,10 @@ final class PointQueue {
 
   private int runs(String key) {
     return results.containsKey(key) ? results.get(key).runs() : 0;
+  }
+
+  private boolean wasUnclear(Slot slot) {
+    return runs(slot.key()) > 0 && results.get(slot.key()).state() == State.UNCLEAR;
   }
 
   private boolean isOpen(String key) {
@@ -146,9 +163,8 @@ final class PointQueue {
     Set<String> taken = new HashSet<>(running);
     halves.forEach(each -> each.forEach(attempt -> taken.add(attempt.key())));
     boolean isFirstPassDone = open(false).isEmpty() && openOutages(false).isEmpty();
-    long spent = spentMillis.values().stream().mapToLong(Long::longValue).sum();
     List<Attempt> plain =
-        openOutages(isFirstPassDone || spent > SEQUENCES_AFTER_MILLIS).stream()
+        openOutages(isFirstPassDone || totalMillis() > SEQUENCES_AFTER_MILLIS).stream()
             .filter(attempt -> !taken.contains(attempt.key()))
             .toList();
     List<Slot> slots =
@@ -157,11 +173,18 @@ final class PointQueue {
         .distinct()
         .min(
             Comparator.comparing((Share share) -> share != Share.LEARNING)
-                .thenComparingLong(it -> spentMillis.getOrDefault(it.name(), 0L) / it.weight)
+                .thenComparingLong(it -> spentAfterRound(it, maxSize) / it.weight)
                 .thenComparing(Comparator.naturalOrder()))
-        // A long outage leaves the most behind when it begins on a new cluster.
-        .map(share -> round(share, plain, slots, share.isLong() ? 1 : maxSize))
+        .map(share -> round(share, plain, slots, share.roundSize(maxSize)))
         .orElse(List.of());
+  }
+
+  /**
+   * Counts the round that a share is about to get. Otherwise each share that has had no time yet
+   * would go first, however light it is, and rounds of minutes would keep the weighty ones waiting.
+   */
+  private long spentAfterRound(Share share, int maxSize) {
+    return spentMillis.getOrDefault(share.name(), 0L) + (maxSize - 1) * ATTEMPT_MILLIS;
   }
 
   private List<Ambush> round(Share share, List<Attempt> plain, List<Slot> slots, int size) {
@@ -172,6 +195,13 @@ final class PointQueue {
         .forEach(attempt -> round.add(new Ambush(List.of(attempt))));
     List<Ambush> slow = new ArrayList<>();
     for (Slot slot : slots.stream().filter(each -> each.share() == share).toList()) {
+      if (wasUnclear(slot)) {
+        // One doubt voids a whole round, so each of its attempts gets a second run of its own.
+        if (round.isEmpty()) {
+          return List.of(new Ambush(List.of(planner.attempt(slot, true))));
+        }
+        continue;
+      }
       boolean isSlow = share.isLong() || slot.point().waitMillis() > RARE_MILLIS;
       if (round.size() == size && (!isSlow || slow.isEmpty())) {
         continue;

@@ -32,9 +32,6 @@ final class PointSearch {
   private static final int FIRST_ROUND = 6;
   private static final int MAX_ROUND = 24;
 
-  /** A generous time for one attempt, by which the last round is fitted to the time left. */
-  private static final long ATTEMPT_MILLIS = 5_000;
-
   private interface Task {
     void run(Lane lane) throws IOException, InterruptedException;
   }
@@ -215,7 +212,7 @@ final class PointSearch {
       findings.begin(job.get());
       return Optional.of(lane -> examine(lane, job.get()));
     }
-    int size = trials.hasTests() ? 1 : Math.clamp(leftMillis / ATTEMPT_MILLIS, 1, roundSize);
+    int size = trials.hasTests() ? 1 : Math.clamp(leftMillis / queue.attemptMillis(), 1, roundSize);
     List<Ambush> ambushes = queue.peek(size);
     List<Attempt> round = Ambush.attempts(ambushes);
     if (round.isEmpty()) {
@@ -355,7 +352,7 @@ final class PointSearch {
     UnaryOperator<PointFinding> change =
         switch (job.kind()) {
           case REPEAT -> {
-            Optional<Outcome> again = repeat(lane, finding, finding.moves(), false);
+            Optional<Outcome> again = repeat(lane, finding, finding.nextTry(), false);
             yield known -> known.triedAgain(again);
           }
           case SHORTEN -> {

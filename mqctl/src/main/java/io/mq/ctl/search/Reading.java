@@ -94,6 +94,16 @@ final class Reading {
     return facts.evidence().last(Course.End.class).map(Course.End::time).orElse(0L);
   }
 
+  /** Returns when the final reads of a built-in workload began, or else the end of the run. */
+  long loadEndNanos() {
+    return facts
+        .evidence()
+        .last(Recovery.Healed.class)
+        .filter(_ -> tests.isEmpty())
+        .map(healed -> healed.time() + healed.recovery().millis() * 1_000_000)
+        .orElseGet(this::endNanos);
+  }
+
   /** Returns true if the run reached its faults. */
   boolean hasFaults() {
     return !facts.faults().isEmpty();

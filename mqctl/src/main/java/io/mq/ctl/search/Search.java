@@ -137,7 +137,7 @@ public final class Search {
     try {
       for (Optional<Step> step = progress.next(); step.isPresent(); step = progress.next()) {
         // However short the time is, each call gets further than the one before.
-        if (hasAdvanced && System.nanoTime() - endNanos >= 0) {
+        if (hasAdvanced && System.nanoTime() - endNanos >= 0 && !decides(step.get())) {
           return Optional.of(TIME_ENDED);
         }
         take(step.get());
@@ -162,6 +162,11 @@ public final class Search {
     } finally {
       discard();
     }
+  }
+
+  /** The comparison that makes the first finding a violation is worth a little more time. */
+  private boolean decides(Step step) {
+    return step instanceof Step.Compare && progress.cells().stream().noneMatch(progress::isProven);
   }
 
   private Optional<String> searchPoints(long endNanos, boolean mustAdvance)
@@ -227,8 +232,13 @@ public final class Search {
       return;
     }
     provide(cell.outage());
+    if (firstLimitMillis().isPresent() && !testbed.orElseThrow().wasUsed()) {
+      // The limit also holds for the first pass on a new cluster, which may need all of its time.
+      var _ = run(Trials.calm(0), "first");
+      provide(cell.outage());
+    }
     Optional<Cell> before = previous;
-    Optional<Long> limitMillis = firstLimitMillis();
+    Optional<Long> limitMillis = firstLimitMillis().filter(_ -> testbed.orElseThrow().wasUsed());
     Reading reading = run(cell, limitMillis);
     if (limitMillis.isPresent() && reading.mayNeedLonger()) {
       before = Optional.empty();
@@ -265,7 +275,6 @@ public final class Search {
     return trials
         .backWithinMillis()
         .filter(limit -> trials.hasTests() && isSteady && limit > 2 * millis)
-        .filter(_ -> testbed.orElseThrow().wasUsed())
         .map(_ -> millis);
   }
 

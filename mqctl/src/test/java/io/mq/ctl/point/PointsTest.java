@@ -20,7 +20,7 @@ class PointsTest {
   private final Points points = new Points();
 
   private Trap arm(String pattern, int times, Trap.Fit fit) {
-    return points.arm(new Trap.Spec(List.of("n1", "n2"), pattern, times, fit));
+    return points.arm(new Trap.Spec(List.of("n1", "n2"), pattern, times, 0, fit));
   }
 
   @Test
@@ -48,6 +48,14 @@ class PointsTest {
       assertFalse(new PointPattern(pattern).matches(SYNC.name()), pattern);
     }
     assertThrows(IllegalArgumentException.class, () -> new PointPattern("fsync log"));
+  }
+
+  @Test
+  void a_trap_that_waits_for_unsynced_data_lets_earlier_occurrences_pass() {
+    Trap trap = points.arm(new Trap.Spec(List.of("n1"), "sync log", 1, 8, Trap.Fit.ANY));
+
+    assertEquals(Optional.empty(), points.reach("n1", SYNC));
+    assertEquals(Optional.of(trap), points.reach("n1", new Point(SYNC.name(), true, false, 8)));
   }
 
   @Test

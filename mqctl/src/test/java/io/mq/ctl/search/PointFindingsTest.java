@@ -18,7 +18,7 @@ class PointFindingsTest {
   private static final Cell KILL = Cell.untried("db", Outage.KILL);
   private static final Move RESTART = Move.after(0, "kill", "db", 0);
   private static final Move AIMED =
-      Move.during(0, "kill", "same", 0).before(new Move.Aim("sync log", 1, 1_000), false);
+      Move.during(0, "kill", "same", 0).before(new Move.Aim("sync log", 1, 0, 1_000), false);
   private static final Move CHECK = Move.after(0, "power-loss", "same", 0);
   private static final Outcome FAILS =
       new Outcome(Kind.BROKEN, "TEST FAILS", "", List.of(), "", "", 1, 2_000, Map.of());
@@ -94,6 +94,21 @@ class PointFindingsTest {
   }
 
   @Test
+  void a_finding_that_a_new_cluster_does_not_repeat_is_tried_at_a_later_occurrence() {
+    Move first =
+        Move.after(0, "kill", "db", 0).before(new Move.Aim("sync snap", 1, 0, 1_000), false);
+    findings.add(found("lost", List.of(), first, AIMED), "");
+
+    PointFinding missed = finish(Job.Kind.REPEAT, it -> it.triedAgain(Optional.empty()));
+    PointFinding repeated = finish(Job.Kind.REPEAT, it -> it.triedAgain(Optional.of(FAILS)));
+
+    assertEquals(List.of(first, AIMED), missed.moves());
+    assertEquals(missed.nextTry(), repeated.moves());
+    assertEquals(2, repeated.moves().getFirst().aim().orElseThrow().times());
+    assertEquals(AIMED, repeated.moves().getLast(), "a point of a recovery may come only once");
+  }
+
+  @Test
   void findings_with_one_symptom_are_one() {
     findings.add(found("lost", List.of(), AIMED), "kill before sync log");
     findings.add(found("lost", List.of(), AIMED, CHECK), "kill before write log");
@@ -105,7 +120,8 @@ class PointFindingsTest {
   }
 
   private static Attempt attempt(String fault, String nodes, String point, long withinMillis) {
-    Move move = Move.after(0, fault, nodes, 0).before(new Move.Aim(point, 1, withinMillis), false);
+    Move move =
+        Move.after(0, fault, nodes, 0).before(new Move.Aim(point, 1, 0, withinMillis), false);
     return new Attempt(
         point,
         point,

@@ -32,8 +32,8 @@ public final class Cued {
   public record FaultMissed(long time, int index, boolean wasArmed, String reason)
       implements Observation {}
 
-  /** How often a node has reached a point, from that time on. */
-  public record PointReached(long time, String node, Point point, long count)
+  /** How often a node has reached a point, between two times. */
+  public record PointReached(long time, String node, Point point, long count, long lastTime)
       implements Observation {}
 
   /** The nodes have reached more points than can be counted. */
@@ -48,7 +48,8 @@ public final class Cued {
     for (Points.Count each : report.counts()) {
       // The time is rounded up, so that a point never seems to come before its cause.
       long time = clock.nanosOf(Instant.ofEpochMilli(each.firstMillis() + 1));
-      log.add(new PointReached(time, each.node(), each.point(), each.count()));
+      long lastTime = time + (each.lastMillis() - each.firstMillis()) * 1_000_000;
+      log.add(new PointReached(time, each.node(), each.point(), each.count(), lastTime));
     }
     if (!report.isComplete()) {
       log.add(new PointsCutOff(clock.nanos()));

@@ -88,7 +88,9 @@ public final class AimedFault {
     Cue.Aim aim = plan.cue().aim().orElseThrow();
     List<String> nodes =
         target.select(plan.nodes().split("[|]", 2)[0]).stream().map(NodeId::toString).toList();
-    Trap.Spec spec = new Trap.Spec(nodes, aim.point().text(), aim.times(), fit(plan.kind()));
+    Trap.Spec spec =
+        new Trap.Spec(
+            nodes, aim.point().text(), aim.times(), aim.unsyncedBytes(), fit(plan.kind()));
     NodePoints points =
         target
             .system()

@@ -28,9 +28,10 @@ public record Cue(OptionalLong afterMillis, OptionalLong duringMillis, Optional<
    * The point before which a fault strikes.
    *
    * @param times it strikes when the point comes for that time
+   * @param unsyncedBytes an occurrence counts only if the node has at least so much unsynced
    * @param withinMillis how long it waits while no other fault is active; empty until the run ends
    */
-  public record Aim(PointPattern point, int times, OptionalLong withinMillis) {
+  public record Aim(PointPattern point, int times, int unsyncedBytes, OptionalLong withinMillis) {
 
     /** Returns what a cluster needs to see the point. */
     Need need() {
@@ -43,6 +44,6 @@ public record Cue(OptionalLong afterMillis, OptionalLong duringMillis, Optional<
     return new Cue(
         OptionalLong.empty(),
         OptionalLong.empty(),
-        Optional.of(new Aim(point, 1, OptionalLong.empty())));
+        Optional.of(new Aim(point, 1, 0, OptionalLong.empty())));
   }
 }

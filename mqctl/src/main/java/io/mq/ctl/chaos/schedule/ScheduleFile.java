@@ -7,6 +7,7 @@ import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
 import io.mq.ctl.chaos.faults.Settings;
 import io.mq.ctl.config.Durations;
+import io.mq.ctl.point.Point;
 import io.mq.ctl.point.PointPattern;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
@@ -48,8 +49,20 @@ public final class ScheduleFile {
 
   private static final Set<String> KNOWN = Set.of("seed", "duration", "linger", "faults");
   private static final Set<String> KNOWN_OF_FAULT =
-      Set.of("at", "when", "after", "during", "before", "times", "within", "kind", "nodes", "for");
+      Set.of(
+          "at",
+          "when",
+          "after",
+          "during",
+          "before",
+          "times",
+          "unsyncedBytes",
+          "within",
+          "kind",
+          "nodes",
+          "for");
   private static final int MAX_TIMES = 1_000_000;
+  private static final int MAX_UNSYNCED_BYTES = 1 << 30;
 
   private ScheduleFile() {}
 
@@ -145,15 +158,26 @@ public final class ScheduleFile {
       if (within.isPresent()) {
         throw new ConfigException(fault.place() + "within requires the field before");
       }
+      var _ = unsyncedBytes(fault, false);
       return new Cue(after, during, Optional.empty());
     }
     try {
       PointPattern point = new PointPattern(before.get().text().strip());
       int count = times.isPresent() ? times.get().number(1, MAX_TIMES) : 1;
-      return new Cue(after, during, Optional.of(new Cue.Aim(point, count, within)));
+      int unsynced = unsyncedBytes(fault, point.kind() == Point.Kind.FILE);
+      return new Cue(after, during, Optional.of(new Cue.Aim(point, count, unsynced, within)));
     } catch (IllegalArgumentException e) {
       throw new ConfigException(before.get().place() + e.getMessage());
     }
+  }
+
+  private static int unsyncedBytes(ConfigValue fault, boolean isBeforeCall) throws ConfigException {
+    Optional<ConfigValue> bytes = fault.field("unsyncedBytes");
+    if (bytes.isPresent() && !isBeforeCall) {
+      throw new ConfigException(
+          fault.place() + "unsyncedBytes requires the field before, with a call on a file");
+    }
+    return bytes.isPresent() ? bytes.get().number(0, MAX_UNSYNCED_BYTES) : 0;
   }
 
   private static OptionalLong optionalMillis(ConfigValue parent, String field)
@@ -240,6 +264,9 @@ public final class ScheduleFile {
       fields.put("before", aim.point().text());
       if (aim.times() > 1) {
         fields.put("times", (long) aim.times());
+      }
+      if (aim.unsyncedBytes() > 0) {
+        fields.put("unsyncedBytes", (long) aim.unsyncedBytes());
       }
       aim.withinMillis().ifPresent(millis -> fields.put("within", Durations.format(millis)));
     }

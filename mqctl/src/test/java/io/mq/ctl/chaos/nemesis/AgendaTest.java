@@ -24,7 +24,8 @@ class AgendaTest {
       linger: 1s
       faults:
         - {kind: kill, nodes: leader, for: 1s}
-        - {kind: kill, nodes: others, before: "create #.tmp", times: 2, within: 5s}
+        - {kind: kill, nodes: others, before: "create #.tmp", times: 2, within: 5s,
+           unsyncedBytes: 4096}
         - {kind: power-loss, nodes: same, after: 500ms}
       """;
 
@@ -76,9 +77,14 @@ class AgendaTest {
     assertEquals(schedule, ScheduleFile.parse(ScheduleFile.write(schedule)));
 
     Map.of(
-            "before: fsync log", "a point begins with one of",
-            "within: 1s", "within requires the field before",
-            "after: 1s, during: 1s", "exclude each other")
+            "before: fsync log",
+            "a point begins with one of",
+            "within: 1s",
+            "within requires the field before",
+            "before: log x, unsyncedBytes: 1",
+            "with a call on a file",
+            "after: 1s, during: 1s",
+            "exclude each other")
         .forEach(
             (fields, expected) -> {
               String text = "duration: 1s\nfaults: [{kind: kill, " + fields + "}]";
