@@ -87,12 +87,12 @@ class LauncherTest {
 
   @Test
   void only_short_commands_do_without_the_second_compiler() throws Exception {
-    for (String line : List.of("status", "-o json put t bench", "--cluster run cluster up -n 5")) {
+    for (String line :
+        List.of("status", "-o json put t bench", "--cluster run cluster up -n 5", "sidecar f")) {
       assertTrue(launch("mqctl", Map.of(), line.split(" ")).contains(FIRST_COMPILER_ONLY), line);
     }
     for (String line :
-        List.of(
-            "bench put", "-q -o json chaos check h", "proxies f", "put t -", "cluster backup f")) {
+        List.of("bench put", "-q -o json chaos check h", "put t -", "cluster backup f")) {
       assertFalse(launch("mqctl", Map.of(), line.split(" ")).contains(FIRST_COMPILER_ONLY), line);
     }
     assertFalse(launch("mqctl", Map.of()).contains(FIRST_COMPILER_ONLY), "the shell");
