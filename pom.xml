@@ -77,7 +77,7 @@
     <cases.stride>5</cases.stride>
     <!-- End-to-end tests often wait, so more run at a time than there are cores. Most of their nodes run for
          seconds: too short for the second compiler. -->
-    <e2e.forks>4</e2e.forks>
+    <e2e.forks>3</e2e.forks>
     <e2e.java.options>-XX:TieredStopAtLevel=1</e2e.java.options>
     <test.jvm>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
     <!-- Tests that mostly wait are marked CONCURRENT and run beside the others of their class. -->

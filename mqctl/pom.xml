@@ -162,8 +162,8 @@
               <properties>
                 <configurationParameters>${test.concurrency}</configurationParameters>
               </properties>
-              <!-- The longest tests start first. -->
-              <runOrder>alphabetical</runOrder>
+              <!-- This order ends with short tests, so that no core idles while the last long one runs. -->
+              <runOrder>reversealphabetical</runOrder>
               <environmentVariables>
                 <MQ_JAVA_OPTS>${e2e.java.options}</MQ_JAVA_OPTS>
               </environmentVariables>

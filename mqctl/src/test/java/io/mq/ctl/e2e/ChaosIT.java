@@ -56,6 +56,7 @@ class ChaosIT {
 
   @Test
   @Execution(CONCURRENT)
+  @Tag("soak")
   void a_naive_program_fails_within_a_minute() throws Exception {
     try (Tool mqctl = new Tool()) {
       Ended run =

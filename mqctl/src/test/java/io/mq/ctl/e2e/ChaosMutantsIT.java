@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -55,7 +54,7 @@ class ChaosMutantsIT {
           List.of("DUPLICATE", "LOST"));
 
   static Stream<Bug> quick() {
-    return Stream.of(TWICE, HASTY, FORGETFUL);
+    return Stream.of(HASTY, HALF);
   }
 
   static Stream<Bug> all() {
@@ -81,11 +80,6 @@ class ChaosMutantsIT {
   @MethodSource("quick")
   void planted_bugs_are_found(Bug bug) throws Exception {
     find(bug);
-  }
-
-  @Test
-  void a_bug_in_the_retry_of_a_half_applied_request_is_found() throws Exception {
-    find(HALF);
   }
 
   @ParameterizedTest

@@ -28,6 +28,9 @@ final class ControlPlane implements AutoCloseable {
   /** The name of the only context. */
   static final String CONTEXT = "test";
 
+  /** Lets the programs of Kubernetes, which are written in Go, trade memory for processor time. */
+  static final String GOGC = "1000";
+
   private final Path folder;
   private final String token = UUID.randomUUID().toString();
   private final List<Integer> ports;
@@ -97,8 +100,10 @@ final class ControlPlane implements AutoCloseable {
   private void launch(String program, String... options) throws IOException {
     List<String> command = new ArrayList<>(List.of(RequiredProgram.find(program).toString()));
     command.addAll(List.of(options));
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put("GOGC", GOGC);
     processes.add(
-        new ProcessBuilder(command)
+        builder
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve(program + ".log").toFile())

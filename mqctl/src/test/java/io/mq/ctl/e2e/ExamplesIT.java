@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.OS;
@@ -24,11 +25,27 @@ class ExamplesIT {
 
   @TempDir Path temporary;
 
+  @Test
+  void every_cluster_file_is_accepted() throws IOException {
+    List<Path> files = clusterFiles().toList();
+    assertTrue(files.size() >= 2, files.toString());
+    try (Tool mqctl = new Tool()) {
+      for (Path file : files) {
+        mqctl.run("", "cluster", "up", "--dry-run", "-f", onFreePorts(file).toString()).done();
+      }
+    }
+  }
+
   @TestFactory
+  @Tag("soak")
   Stream<DynamicTest> every_cluster_file_starts_a_cluster_that_serves() throws IOException {
-    return files("clusters", "")
-        .filter(file -> OS.LINUX.isCurrentOs() || !file.endsWith("sandbox.yaml"))
+    return clusterFiles()
         .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> serves(file)));
+  }
+
+  private static Stream<Path> clusterFiles() throws IOException {
+    return files("clusters", "")
+        .filter(file -> OS.LINUX.isCurrentOs() || !file.endsWith("sandbox.yaml"));
   }
 
   private void serves(Path file) throws Exception {

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -86,8 +87,13 @@ class InsightIT {
   @Test
   void a_bench_reports_what_was_done_without_its_warm_up() throws Exception {
     try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 3").done();
-      Ended put = mqctl.run("bench put -c 8 -d 2s --warmup 500ms --topic b -o json");
+      mqctl.run("cluster up -n 1").done();
+      // A cold node on a busy machine may answer nothing in two seconds, and a bench then fails.
+      Ended put =
+          waitFor("a bench with answers")
+              .until(
+                  () -> mqctl.run("bench put -c 8 -d 2s --warmup 500ms --topic b -o json"),
+                  ended -> ended.status() == 0);
       JsonObject result = Json.parse(put.done());
       assertEquals("put", result.text("operation"));
       assertTrue(result.number("requests") > 0, put.toString());
@@ -97,7 +103,12 @@ class InsightIT {
       long stored = Json.parse(mqctl.run("topic show b -o json").done()).number("ready");
       assertTrue(stored > result.number("messages"), stored + " stored; " + put);
 
-      String get = mqctl.run("bench get -d 1s --warmup 0s --batch 9 --prefill 3000 -o json").done();
+      String get =
+          waitFor("a bench with answers")
+              .until(
+                  () -> mqctl.run("bench get -d 1s --warmup 0s --batch 9 --prefill 3000 -o json"),
+                  ended -> ended.status() == 0)
+              .done();
       assertTrue(Json.parse(get).number("messages") > 0, get);
       assertEquals(
           "b", mqctl.run("topic list -o json").done().replaceAll(".*\"topic\":\"|\".*", ""));

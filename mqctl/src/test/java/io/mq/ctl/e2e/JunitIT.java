@@ -37,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -237,6 +238,7 @@ class JunitIT {
   }
 
   @Test
+  @Tag("soak")
   void the_example_builds_outside_of_the_checkout_and_convicts_etcd() throws Exception {
     RequiredProgram.find("etcd");
 

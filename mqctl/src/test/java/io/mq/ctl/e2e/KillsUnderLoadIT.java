@@ -6,6 +6,7 @@ import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.Outcome;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,6 +19,7 @@ class KillsUnderLoadIT {
       ClientSettings.DEFAULT.withDeadlineMillis(60_000).withMaxIdleConnections(16);
 
   @Test
+  @Tag("soak")
   void given_the_leader_killed_five_times_then_each_put_comes_out_once_and_in_order()
       throws Exception {
     try (RealCluster cluster = RealCluster.start(5);

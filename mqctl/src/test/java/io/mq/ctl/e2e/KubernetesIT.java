@@ -65,9 +65,14 @@ class KubernetesIT {
     tool =
         new Tool(
             Map.of(
-                "KUBECONFIG", kubernetes.kubeconfig().toString(),
-                "KUBECACHEDIR", controlFolder.resolve("cache").toString(),
-                "PATH", bin + ":" + System.getenv("PATH")));
+                "KUBECONFIG",
+                kubernetes.kubeconfig().toString(),
+                "GOGC",
+                ControlPlane.GOGC,
+                "KUBECACHEDIR",
+                controlFolder.resolve("cache").toString(),
+                "PATH",
+                bin + ":" + System.getenv("PATH")));
   }
 
   /**

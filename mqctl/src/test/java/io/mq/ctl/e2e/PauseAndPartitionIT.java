@@ -9,6 +9,7 @@ import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.Outcome;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ class PauseAndPartitionIT {
   private static final ClientSettings PATIENT = ClientSettings.DEFAULT.withDeadlineMillis(60_000);
 
   @Test
+  @Tag("soak")
   void given_a_leader_paused_and_resumed_then_it_follows_and_nothing_is_lost() throws Exception {
     try (RealCluster cluster = RealCluster.start(3);
         MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {

@@ -35,7 +35,7 @@ class SandboxedMqnodeIT {
       Path data = mqctl.folder("default").resolve("n1/data/queues");
       assertTrue(Files.exists(data.resolve("segment-0000000002.log")), "the log has a second file");
 
-      Ended run = mqctl.run("chaos run --schedule " + schedule + " --runs " + folder);
+      Ended run = mqctl.run("chaos run --minimum 20 --schedule " + schedule + " --runs " + folder);
 
       assertEquals(0, run.status(), run.toString());
       assertTrue(run.out().contains("effective faults: 1 power-loss"), run.toString());

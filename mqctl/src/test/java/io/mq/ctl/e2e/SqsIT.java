@@ -221,6 +221,7 @@ class SqsIT {
   }
 
   @Test
+  @Tag("soak")
   void given_the_leader_killed_four_times_then_groups_stay_in_order() throws Exception {
     String orders = create("orders.fifo", Map.of(QueueAttributeName.FIFO_QUEUE, "true"));
     SqsClients clients = new SqsClients(sqs, orders, null);

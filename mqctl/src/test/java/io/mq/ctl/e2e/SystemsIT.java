@@ -50,6 +50,7 @@ class SystemsIT {
   }
 
   @Test
+  @Tag("soak")
   void etcd_gives_a_wiped_member_its_data_back() throws Exception {
     RequiredProgram.find("etcd");
 
@@ -135,6 +136,7 @@ class SystemsIT {
   }
 
   @Test
+  @Tag("soak")
   void zookeeper_keeps_its_data_when_the_leader_is_killed() throws Exception {
     Path cluster = folder.resolve("cluster.yaml");
     String text = Files.readString(zookeeper().resolve("cluster.yaml"));
@@ -239,7 +241,7 @@ class SystemsIT {
     }
   }
 
-  /** Returns the folder of the example, which contains the servers that {@code .ci/run} fetches. */
+  /** Returns the folder of the example, if the servers were fetched as its README says. */
   private static Path zookeeper() throws Exception {
     Path example = EXAMPLES.resolve("zookeeper");
     assumeTrue(Files.exists(example.resolve("lib/3.9.3")), "no ZooKeeper");

@@ -15,6 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,14 +72,23 @@ class PlaygroundIT {
   }
 
   @Test
-  void a_hundred_seeds_have_the_same_trace_as_on_the_command_line(@TempDir Path folder)
-      throws Exception {
+  void ten_seeds_have_the_same_trace_as_on_the_command_line(@TempDir Path folder) throws Exception {
+    assertSameTraces(10, folder);
+  }
+
+  @Test
+  @Tag("soak")
+  void so_have_a_hundred(@TempDir Path folder) throws Exception {
+    assertSameTraces(100, folder);
+  }
+
+  private void assertSameTraces(int seeds, Path folder) throws Exception {
     Path traces = folder.resolve("traces");
     Process commandLine =
         new ProcessBuilder(
                 HOME.resolve("mqnode/bin/mqnode").toString(),
                 "simulate",
-                "--seeds=1..100",
+                "--seeds=1.." + seeds,
                 "--ticks=500",
                 "--trace")
             .redirectOutput(traces.toFile())
@@ -87,7 +97,7 @@ class PlaygroundIT {
     open("seed=7&ticks=100");
 
     List<Object> onThePage = new ArrayList<>();
-    for (int seed = 1; seed <= 100; seed++) {
+    for (int seed = 1; seed <= seeds; seed++) {
       String run = "seed=%d&profile=default&ticks=500".formatted(seed);
       onThePage.add(browser.evaluate("playground.simulator.call(['fingerprint', '" + run + "'])"));
     }
