@@ -253,19 +253,21 @@ final class Reading {
     if (faults.isEmpty()) {
       return "Before the next fault";
     }
-    if (faults.size() > MAX_NAMED) {
-      long aimed = faults.stream().filter(fault -> !fault.point().isEmpty()).count();
-      return "After %d faults, %d of them at points".formatted(faults.size(), aimed);
+    if (faults.size() <= MAX_NAMED) {
+      return faults.stream()
+          .map(this::clause)
+          .collect(Collectors.joining(", and then ", "After ", ""));
     }
-    return faults.stream()
-        .map(
-            fault ->
-                String.join(" and ", fault.nodes().stream().map(this::name).toList())
-                    + " "
-                    + Move.phrase(fault.name())
-                        .replaceFirst("^was", fault.nodes().size() > 1 ? "were" : "was")
-                    + (fault.point().isEmpty() ? "" : " before \"" + fault.point() + '"'))
-        .collect(Collectors.joining(", and then ", "After ", ""));
+    List<FaultBegun> aimed = faults.stream().filter(fault -> !fault.point().isEmpty()).toList();
+    return "After %d faults, %d of them at points".formatted(faults.size(), aimed.size())
+        + (aimed.isEmpty() ? "" : " (the last: " + clause(aimed.getLast()) + ")");
+  }
+
+  private String clause(FaultBegun fault) {
+    return String.join(" and ", fault.nodes().stream().map(this::name).toList())
+        + " "
+        + Move.phrase(fault.name()).replaceFirst("^was", fault.nodes().size() > 1 ? "were" : "was")
+        + (fault.point().isEmpty() ? "" : " before \"" + fault.point() + '"');
   }
 
   String symptomText() {
