@@ -42,7 +42,7 @@ public record Attempt(
       this.weight = weight;
     }
 
-    /** Returns the size of its rounds, if those of the weightiest shares have so many attempts. */
+    /** Returns the number of attempts in a round: {@code maxSize}, scaled by the weight. */
     int roundSize(int maxSize) {
       // A long outage leaves the most behind when it begins on a new cluster.
       if (isLong()) {

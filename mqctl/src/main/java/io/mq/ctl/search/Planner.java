@@ -145,9 +145,9 @@ final class Planner {
             : Move.during(0, slot.fault(), point.selector(), forMillis(slot));
     boolean isLaterLoss = slot.isSecondPass() && slot.fault().equals(Move.POWER_LOSS);
     int stakeBytes = point.stakeBytes() / (isRetry ? 4 : 1);
-    // Where much is unsynced, losing parts of it leaves holes, and losing all only a shorter file.
-    boolean dropsSome =
-        slot.fault().equals(Move.POWER_LOSS) && slot.isSecondPass() == (stakeBytes == 0);
+    // A partial loss of much unsynced data leaves holes in a file, so it is tried first there.
+    boolean isFirstLoss = !slot.isSecondPass() && slot.fault().equals(Move.POWER_LOSS);
+    boolean dropsSome = stakeBytes > 0 ? isFirstLoss : isLaterLoss;
     moves.add(
         fault.before(new Move.Aim(point.point().name(), times, stakeBytes, waitMillis), dropsSome));
     boolean hitsAll = isLaterLoss && point.nodes().size() > 1 && allMayUse(Move.POWER_LOSS);
@@ -207,7 +207,7 @@ final class Planner {
     }
     if (!replicas.isEmpty() && mayUse(replicas.getLast(), Move.KILL)) {
       List<Move> moves = new ArrayList<>();
-      // Without a follower the others continue at once, so it misses more than a leader would.
+      // Killing a follower causes no election, so it misses more writes than a leader would.
       String behind =
           replicas.equals(targets()) && allMayUse(Move.KILL)
               ? "follower"

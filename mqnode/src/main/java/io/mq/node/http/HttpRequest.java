@@ -247,7 +247,7 @@ public final class HttpRequest implements ReceivedRequest {
   /**
    * Reports one of several operations to the metrics, which then do not count the request itself.
    *
-   * @param route the route of this operation outside a batch, or null if there is none
+   * @param route the operation's standalone route, or null if it has none
    * @param failure null if it succeeded
    */
   public void reportOperation(Route route, ApiException failure) {
