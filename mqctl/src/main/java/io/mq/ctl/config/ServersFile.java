@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A cluster file that describes servers. Unlike on one machine, TLS and users are on unless it
- * turns them off, ports have fixed defaults, and nodes can have names, so that one can be taken out
- * of the list without renaming the rest.
+ * turns them off, ports have fixed defaults, and nodes can have names.
  *
  * @param servers in the order of the nodes of {@code cluster}
  * @param users see {@link Fields#USERS}
@@ -36,17 +36,26 @@ public record ServersFile(
   /**
    * A node on a server.
    *
-   * @param isNamed whether the file gives its name; otherwise its position does
+   * @param isNamed whether the file gives its name
    * @param data its data directory there
    */
   public record Server(NodeAddress address, boolean isNamed, String data) {}
 
-  /** Reads a file, and reports ignored fields to {@code warnings}. */
-  public static ServersFile read(Path file, Consumer<String> warnings) throws ConfigException {
-    return new ClusterFileReader(warnings, Set.of("node")).read(file, ServersFile::of);
+  /**
+   * Reads a file, and reports ignored fields to {@code warnings}.
+   *
+   * @param naming returns the names of all servers; it gets those without one named by position
+   */
+  public static ServersFile read(
+      Path file, Function<List<Server>, List<NodeId>> naming, Consumer<String> warnings)
+      throws ConfigException {
+    return new ClusterFileReader(warnings, Set.of("node"))
+        .read(file, (cluster, root) -> of(cluster, root, naming));
   }
 
-  private static ServersFile of(ClusterFile cluster, ConfigValue root) throws ConfigException {
+  private static ServersFile of(
+      ClusterFile cluster, ConfigValue root, Function<List<Server>, List<NodeId>> naming)
+      throws ConfigException {
     if (cluster.program().isPresent()
         || cluster.nodes().stream().anyMatch(node -> node.initial().isPresent())) {
       throw new ConfigException("command, term and log apply to clusters on this machine only");
@@ -57,10 +66,15 @@ public record ServersFile(
       throw list.wrong("expected a list with the ip of each server");
     }
     requireAbsolute(root);
+    List<Server> listed = new ArrayList<>();
+    for (ConfigValue element : list.elements()) {
+      listed.add(server(cluster, element, listed.size(), new NodeId(listed.size() + 1)));
+    }
+    List<NodeId> names = naming.apply(listed);
     List<Server> servers = new ArrayList<>();
     Set<String> used = new HashSet<>();
     for (ConfigValue element : list.elements()) {
-      Server server = server(cluster, element, servers.size());
+      Server server = server(cluster, element, servers.size(), names.get(servers.size()));
       NodeAddress at = server.address();
       for (String unique :
           List.of(
@@ -82,7 +96,8 @@ public record ServersFile(
             : Optional.of(ClusterFile.OWN_USERS));
   }
 
-  private static Server server(ClusterFile cluster, ConfigValue element, int index)
+  private static Server server(
+      ClusterFile cluster, ConfigValue element, int index, NodeId unlessNamed)
       throws ConfigException {
     ClusterFile.Node node = cluster.nodes().get(index);
     if (element.field("ip").isEmpty() || node.ip().matches("0\\.0\\.0\\.0|\\[[0:]+]")) {
@@ -96,7 +111,7 @@ public record ServersFile(
         name.isPresent()
             ? NodeId.parse(name.get().text())
                 .orElseThrow(() -> name.get().wrong("expected a node name such as n2"))
-            : new NodeId(index + 1);
+            : unlessNamed;
     // A folder for each name, so that a successor on the same server starts with an empty one.
     String data =
         node.overrides()

@@ -70,12 +70,14 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       this.majority = voters.size() / 2 + 1;
     }
 
-    /** Trusts the node with the highest term and commit index. If none answers, all nodes vote. */
+    /** Trusts the serving node with the highest term and commit. If none answers, all vote. */
     private void findVoters() {
       health.nodes().stream()
           .flatMap(node -> node.state().stream())
           .max(
-              Comparator.comparingLong(AdminState::term).thenComparingLong(AdminState::commitIndex))
+              Comparator.comparing((AdminState state) -> state.divergence() == null)
+                  .thenComparingLong(AdminState::term)
+                  .thenComparingLong(AdminState::commitIndex))
           .ifPresent(
               state ->
                   state.members().stream()
@@ -118,6 +120,10 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     }
 
     private String withoutLeader(int answering, List<SortedSet<NodeId>> groups) {
+      if (health.awaitsInit()) {
+        return "No leader is possible: the data directories are empty, and a new cluster waits for"
+            + " mqctl cluster init.";
+      }
       if (answering < majority) {
         return "No leader is possible: a majority is %s of %s voters, and %s."
             .formatted(

@@ -106,7 +106,7 @@ record Fixture(Tool mqctl, Path folder) {
 
   private static void assertAlike(
       JsonObject recorded, HttpResponse<String> response, String context) throws IOException {
-    String body = response.body().replace(response.uri().getAuthority(), "ADDRESS");
+    String body = withoutTags(response.body().replace(response.uri().getAuthority(), "ADDRESS"));
     assertEquals(recorded.number("status"), response.statusCode(), context);
     if (recorded.has("response")) {
       assertContains(recorded.fields().get("response"), Json.parseAny(body), context);
@@ -120,8 +120,16 @@ record Fixture(Tool mqctl, Path folder) {
           .fields()
           .forEach(
               (name, value) ->
-                  assertEquals(value, response.headers().firstValue(name).orElse(null), context));
+                  assertEquals(
+                      value,
+                      response.headers().firstValue(name).map(Fixture::withoutTags).orElse(null),
+                      context));
     }
+  }
+
+  /** The tag at the end of a receipt differs from cluster to cluster. */
+  private static String withoutTags(String text) {
+    return text.replaceAll("(^|\")([0-9]+-[0-9]+)-[0-9a-f]+(\"|$)", "$1$2$3");
   }
 
   /** Compares JSON values. Later releases may add fields. */

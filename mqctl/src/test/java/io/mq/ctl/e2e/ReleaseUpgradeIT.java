@@ -53,7 +53,7 @@ class ReleaseUpgradeIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"60fc8571, 8", "712cce9b, 9", "cc8a53cf, 9"})
+  @CsvSource({"60fc8571, 8", "712cce9b, 9", "cc8a53cf, 9", "ce6a9a7c, 9"})
   void a_cluster_of_a_release_is_upgraded_under_load_and_its_mqctl_keeps_working(
       String release, int format) throws Exception {
     Path old = mqctlOf(release);
@@ -77,6 +77,10 @@ class ReleaseUpgradeIT {
         waitFor("the same state on all nodes")
             .atMost(DEADLINE)
             .until(() -> states(mqctl, "stateHash").size() == 1);
+        waitFor("one identity on all nodes")
+            .until(
+                () -> states(mqctl, "founding"),
+                all -> all.size() == 1 && all.toString().matches(".*id=[0-9a-f]+,.*"));
         useWithOldTool(mqctl, old);
         if (hasOlderFormat) {
           assertNoWayBack(mqctl, old);
@@ -204,7 +208,9 @@ class ReleaseUpgradeIT {
             HttpRequest.of("GET", "/admin/state")
                 .with("Authorization", "Bearer " + cluster.text("adminToken"));
         String url = "http://" + node.text("ip") + ":" + node.number("internalPort");
-        values.add(http.send(url, request, DEADLINE.toMillis()).json().text(field));
+        values.add(
+            String.valueOf(
+                http.send(url, request, DEADLINE.toMillis()).json().fields().get(field)));
       }
       return values;
     } catch (IOException e) {

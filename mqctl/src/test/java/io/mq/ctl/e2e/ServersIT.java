@@ -116,19 +116,11 @@ class ServersIT {
   @Test
   void the_files_of_cc8a53cf_keep_working_and_once_rewritten_found_no_second_cluster()
       throws Exception {
-    Path servers = Fixture.unpackFiles("cc8a53cf", mqctl).resolve("servers");
-    for (Path file : List.of(servers.resolve("prod.yaml"), servers.resolve("prod/n1/mqnode.env"))) {
-      Files.writeString(
-          file, Files.readString(file).replace("FOLDER", servers.getParent().toString()));
-    }
+    Path servers = startServerOf("cc8a53cf");
     Path prod = servers.resolve("prod");
     Path disk = servers.resolve("disks/n1");
-    folder = prod.toString();
-    start("n1");
-    String url = "http://" + Files.readString(prod.resolve("n1/server")).strip() + ":24031";
-    attach("mqctl cluster attach prod %s --token-file %s/admin-token".formatted(url, prod));
     assertTrue(mqctl.run("status").err().contains("run mqctl cluster configure again"));
-    assertTrue(mqctl.run("cluster init " + prod).err().contains("n1 has its data"));
+    assertTrue(mqctl.run("cluster init " + prod).err().contains("is already founded"));
 
     mqctl.run("cluster configure " + servers.resolve("prod.yaml") + " " + prod).done();
     kill("n1");
@@ -138,12 +130,44 @@ class ServersIT {
     waitFor("the reason").until(() -> mqctl.run("explain").out().contains("mount the disks"));
     assertTrue(mqctl.run("explain").out().contains("No leader is possible"));
     assertFalse(mqctl.run("status").err().contains("configure"));
+    for (String command :
+        List.of("wait leader 1ms", "put orders x --timeout 8s", "cluster backup b --timeout 1ms")) {
+      Tool.Ended ended = mqctl.run(command);
+      assertTrue(ended.err().contains("mqctl cluster init"), ended.toString());
+    }
     assertTrue(mqctl.run("cluster init " + prod).err().contains("is already founded"));
     kill("n1");
     Files.move(disk, servers.resolve("mount point"));
     Files.move(unmounted, disk);
     start("n1");
     assertEquals("hello", mqctl.run("get orders --timeout 60s").done());
+  }
+
+  @Test
+  void the_files_of_ce6a9a7c_keep_working_and_init_records_a_founding_that_it_has_missed()
+      throws Exception {
+    Path prod = startServerOf("ce6a9a7c").resolve("prod");
+    assertEquals("hello", mqctl.run("get orders --timeout 60s").done());
+    Files.delete(prod.resolve("founded"));
+
+    assertTrue(mqctl.run("cluster init " + prod).err().contains("n1 has its data"));
+
+    assertTrue(Files.readString(prod.resolve("founded")).matches("\\S+ [0-9a-f]+\n"));
+  }
+
+  /** Starts and attaches the server in the fixture of a release, and returns its folder. */
+  private Path startServerOf(String release) throws IOException {
+    Path servers = Fixture.unpackFiles(release, mqctl).resolve("servers");
+    for (Path file : List.of(servers.resolve("prod.yaml"), servers.resolve("prod/n1/mqnode.env"))) {
+      Files.writeString(
+          file, Files.readString(file).replace("FOLDER", servers.getParent().toString()));
+    }
+    Path prod = servers.resolve("prod");
+    folder = prod.toString();
+    start("n1");
+    String url = "http://" + Files.readString(prod.resolve("n1/server")).strip() + ":24031";
+    attach("mqctl cluster attach prod %s --token-file %s/admin-token".formatted(url, prod));
+    return servers;
   }
 
   @Test

@@ -273,14 +273,25 @@ class DiagnosisTest {
     for (int number = 1; number <= 3; number++) {
       up(number, "FOLLOWER", 4, 100);
     }
-    assertEquals(
-        "New features of mq 0.2.0 (formats 4 to 5) wait until it runs on n4 n5.",
-        diagnose().reasons().getFirst());
-
-    up(4, "FOLLOWER", 4, 100);
     put(5, Condition.DOWN, Optional.empty(), "not running");
     assertEquals(
-        "New features of mq 0.2.0 (formats 4 to 5) wait until it runs on n5.",
+        "New features of mq 0.2.0 (formats 4 to 5) wait until it runs on n4.",
+        diagnose().reasons().getFirst());
+  }
+
+  @Test
+  void a_node_that_is_merely_down_is_not_told_to_upgrade() {
+    version = "0.2.0 (formats 4 to 5)";
+    for (int number = 1; number <= 4; number++) {
+      up(number, "FOLLOWER", 4, 100);
+    }
+    put(5, Condition.DOWN, Optional.empty(), "not running");
+    assertFalse(diagnose().toString().contains("New features"), diagnose().toString());
+
+    up(1, "LEADER", 4, 100);
+
+    assertEquals(
+        "New features of mq 0.2.0 (formats 4 to 5) wait until the leader has heard from n5.",
         diagnose().reasons().getFirst());
   }
 

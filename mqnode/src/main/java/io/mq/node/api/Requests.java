@@ -40,7 +40,8 @@ final class Requests {
   /** Enough for the most messages of a put, each with all options and 40 attributes. */
   static final int MAX_JSON_VALUES = 50_000;
 
-  private static final Pattern RECEIPT = Pattern.compile("([1-9][0-9]{0,17})-([1-9][0-9]{0,8})");
+  private static final Pattern RECEIPT =
+      Pattern.compile("([1-9][0-9]{0,17})-([1-9][0-9]{0,8})(?:-([1-7][0-9a-f]{7}|[0-9a-f]{1,7}))?");
 
   private static final List<String> PUT_FIELDS = List.of("messages", "messagesBase64");
 
@@ -243,7 +244,9 @@ final class Requests {
         throw ApiException.badRequest(
             "invalid receipt " + JsonObject.describe(text) + "; expected one such as 5-1");
       }
-      receipts.add(new Receipt(Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2))));
+      int tag = parts.group(3) == null ? Receipt.NO_TAG : Integer.parseInt(parts.group(3), 16);
+      receipts.add(
+          new Receipt(Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2)), tag));
     }
     return receipts;
   }

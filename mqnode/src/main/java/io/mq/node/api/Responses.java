@@ -182,7 +182,7 @@ final class Responses {
 
   /** Returns a receipt in the form that clients see. */
   static String text(Receipt receipt) {
-    return receipt.messageId() + "-" + receipt.attempt();
+    return receipt.messageId() + "-" + receipt.attempt() + receipt.suffix();
   }
 
   /** Returns the topics on which the caller has a right. */

@@ -21,6 +21,7 @@ import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.replica.ReplicaStatus;
 import io.mq.shared.config.Right;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
@@ -44,7 +45,7 @@ final class V1Routes {
   static final long MIN_IDLE_MILLIS = 1_000;
   static final long MAX_IDLE_MILLIS = 86_400_000;
 
-  /** No node is behind by so many log entries, whose indexes are the ids of sessions. */
+  /** No node is behind by so many log entries, whose indexes give sessions their ids. */
   private static final long MAX_LAG = 1L << 36;
 
   private final ReplicaClient replica;
@@ -192,12 +193,15 @@ final class V1Routes {
   private HttpResponse closeSession(HttpRequest request) throws ApiException {
     long session = Requests.positive("session", request.pathParam("session"));
     long id = request.caller().sessionId(session);
+    // First, so that the status is that of a leader, which knows the identity of the cluster.
+    replica.execute(new Command.CloseSession(id), Result.SessionClosed.class);
+    ReplicaStatus now = replica.status();
     // Closing an unknown session succeeds, which would look like closing that of another user.
-    if (request.caller().isUser() && id - replica.status().appliedIndex().value() > MAX_LAG) {
+    if (request.caller().isUser()
+        && !now.identity().mayHaveOpened(id, now.appliedIndex().value() + MAX_LAG)) {
       throw new ApiException(
           ErrorCode.SESSION_UNKNOWN, "this user has not opened the session " + session);
     }
-    replica.execute(new Command.CloseSession(id), Result.SessionClosed.class);
     return HttpResponse.empty(204);
   }
 

@@ -6,11 +6,11 @@ import java.security.MessageDigest;
 /**
  * The numbers by which one user knows sessions. Immutable.
  *
- * <p>In the queues, the id of a session is the index of a log entry, which anyone can guess. So a
- * user gets that index encrypted with a key of its own, which all nodes derive from the session key
- * in {@link NodeSecrets}. Any number that the user did not get this way, such as that of another
- * user's session, decrypts to a random one of 2^52 ids, of which at most 10,000 are in use.
- * Sessions thus have owners without any replicated state.
+ * <p>In the queues, the ids of sessions count up with the log, so anyone can guess them. So a user
+ * gets an id encrypted with a key of its own, which all nodes derive from the session key in {@link
+ * NodeSecrets}. Any number that the user did not get this way, such as that of another user's
+ * session, decrypts to a random one of 2^52 ids, of which at most 10,000 are in use. Sessions thus
+ * have owners without any replicated state.
  *
  * <p>The cipher is a Feistel network with ten rounds, as in NIST's FF1. It has 52 bits because
  * JavaScript reads larger numbers inexactly.

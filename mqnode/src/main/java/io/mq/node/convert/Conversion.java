@@ -91,7 +91,7 @@ final class Conversion {
         throw tooLate(directory.directory() + " has a newer layout and no old files");
       }
       StoppedNode node =
-          StoppedNode.inspect(directory.directory(), new OldDisk(directory.oldFiles()));
+          StoppedNode.inspect(directory.directory().toString(), new OldDisk(directory.oldFiles()));
       node.damages().forEach(damage -> report.accept(node.path() + ": " + damage + "."));
       if (node.id().isPresent()) {
         nodes.put(directory, node);
@@ -127,7 +127,7 @@ final class Conversion {
     try (FileDisk disk = FileDisk.open(folder)) {
       writeSnapshot(SnapshotStore.open(disk, identity, LogSettings.DEFAULT), log.end(), queues);
       // These two files have kept their form. They tell which nodes have lost their data.
-      Disk old = new OldDisk(node.path());
+      Disk old = new OldDisk(Path.of(node.path()));
       Origin.read(old)
           .orElseGet(() -> new Origin(random.nextLong(), log.end().configuration()))
           .create(disk);

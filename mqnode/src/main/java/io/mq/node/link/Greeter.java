@@ -26,6 +26,9 @@ public interface Greeter {
     return Optional.empty();
   }
 
+  /** Takes a greeting where one side takes the other for a removed member. It may be a rival. */
+  default void turnedAway(NodeId peer, String greeting) {}
+
   /** Notes that a peer of an earlier release, which does not greet, knows another directory. */
   default void denied(NodeId peer) {}
 }

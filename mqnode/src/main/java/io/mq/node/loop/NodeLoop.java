@@ -312,6 +312,11 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     postSurely(() -> replica.met(met));
   }
 
+  /** Reports a peer of another founding that serves. It greets again if this is lost. */
+  public void met(Input.Rival rival) {
+    post(() -> replica.met(rival));
+  }
+
   @Override
   public void supports(NodeId peer, int newestFormat) {
     post(() -> replica.supports(peer, newestFormat));

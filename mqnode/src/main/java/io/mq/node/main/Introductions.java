@@ -10,6 +10,7 @@ import io.mq.node.raft.Input;
 import io.mq.node.raft.Storage;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.ReplicaEvent;
+import io.mq.node.replica.ReplicaStatus;
 import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.Refusal;
 import io.mq.shared.id.LogIndex;
@@ -63,7 +64,9 @@ final class Introductions implements Greeter, FoundingPort, AutoCloseable {
 
   @Override
   public Optional<String> greet(NodeId peer) {
-    return Optional.of(data.peers().greeting(peer, loop.status().raft()).encode());
+    ReplicaStatus now = loop.status();
+    return Optional.of(
+        data.peers().greeting(peer, now.raft(), now.divergence().isPresent()).encode());
   }
 
   @Override
@@ -86,6 +89,15 @@ final class Introductions implements Greeter, FoundingPort, AutoCloseable {
       Storage storage = new Storage(Long.parseUnsignedLong(incarnation, 16), List.of());
       meet(peer, new Greeting(storage, Optional.empty()), true);
     }
+  }
+
+  @Override
+  public void turnedAway(NodeId peer, String greeting) {
+    Greeting.decode(greeting).ifPresent(said -> checkForRival(peer, said));
+  }
+
+  private void checkForRival(NodeId peer, Greeting greeting) {
+    data.peers().rival(peer, greeting, loop.status().raft()).ifPresent(loop::met);
   }
 
   @Override
@@ -114,6 +126,7 @@ final class Introductions implements Greeter, FoundingPort, AutoCloseable {
       onDiskFailure.accept(e);
       throw new ApiException(ErrorCode.STOPPING, "the disk of this node has failed");
     }
+    checkForRival(peer, greeting);
     Input.Met met = meeting.met();
     if (reportsStranger || !met.isStranger()) {
       loop.met(met);

@@ -127,6 +127,7 @@ final class MemberLinks implements PeerEndpoint.Authorizer {
   public void authorize(NodeId peer, String incarnation, Optional<String> greeting)
       throws ApiException {
     if (!isAuthorized(peer)) {
+      greeting.ifPresent(text -> introductions.turnedAway(peer, text));
       throw new ApiException(
           ErrorCode.NODE_REMOVED, peer + " was removed from the cluster and can be stopped");
     }

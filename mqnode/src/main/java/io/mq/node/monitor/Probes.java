@@ -103,6 +103,9 @@ public final class Probes {
     RaftStatus raft = status.raft();
     List<String> objections = new ArrayList<>();
     status.divergence().ifPresent(finding -> objections.add("DIVERGED: " + finding));
+    if (status.awaitsOrder()) {
+      objections.add("NOT_FOUNDED: " + ReplicaStatus.AWAITS_ORDER);
+    }
     if (!raft.configuration().isVoter(raft.self())) {
       objections.add("NOT_VOTER: the membership of this node is " + raft.membership());
     }

@@ -60,9 +60,9 @@ public final class BackupCommand implements Callable<Integer> {
       List<StoppedNode> nodes = new ArrayList<>();
       for (Path directory : directories) {
         lock(directory, locks);
-        nodes.add(StoppedNode.inspect(directory, FileDisk.openReadOnly(directory)));
+        nodes.add(StoppedNode.inspect(directory.toString(), FileDisk.openReadOnly(directory)));
       }
-      backup = new OfflineBackup(nodes);
+      backup = new OfflineBackup(nodes, OneFounding.SOUND);
       write(backup);
     } finally {
       for (FileChannel lock : locks) {

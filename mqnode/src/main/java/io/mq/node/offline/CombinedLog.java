@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -52,8 +53,14 @@ public final class CombinedLog {
    * @throws IOException if they cannot be read, or are not those of one cluster
    */
   public CombinedLog(List<StoppedNode> nodes) throws IOException {
-    this.nodes = nodes.stream().filter(node -> node.id().isPresent()).toList();
-    requireOneCluster();
+    this(nodes, OneFounding.SOUND, _ -> {});
+  }
+
+  CombinedLog(List<StoppedNode> nodes, OneFounding founding, Consumer<String> findings)
+      throws IOException {
+    List<StoppedNode> readable = nodes.stream().filter(node -> node.id().isPresent()).toList();
+    requireOneCluster(readable);
+    this.nodes = founding.select(readable, findings);
     for (StoppedNode node : this.nodes) {
       read(node);
     }
@@ -63,7 +70,7 @@ public final class CombinedLog {
     checkQuorum();
   }
 
-  private void requireOneCluster() throws IOException {
+  private static void requireOneCluster(List<StoppedNode> nodes) throws IOException {
     if (nodes.isEmpty()) {
       throw new IOException("no directory has readable files of a node; check the paths");
     }
@@ -73,13 +80,6 @@ public final class CombinedLog {
         throw new IOException(
             "the queues in %s differ from those of other nodes and cannot be combined with them; back up that directory alone, with mqnode backup FILE DIR"
                 .formatted(node.path()));
-      }
-      for (StoppedNode peer : nodes) {
-        if (node.peers().founding().isOtherThan(peer.peers().founding())) {
-          throw new IOException(
-              "%s and %s belong to two clusters that were founded under one name; back up the directories of one at a time"
-                  .formatted(node.path(), peer.path()));
-        }
       }
       Identity other = node.remains().identity().orElseThrow();
       if (!other.clusterId().equals(first.clusterId())) {
@@ -234,6 +234,11 @@ public final class CombinedLog {
       end = new SnapshotPoint(entry.index(), entry.term(), entry.timeMillis(), members);
     }
     return end;
+  }
+
+  /** Returns the directories of which the log is made. */
+  List<StoppedNode> nodes() {
+    return nodes;
   }
 
   /** Returns the highest term that any of the nodes has seen. */

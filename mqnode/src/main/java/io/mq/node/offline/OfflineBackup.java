@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /** Writes the queues in the directories of stopped nodes as a backup. Used once. */
-final class OfflineBackup {
+public final class OfflineBackup {
 
   private static final int PIECE_BYTES = 64 << 10;
   private static final long DAY_MILLIS = 86_400_000;
@@ -37,9 +37,19 @@ final class OfflineBackup {
   private final List<String> findings = new ArrayList<>();
   private final List<String> doubts = new ArrayList<>();
 
-  OfflineBackup(List<StoppedNode> nodes) throws IOException {
-    log = new CombinedLog(nodes);
-    kept = new KeptMessages(nodes);
+  /** The ids of the messages that no directory has, by topic. */
+  private final Map<String, LongSummaryStatistics> lost = new LinkedHashMap<>();
+
+  /**
+   * Reads the directories.
+   *
+   * @throws IOException if they cannot be read, or are not those of one cluster
+   */
+  public OfflineBackup(List<StoppedNode> nodes, OneFounding founding) throws IOException {
+    log = new CombinedLog(nodes, founding, findings::add);
+    kept =
+        new KeptMessages(
+            nodes.stream().filter(it -> it.id().isEmpty() || log.nodes().contains(it)).toList());
     for (StoppedNode node : nodes) {
       node.damages().forEach(damage -> findings.add(node.path() + ": " + damage));
     }
@@ -54,18 +64,20 @@ final class OfflineBackup {
 
   /** Returns why the backup may lack acknowledged messages. Complete after {@link #writeTo}. */
   List<String> doubts() {
-    return doubts;
-  }
-
-  /** Writes all topics and all messages that can be read. */
-  void writeTo(BackupContent<IOException> backup) throws IOException {
-    WithoutLost content = new WithoutLost(backup);
-    replay().freeze().writeTo(content, content::read);
-    content.lost.forEach(
+    List<String> all = new ArrayList<>(doubts);
+    lost.forEach(
         (topic, ids) ->
-            doubts.add(
+            all.add(
                 "no directory has %d of the messages of topic %s, with ids from %d to %d; they are left out"
                     .formatted(ids.getCount(), Json.write(topic), ids.getMin(), ids.getMax())));
+    return all;
+  }
+
+  /** Writes all topics and all messages that can be read. Returns true if there are no doubts. */
+  public boolean writeTo(BackupContent<IOException> backup) throws IOException {
+    WithoutLost content = new WithoutLost(backup);
+    replay().freeze().writeTo(content, content::read);
+    return doubts.isEmpty() && lost.isEmpty();
   }
 
   private QueueState replay() throws IOException {
@@ -142,7 +154,8 @@ final class OfflineBackup {
     Result result = queues.apply(command, index, timeMillis);
     if (command instanceof Command.InSession in
         && result.equals(new Result.Refused(Result.Refusal.SESSION_UNKNOWN))) {
-      queues.apply(new Command.OpenSession(DAY_MILLIS), in.session(), timeMillis);
+      long opening = in.session() - queues.identity().session(0);
+      queues.apply(new Command.OpenSession(DAY_MILLIS), opening, timeMillis);
       queues.apply(command, index, timeMillis);
     }
   }
@@ -150,7 +163,6 @@ final class OfflineBackup {
   /** Leaves out the messages that it could not read, and counts them. */
   private final class WithoutLost implements BackupContent<IOException> {
     private final BackupContent<IOException> backup;
-    private final Map<String, LongSummaryStatistics> lost = new LinkedHashMap<>();
     private String topic = "";
     private boolean isLost;
 

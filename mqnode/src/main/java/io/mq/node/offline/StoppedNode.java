@@ -16,7 +16,6 @@ import io.mq.node.storage.inspect.Remains;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,16 +23,18 @@ import java.util.Optional;
 /**
  * The data directory of a stopped node.
  *
+ * @param path names it in messages
  * @param initial the members with which its log began; empty if that is lost
  * @param damages what is damaged or missing, one sentence each
  * @param hasWholeLog whether its log still has every entry that the node acknowledged
  * @param logStart the index of the snapshot that its log continues from
  * @param storage its identity; empty if that is lost
  * @param peers what it knows of the other directories
- * @param hasDiverged whether its queues were found to differ from those of other nodes
+ * @param hasDiverged whether its queues were found to differ from those of other nodes of its
+ *     founding
  */
 public record StoppedNode(
-    Path path,
+    String path,
     Remains remains,
     Optional<Configuration> initial,
     List<String> damages,
@@ -48,7 +49,7 @@ public record StoppedNode(
    *
    * @throws IOException if it cannot be read, or has another layout
    */
-  public static StoppedNode inspect(Path path, Disk disk) throws IOException {
+  public static StoppedNode inspect(String path, Disk disk) throws IOException {
     try {
       return inspect(path, disk, new Remains(disk));
     } catch (LogRefusedException e) {
@@ -56,12 +57,13 @@ public record StoppedNode(
     }
   }
 
-  private static StoppedNode inspect(Path path, Disk disk, Remains remains) throws IOException {
+  private static StoppedNode inspect(String path, Disk disk, Remains remains) throws IOException {
     Optional<Origin> origin = Origin.read(disk);
     Optional<Configuration> initial = origin.map(Origin::initial);
     KnownPeers peers = KnownPeers.open(disk);
     Optional<Storage> storage = origin.map(peers::storage);
-    boolean hasDiverged = Divergence.read(disk).isPresent();
+    boolean hasDiverged =
+        Divergence.read(disk).filter(it -> it.kind() != Divergence.Kind.DISPLACED).isPresent();
     LogInspector.Report report;
     try {
       report = LogInspector.report(disk);

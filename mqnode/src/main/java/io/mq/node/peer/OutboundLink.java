@@ -25,8 +25,14 @@ import okio.ByteString;
  */
 final class OutboundLink implements PeerConnector.Events {
 
-  /** Delay before reconnecting to a peer that refuses this node permanently. */
-  private static final long REFUSED_RETRY_MILLIS = 10_000;
+  /** Delay before reconnecting to a peer that has removed this node. */
+  private static final long REMOVED_RETRY_MILLIS = 10_000;
+
+  /**
+   * The same for a peer that refuses this node's directory. It is short, because the greetings of
+   * each attempt are how two foundings find out that both have begun to serve.
+   */
+  private static final long REFUSED_RETRY_MILLIS = 1_000;
 
   private final PeerConnector connector;
   private final NodeId peer;
@@ -194,7 +200,8 @@ final class OutboundLink implements PeerConnector.Events {
     Optional<ErrorCode> permanent = refused.flatMap(PeerConnector.Refused::permanent);
     if (permanent.isPresent()) {
       refusals.refused(peer, permanent.get(), refused.get().reason());
-      redialAfter(REFUSED_RETRY_MILLIS);
+      redialAfter(
+          permanent.get() == ErrorCode.NODE_REMOVED ? REMOVED_RETRY_MILLIS : REFUSED_RETRY_MILLIS);
     } else {
       redialAfter(backoff.nextMillis());
     }

@@ -256,6 +256,8 @@ final class PeerConnector {
       if (refused.flatMap(Refused::permanent).equals(Optional.of(ErrorCode.DATA_LOST))) {
         greeting(response)
             .ifPresentOrElse(text -> greeter.answered(peer, text), () -> greeter.denied(peer));
+      } else if (refused.flatMap(Refused::permanent).isPresent()) {
+        greeting(response).ifPresent(text -> greeter.turnedAway(peer, text));
       }
       Optional<String> reason = refused.map(Refused::reason).or(() -> TlsErrors.explain(failure));
       reason.ifPresent(text -> reportOnce(channel, text));

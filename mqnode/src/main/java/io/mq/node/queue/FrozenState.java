@@ -1,6 +1,7 @@
 package io.mq.node.queue;
 
 import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.StoredMessage;
 import io.mq.shared.backup.BackupContent;
@@ -25,6 +26,7 @@ public final class FrozenState {
   }
 
   private final int format;
+  private final ClusterIdentity identity;
   private final long timeMillis;
   private final long stateHash;
   private final List<TopicQueue.Snapshot> topics;
@@ -34,6 +36,7 @@ public final class FrozenState {
 
   FrozenState(
       int format,
+      ClusterIdentity identity,
       long timeMillis,
       long stateHash,
       List<TopicQueue.Snapshot> topics,
@@ -41,6 +44,7 @@ public final class FrozenState {
       RecentIds.Snapshot retriablePuts,
       DeletedTopics.Snapshot deleted) {
     this.format = format;
+    this.identity = identity;
     this.timeMillis = timeMillis;
     this.stateHash = stateHash;
     this.topics = topics;
@@ -147,6 +151,10 @@ public final class FrozenState {
     StoredMessage stored = bodies.read(message.body());
     backup.message(
         SavedMessage.of(message, sinceMillis, dueMillis, stored), stored.message().body().bytes());
+  }
+
+  ClusterIdentity identity() {
+    return identity;
   }
 
   int format() {

@@ -1,5 +1,6 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.Acknowledge;
 import io.mq.node.queue.command.Command.ChangeFormat;
@@ -84,12 +85,13 @@ public class QueueState {
   private final RecentIds retriablePuts = new RecentIds();
   private final Growth growth = new Growth(topics);
   private int format = Formats.FIRST;
+  private ClusterIdentity identity = ClusterIdentity.NONE;
   private long timeMillis;
 
   /**
    * Applies a command.
    *
-   * @param index index of the log entry, also the id of the session that the command opens
+   * @param index index of the log entry, which gives a session that the command opens its id
    * @param entryTimeMillis log time of the entry; log time does not run backwards
    */
   public Result apply(Command command, long index, long entryTimeMillis) {
@@ -102,16 +104,17 @@ public class QueueState {
         topics.pass();
         yield new Result.TopicChanged();
       }
-      case ChangeFormat(int newer) -> {
+      case ChangeFormat(int newer, ClusterIdentity offered) -> {
         format = Math.max(format, newer);
+        identity = identity.equals(ClusterIdentity.NONE) ? offered : identity;
         yield new Result.TopicChanged();
       }
       case OpenSession(long idleMillis) -> {
         if (sessions.isFull(timeMillis)) {
           yield new Result.Refused(Refusal.SESSIONS_FULL);
         }
-        sessions.open(index, idleMillis, timeMillis);
-        yield new Result.SessionOpened(index);
+        sessions.open(identity.session(index), idleMillis, timeMillis);
+        yield new Result.SessionOpened(identity.session(index));
       }
       case CloseSession(long session) -> {
         sessions.close(session);
@@ -120,8 +123,13 @@ public class QueueState {
       case InSession wrapped -> applyOnce(wrapped, index);
       case RetriablePut retriable -> putOnce(retriable, index);
       case Command.Once once -> applyOnce(once, index);
-      case TopicCommand topicCommand -> topics.apply(topicCommand, index, format);
+      case TopicCommand topicCommand -> applyToTopic(topicCommand, index);
     };
+  }
+
+  private Result applyToTopic(TopicCommand command, long index) {
+    ReceiptTags tags = new ReceiptTags(identity);
+    return tags.outward(command, topics.apply(tags.inward(command), index, format));
   }
 
   /**
@@ -157,7 +165,12 @@ public class QueueState {
             ? refused(Refusal.SEQUENCE_TOO_OLD)
             : Optional.empty();
       }
-      case TopicCommand topicCommand -> topics.preview(topicCommand, atMillis, format);
+      case TopicCommand topicCommand -> {
+        ReceiptTags tags = new ReceiptTags(identity);
+        yield topics
+            .preview(tags.inward(topicCommand), atMillis, format)
+            .map(answer -> tags.outward(topicCommand, answer));
+      }
     };
   }
 
@@ -304,7 +317,7 @@ public class QueueState {
   }
 
   private long ownHash() {
-    return Hashes.of(timeMillis) + topics.deleted().hash() + format - Formats.FIRST;
+    return Hashes.of(timeMillis) + topics.deleted().hash() + identity.id() + format - Formats.FIRST;
   }
 
   /**
@@ -313,6 +326,11 @@ public class QueueState {
    */
   public int format() {
     return format;
+  }
+
+  /** Returns the identity of the cluster, which never changes once it has one. */
+  public ClusterIdentity identity() {
+    return identity;
   }
 
   /** Returns the number of messages in all topics, leased ones included. */
@@ -356,6 +374,7 @@ public class QueueState {
   public FrozenState freeze() {
     return new FrozenState(
         format,
+        identity,
         timeMillis,
         stateHash(),
         topics.all().stream().map(TopicQueue::snapshot).toList(),
@@ -379,6 +398,11 @@ public class QueueState {
   /** Sets the format of a state being restored. */
   void restoreFormat(int restored) {
     format = restored;
+  }
+
+  /** Sets the identity of a state being restored. */
+  void restore(ClusterIdentity restored) {
+    identity = restored;
   }
 
   /** Sets the log time of a state being restored. */
@@ -440,7 +464,7 @@ public class QueueState {
     if (!in.addsContent() && !sessions.hasRoom(heldBytes, in.maxAnswerBytes())) {
       return new Result.Refused(Refusal.SESSIONS_FULL);
     }
-    Result result = withoutTimes(topics.apply(in.command(), index, format));
+    Result result = withoutTimes(applyToTopic(in.command(), index));
     if (isFinal(in, result)) {
       sessions.remember(session, new Sessions.Remembered(in.sequence(), request, result));
     }
@@ -464,7 +488,7 @@ public class QueueState {
         case TopicCommand _ -> new Result.TopicChanged();
       };
     }
-    Result result = topics.apply(once.command(), index, format);
+    Result result = applyToTopic(once.command(), index);
     boolean failed =
         result instanceof Result.Refused
             || (result instanceof Result.ReceiptsChecked checked && !checked.stale().isEmpty());

@@ -18,9 +18,9 @@ import java.util.SortedMap;
 
 /**
  * The byte form of a whole state: format, log time, state hash, topics in order of creation,
- * sessions in order of their ids, recent retriable puts, deleted topics. Numbers are big-endian;
- * texts follow their length. Of messages, it has references to log entries. {@link Writer} and
- * {@link StateReader} mirror each other method by method.
+ * sessions in order of their ids, recent retriable puts, deleted topics, identity. Numbers are
+ * big-endian; texts follow their length. Of messages, it has references to log entries. {@link
+ * Writer} and {@link StateReader} mirror each other method by method.
  */
 final class StateCodec {
 
@@ -65,6 +65,10 @@ final class StateCodec {
       }
       if (format >= Formats.MESSAGE_TIMES) {
         deleted(state.deleted());
+      }
+      if (format >= Formats.IDENTITY) {
+        putLong(state.identity().id());
+        putByte(state.identity().isSuccessor() ? 1 : 0);
       }
       flush();
     }
@@ -262,6 +266,9 @@ final class StateCodec {
     private void receipt(Receipt receipt) throws E {
       putLong(receipt.messageId());
       putInt(receipt.attempt());
+      if (format >= Formats.IDENTITY) {
+        putInt(receipt.tag());
+      }
     }
 
     private void putByte(int value) throws E {

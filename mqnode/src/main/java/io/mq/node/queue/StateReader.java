@@ -5,6 +5,7 @@ import io.mq.node.queue.TimedMessages.Request;
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.TopicQueue.Clock;
 import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.MessageTimes;
@@ -82,6 +83,9 @@ final class StateReader<E extends Exception> {
     }
     if (format >= Formats.MESSAGE_TIMES) {
       state.restore(deleted());
+    }
+    if (format >= Formats.IDENTITY) {
+      state.restore(new ClusterIdentity(getLong(), number(1).get(0) != 0));
     }
     if (!isAtEnd()) {
       throw new DamagedException("unexpected bytes after the end of the state");
@@ -253,7 +257,7 @@ final class StateReader<E extends Exception> {
   }
 
   private Receipt receipt() throws E, DamagedException {
-    return new Receipt(getLong(), getInt());
+    return new Receipt(getLong(), getInt(), format >= Formats.IDENTITY ? getInt() : Receipt.NO_TAG);
   }
 
   private BodyRef body() throws E, DamagedException {

@@ -24,12 +24,16 @@ public record Greeting(Storage storage, Optional<Testimony> testimony, Optional<
   private static final long HAS_ENTRIES = 2;
   private static final long HAS_FIRST_MEMBERS = 4;
 
+  /** The rank shares the field of the flags, because there is no room for another. */
+  private static final int RANK_SHIFT = 4;
+
   /**
    * How far the sender has come.
    *
    * @param start the nonce of its current start, which its storage lacks until it is admitted
+   * @param rank see {@link Founding#rank}; 0 if the sender does not serve
    */
-  public record Status(boolean hasJoined, long start, Founding.Claim claim) {}
+  public record Status(boolean hasJoined, long start, Founding.Claim claim, long rank) {}
 
   /** Creates the greeting of an earlier release. */
   public Greeting(Storage storage, Optional<Testimony> testimony) {
@@ -64,7 +68,8 @@ public record Greeting(Storage storage, Optional<Testimony> testimony, Optional<
           fields.add(
               (own.hasJoined() ? JOINED : 0)
                   | (own.claim().hasEntries() ? HAS_ENTRIES : 0)
-                  | (own.claim().hasFirstMembers() ? HAS_FIRST_MEMBERS : 0));
+                  | (own.claim().hasFirstMembers() ? HAS_FIRST_MEMBERS : 0)
+                  | own.rank() << RANK_SHIFT);
           fields.addAll(List.of(own.start(), founding.id(), founding.data(), founding.voters()));
         });
     return String.join(" ", fields.stream().map(String::valueOf).toList());
@@ -113,6 +118,7 @@ public record Greeting(Storage storage, Optional<Testimony> testimony, Optional<
     Founding founding = new Founding(fields[at + 2], fields[at + 3], fields[at + 4]);
     Founding.Claim claim =
         new Founding.Claim(founding, (flags & HAS_ENTRIES) != 0, (flags & HAS_FIRST_MEMBERS) != 0);
-    return Optional.of(new Status((flags & JOINED) != 0, fields[at + 1], claim));
+    return Optional.of(
+        new Status((flags & JOINED) != 0, fields[at + 1], claim, flags >>> RANK_SHIFT));
   }
 }

@@ -67,8 +67,29 @@ public sealed interface Input {
       NodeId peer,
       boolean isStranger,
       Optional<Greeting.Testimony> testimony,
-      Optional<Greeting.Status> status)
-      implements Input {}
+      Optional<Greeting.Status> status,
+      Founding.Acquaintance acquaintance)
+      implements Input {
+
+    /** Creates the meeting with a peer whose records show nothing against it. */
+    public Met(
+        NodeId peer,
+        boolean isStranger,
+        Optional<Greeting.Testimony> testimony,
+        Optional<Greeting.Status> status) {
+      this(peer, isStranger, testimony, status, Founding.Acquaintance.KNOWN);
+    }
+  }
+
+  /**
+   * A peer of another founding has just said that its cluster serves.
+   *
+   * @param rank see {@link Founding#rank}
+   */
+  record Rival(NodeId peer, Founding founding, long rank) implements Input {}
+
+  /** The committed state has the id of the founding. */
+  record Identified(long id) implements Input {}
 
   /** An operator orders this node to take part in the founding of a cluster. */
   record Found() implements Input {}

@@ -50,6 +50,8 @@ public final class RaftCore {
       case Input.Tick _ -> tick();
       case Input.Receive(NodeId from, Message message) -> receive(from, message);
       case Input.Met met -> state.standing.met(met);
+      case Input.Rival rival -> state.standing.met(rival);
+      case Input.Identified(long id) -> state.standing.identify(id);
       case Input.Found _ -> state.standing.found();
       case Input.Persisted persisted -> persisted(persisted);
       case Input.StartElection _ -> election.start();
@@ -315,6 +317,21 @@ public final class RaftCore {
   /** Returns why this node must never count again, if a peer has shown that. */
   public Optional<String> refusal() {
     return state.standing.refusal();
+  }
+
+  /** Returns why this node's cluster must stop serving in favor of another founding, if so. */
+  public Optional<String> displacement() {
+    return state.standing.displacement();
+  }
+
+  /** Returns the id that this node, as leader, would record in the committed state. */
+  public long foundingId() {
+    return state.standing.idToRecord();
+  }
+
+  /** Returns true if the cluster was founded from a backup, and its log has no command yet. */
+  public boolean isFreshlyRestored() {
+    return state.standing.isFreshlyRestored();
   }
 
   /** Returns true if a message from {@code peer} may have any effect. */

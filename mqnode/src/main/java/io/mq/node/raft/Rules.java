@@ -139,8 +139,17 @@ public class Rules {
 
   /** Returns why nodes of two foundings ignore each other. */
   public Optional<String> conflict(
-      NodeId self, Founding.Claim own, NodeId peer, Founding.Claim ofPeer) {
-    return Founding.conflict(self, own, peer, ofPeer);
+      NodeId self,
+      Founding.Claim own,
+      NodeId peer,
+      Founding.Claim ofPeer,
+      Founding.Acquaintance acquaintance) {
+    return Founding.conflict(self, own, peer, ofPeer, acquaintance);
+  }
+
+  /** Of two foundings that both serve, one stops; see {@link Founding#rank}. */
+  public boolean yields(long ownRank, long rivalRank) {
+    return ownRank != 0 && ownRank < rivalRank;
   }
 
   /** A peer without the storage with which it was first met is ignored (lesson 26). */

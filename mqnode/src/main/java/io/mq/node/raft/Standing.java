@@ -1,5 +1,6 @@
 package io.mq.node.raft;
 
+import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import java.nio.ByteBuffer;
@@ -9,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /**
  * Decides who counts. The rule: <b>a member that does not have the storage with which it joined
@@ -36,6 +38,9 @@ import java.util.TreeSet;
  * like those of a peer from another {@link Founding}. A node that learns from a peer that it is
  * such a stranger is refused for good.
  *
+ * <p>A node of a second founding is not refused but <i>displaced</i>: it has acknowledged messages
+ * of its own, so it keeps running, to say how they can be saved.
+ *
  * <p>A start must leave no trace until it is <i>admitted</i>, which is when the node first votes or
  * follows a leader. Otherwise an old copy that the leader refuses would make the right disk look
  * like the stranger.
@@ -51,6 +56,7 @@ final class Standing {
   private boolean isOrdered;
   private boolean isAdmitted;
   private Optional<String> refusal = Optional.empty();
+  private Optional<String> displacement = Optional.empty();
 
   /** The peers that have shown that they know no earlier storage of this node. */
   private final SortedSet<NodeId> witnesses = new TreeSet<>();
@@ -59,6 +65,8 @@ final class Standing {
 
   /** From the latest greeting of each peer. */
   private final SortedMap<NodeId, Founding.Claim> claims = new TreeMap<>();
+
+  private final SortedMap<NodeId, Founding.Acquaintance> acquaintances = new TreeMap<>();
 
   Standing(ReplicaState state, Credentials credentials) {
     this.state = state;
@@ -78,6 +86,10 @@ final class Standing {
     return refusal;
   }
 
+  Optional<String> displacement() {
+    return displacement;
+  }
+
   /** Returns true if a message from {@code peer} may have any effect. */
   boolean hears(NodeId peer) {
     return refusal.isEmpty() && state.rules.hears(strangers.contains(peer)) && !isForeign(peer);
@@ -90,7 +102,7 @@ final class Standing {
       return false;
     }
     Founding.Claim own = Founding.Claim.of(founding, hasEntries(), state.configuration());
-    return state.rules.conflict(state.self, own, peer, claim).isPresent();
+    return state.rules.conflict(state.self, own, peer, claim, acquaintances.get(peer)).isPresent();
   }
 
   boolean hasEntries() {
@@ -185,13 +197,70 @@ final class Standing {
 
   /** Takes the id from the first entry once no other leader can replace it. */
   void learnFounding() {
-    if (founding.id() == 0
-        && state.log.snapshot().term().equals(Term.ZERO)
-        && !state.log.commitIndex().isBefore(state.log.firstIndex())) {
-      Entry first = state.log.at(state.log.firstIndex());
-      if (first.kind() == Entry.Kind.NO_OP && first.payload().remaining() == Long.BYTES) {
-        founding = founding.withId(first.payload().getLong());
-      }
+    if (founding.id() == 0 && !state.log.commitIndex().isBefore(state.log.firstIndex())) {
+      founding = founding.withId(markInLog());
+    }
+  }
+
+  /**
+   * Returns the id in the first entry, or 0. A directory whose founding an earlier release has
+   * erased does not take it from there, because a leader without that entry may be drawing another.
+   */
+  private long markInLog() {
+    if (founding.data() == 0 || !state.log.snapshot().term().equals(Term.ZERO) || !hasEntries()) {
+      return 0;
+    }
+    Entry first = state.log.at(state.log.firstIndex());
+    return first.kind() == Entry.Kind.NO_OP && first.payload().remaining() == Long.BYTES
+        ? first.payload().getLong()
+        : 0;
+  }
+
+  /** Returns the id that this node or any member knows, or else a new one. */
+  long idToRecord() {
+    LongStream ofMembers =
+        claims.keySet().stream()
+            .filter(peer -> state.configuration().isMember(peer) && hears(peer))
+            .mapToLong(peer -> claims.get(peer).founding().id());
+    return LongStream.concat(LongStream.of(founding.id(), markInLog()), ofMembers)
+        .filter(id -> id != 0)
+        .findFirst()
+        .orElse(storage.sighting().start().nonce());
+  }
+
+  void identify(long id) {
+    founding = founding.withId(id);
+  }
+
+  boolean isFreshlyRestored() {
+    if (!founding.isRestored() || !state.log.snapshot().term().equals(Term.ZERO)) {
+      return false;
+    }
+    LogIndex index = state.log.firstIndex();
+    while (!index.isAfter(state.log.lastIndex())
+        && state.log.at(index).kind() != Entry.Kind.COMMAND) {
+      index = index.next();
+    }
+    return index.isAfter(state.log.lastIndex());
+  }
+
+  /** A disk from the past has no leader, so it never stops the cluster that has replaced it. */
+  void met(Input.Rival rival) {
+    if (state.rules.yields(Founding.rank(state.leader(), state.configuration()), rival.rank())) {
+      displace(rival.peer(), rival.founding(), "which serves too, with more or newer members");
+    }
+  }
+
+  private void displace(NodeId peer, Founding other, String why) {
+    if (displacement.isEmpty()) {
+      displacement =
+          Optional.of(
+              (state.self + " is in a second cluster (" + founding.describeId() + ")")
+                  + (" under the same name as that of " + peer + " (" + other.describeId() + "), ")
+                  + why
+                  + (". So " + state.self + " does not serve or vote, and keeps its data; stop it,")
+                  + " save its messages with mqnode backup FILE DIR.., and start it on its right"
+                  + (" disk or replace it with mqctl node rejoin " + state.self));
     }
   }
 
@@ -206,7 +275,11 @@ final class Standing {
     strangers.remove(peer);
     claims.remove(peer);
     met.status().ifPresent(status -> claims.put(peer, status.claim()));
-    if (refusal.isEmpty()) {
+    acquaintances.put(peer, met.acquaintance());
+    if (met.testimony().filter(said -> said.sighting().id() != storage.id()).isPresent()
+        && mayRepeatFoundingOf(peer)) {
+      displace(peer, claims.get(peer).founding(), "which remembers another data directory of it");
+    } else if (refusal.isEmpty()) {
       refusal =
           met.testimony().flatMap(said -> objection(peer, said)).map(text -> sentence(peer, text));
     }
@@ -227,22 +300,28 @@ final class Standing {
     if (claim == null || (bootstrap != Bootstrap.MAJORITY && bootstrap != Bootstrap.ALL)) {
       return false;
     }
-    Founding other = claim.founding();
-    return other.equals(Founding.UNKNOWN)
-        ? claim.hasEntries() && founding.id() != 0 && founding.data() == Founding.NO_BACKUP
-        : other.isOtherThan(founding) && other.data() == founding.data();
+    long data = claim.founding().data();
+    boolean hasSameStart =
+        data == 0
+            ? claim.hasEntries() && founding.data() == Founding.NO_BACKUP
+            : data == founding.data() && claim.founding().isOtherThan(founding);
+    return hasSameStart && founding.id() != 0 && founding.id() != claim.founding().id();
+  }
+
+  /** Returns true if this node was restored from a backup, and the peer did not start from it. */
+  private boolean succeeds(NodeId peer) {
+    Founding.Claim claim = claims.get(peer);
+    return founding.isRestored()
+        && (claim == null || (claim.hasEntries() && claim.founding().data() != founding.data()));
   }
 
   private Optional<String> objection(NodeId peer, Greeting.Testimony testimony) {
     if (testimony.sighting().id() != storage.id()) {
-      if (mayRepeatFoundingOf(peer)) {
-        return Optional.of(
-            "has a different data directory than before, on which a second cluster was founded"
-                + " (save its messages with mqnode backup),");
-      }
       // An established member stays: the peer may have met only a replacement of this directory.
-      // So does one that has joined since its start, if the peer's disk is from another founding.
-      boolean isPeerOutdated = hasJoined && bootstrap != Bootstrap.NEW && isForeign(peer);
+      // So does one that has joined since its start, if the peer's disk is from another founding,
+      // and one that is meant to replace the peer's cluster.
+      boolean isPeerOutdated =
+          succeeds(peer) || (hasJoined && bootstrap != Bootstrap.NEW && isForeign(peer));
       return Optional.of("has a different data directory than before")
           .filter(_ -> startedNew && !isPeerOutdated);
     }

@@ -10,6 +10,15 @@ import java.util.SortedSet;
 /** What a version of mq supports. Not final, so that tests can run nodes of other versions. */
 public class Build {
 
+  /** A node has met a command that its version does not support, and must stop. */
+  public static final class TooOldException extends IllegalStateException {
+    private static final long serialVersionUID = 1;
+
+    TooOldException(String message) {
+      super(message);
+    }
+  }
+
   /** This version. */
   public static final Build CURRENT = new Build();
 

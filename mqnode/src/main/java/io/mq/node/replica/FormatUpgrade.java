@@ -1,9 +1,11 @@
 package io.mq.node.replica;
 
+import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Feature;
 import io.mq.node.raft.RaftCore;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.id.Term;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Formats;
 import java.util.Map;
@@ -18,11 +20,13 @@ import java.util.stream.Collectors;
  *
  * <p>A member that has not connected yet may run any release, so it counts as supporting {@link
  * Formats#OF_ALL_RELEASES}. A new cluster therefore starts with that format, even if members are
- * missing.
+ * missing. A cluster that has just been restored does not wait for them: the clients of its
+ * predecessor may be retrying already, and only the newest format has the {@link ClusterIdentity}
+ * that tells their sessions from new ones.
  */
 final class FormatUpgrade {
 
-  /** Minimum time between two attempts. */
+  /** Minimum time between two attempts in one term. */
   private static final int RETRY_TICKS = 100;
 
   private final NodeId self;
@@ -33,6 +37,7 @@ final class FormatUpgrade {
   private final Map<NodeId, Integer> newest = new TreeMap<>();
 
   private long nextTick;
+  private Term attemptedIn = Term.ZERO;
 
   FormatUpgrade(NodeId self, Build build, RaftCore core) {
     this.self = self;
@@ -54,22 +59,31 @@ final class FormatUpgrade {
    * @param current the format of the queues
    */
   Optional<Command> due(int current, long tick) {
+    // The attempt of an earlier term may be lost, and the change must come before new commands.
+    boolean isTooSoon = tick < nextTick && core.term().equals(attemptedIn);
     // A member being added or removed could miss the check.
-    if (current >= build.newestFormat() || tick < nextTick || !core.isConfigurationSettled()) {
+    if (current >= build.newestFormat() || isTooSoon || !core.isConfigurationSettled()) {
       return Optional.empty();
     }
     nextTick = tick + RETRY_TICKS;
+    attemptedIn = core.term();
+    boolean isSuccessor = core.isFreshlyRestored();
+    int ofMissing = isSuccessor ? build.newestFormat() : Formats.OF_ALL_RELEASES;
     for (int format = build.newestFormat(); format > current; format--) {
-      if (build.mayUpgrade(core.configuration(), supporting(format))) {
-        return Optional.of(new Command.ChangeFormat(format));
+      if (build.mayUpgrade(core.configuration(), supporting(format, ofMissing))) {
+        ClusterIdentity identity =
+            format >= Formats.IDENTITY
+                ? new ClusterIdentity(core.foundingId(), isSuccessor)
+                : ClusterIdentity.NONE;
+        return Optional.of(new Command.ChangeFormat(format, identity));
       }
     }
     return Optional.empty();
   }
 
-  private SortedSet<NodeId> supporting(int format) {
+  private SortedSet<NodeId> supporting(int format, int ofMissing) {
     SortedSet<NodeId> supporting = core.configuration().members();
-    supporting.removeIf(node -> newest.getOrDefault(node, Formats.OF_ALL_RELEASES) < format);
+    supporting.removeIf(node -> newest.getOrDefault(node, ofMissing) < format);
     return supporting;
   }
 
@@ -80,14 +94,17 @@ final class FormatUpgrade {
       return Optional.empty();
     }
     SortedSet<NodeId> lacking = core.configuration().members();
-    lacking.removeAll(supporting(feature.format()));
+    lacking.removeAll(supporting(feature.format(), Formats.OF_ALL_RELEASES));
+    // A member that has not connected may well run this version.
+    String remedy =
+        lacking.stream().anyMatch(newest::containsKey) ? "upgrade " : "start or upgrade ";
     return Optional.of(
         new Answer.Failed(
             ErrorCode.NOT_UPGRADED,
             Optional.empty(),
             feature.name()
                 + " can be used when all nodes run the new version of mq; "
-                + (lacking.isEmpty() ? "try again in a second" : "upgrade " + names(lacking))));
+                + (lacking.isEmpty() ? "try again in a second" : remedy + names(lacking))));
   }
 
   private static String names(SortedSet<NodeId> nodes) {
@@ -98,12 +115,12 @@ final class FormatUpgrade {
    * Stops a node that is too old for its cluster before it can apply a command in another way than
    * the others. Only a node that joins during an upgrade gets here.
    *
-   * @throws IllegalStateException if this version does not support the command
+   * @throws Build.TooOldException if this version does not support the command
    */
   void requireSupport(Command command) {
     int format = build.feature(command).format();
     if (format > build.newestFormat()) {
-      throw new IllegalStateException(
+      throw new Build.TooOldException(
           "the cluster uses format "
               + format
               + ", and this version of mq supports formats up to "

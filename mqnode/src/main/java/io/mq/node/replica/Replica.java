@@ -68,6 +68,7 @@ public final class Replica {
   private final Checkpoints checkpoints = new Checkpoints();
   private LogIndex appliedIndex = LogIndex.ZERO;
   private long appliedTimeMillis;
+  private long foundingId;
   private long tick;
   private long forcedSequence;
   private boolean delaysAcks;
@@ -182,6 +183,17 @@ public final class Replica {
   /** Reports the greeting of a peer, before any message on its connection. */
   public void met(Input.Met met) {
     step(met);
+    yieldIfDisplaced();
+  }
+
+  /** Reports a peer of another founding that serves. */
+  public void met(Input.Rival rival) {
+    step(rival);
+    yieldIfDisplaced();
+  }
+
+  private void yieldIfDisplaced() {
+    core.displacement().ifPresent(reason -> comparison.displace(appliedIndex, reason));
   }
 
   /** Orders this node to take part in the founding of a cluster. */
@@ -420,7 +432,9 @@ public final class Replica {
         admission.refusal(queues.memoryBytes(), isLogFull()),
         disk.status(),
         catchUp.status(),
-        comparison.divergence().map(Divergence::text));
+        comparison.divergence().map(Divergence::text),
+        core.awaitsOrder(),
+        queues.identity());
   }
 
   /** Returns the index of the last applied entry. */
@@ -473,6 +487,10 @@ public final class Replica {
     routing.stepped();
     members.stepped();
     standing.stepped();
+    if (queues.identity().id() != foundingId) {
+      foundingId = queues.identity().id();
+      step(new Input.Identified(foundingId));
+    }
   }
 
   private final class Effects implements OutputHandler.Effects {

@@ -1,5 +1,6 @@
 package io.mq.node.replica;
 
+import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.raft.RaftStatus;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.wire.ErrorCode;
@@ -24,6 +25,8 @@ import java.util.Optional;
  * @param disk the damage found in its files
  * @param catchUp how far the cluster has come
  * @param divergence why it does not serve, if its queues differ from those of other nodes
+ * @param awaitsOrder whether its directory is empty, and founds a cluster only on an order
+ * @param identity that of the queues at {@code appliedIndex}
  */
 public record ReplicaStatus(
     RaftStatus raft,
@@ -40,4 +43,12 @@ public record ReplicaStatus(
     Optional<ErrorCode> refuses,
     DiskStatus disk,
     CatchUpStatus catchUp,
-    Optional<String> divergence) {}
+    Optional<String> divergence,
+    boolean awaitsOrder,
+    ClusterIdentity identity) {
+
+  /** What clients and probes are told while the node {@link #awaitsOrder}. */
+  public static final String AWAITS_ORDER =
+      "the data directory of this node is empty; if the cluster is new, found it with mqctl cluster"
+          + " init, and if not, mount the disks or start the other nodes";
+}

@@ -40,7 +40,7 @@ final class RequestRouting {
       StateComparison comparison) {
     this.comparison = comparison;
     this.core = core;
-    this.held = new HeldRequests(maxHeld);
+    this.held = new HeldRequests(maxHeld, this::noLeader);
     this.waiting = waiting;
     this.electionTicks = electionTicks;
     this.isBusy = isBusy;
@@ -71,6 +71,12 @@ final class RequestRouting {
                 leaderElsewhere().isPresent()
                     ? Answer.notLeader(leaderElsewhere())
                     : new Answer.Failed(ErrorCode.NO_LEADER, Optional.empty(), divergence.text()));
+  }
+
+  private Answer noLeader() {
+    return core.awaitsOrder()
+        ? new Answer.Failed(ErrorCode.NO_LEADER, Optional.empty(), ReplicaStatus.AWAITS_ORDER)
+        : Answer.failed(ErrorCode.NO_LEADER);
   }
 
   private Optional<NodeId> leaderElsewhere() {

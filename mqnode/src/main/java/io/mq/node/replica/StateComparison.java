@@ -96,6 +96,13 @@ final class StateComparison {
     return divergence.isPresent() && divergence.get().isOutvoted();
   }
 
+  /** Stops this replica for good, because its whole cluster must give way to another founding. */
+  void displace(LogIndex applied, String reason) {
+    if (!isOutvoted()) {
+      record(Optional.of(new Divergence(applied.value(), Divergence.Kind.DISPLACED, reason)));
+    }
+  }
+
   /** Forgets a peer that connects again: it may run another version, or have another disk. */
   void connected(NodeId peer) {
     receivers.remove(peer);
@@ -222,7 +229,7 @@ final class StateComparison {
     String names = majority.stream().map(NodeId::toString).collect(Collectors.joining(" "));
     return new Divergence(
         index,
-        true,
+        Divergence.Kind.OUTVOTED,
         differs(index, names)
             + ", a majority, so it does not serve or vote, and keeps its data; stop it, save its"
             + " messages with mqnode backup FILE DIR, and replace it with mqctl node rejoin "
@@ -232,7 +239,7 @@ final class StateComparison {
   private Divergence disputed(Difference difference) {
     return new Divergence(
         difference.index(),
-        false,
+        Divergence.Kind.DISPUTED,
         differs(difference.index(), difference.peer().toString())
             + ", and no majority agrees with either, so it does not serve, and keeps its data;"
             + " start or upgrade the other voters, or save the messages of each node with mqnode"

@@ -1,6 +1,7 @@
 package io.mq.node.sim;
 
 import io.mq.node.link.Links;
+import io.mq.node.offline.OneFounding;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Command;
 import io.mq.node.raft.Entry;
@@ -40,6 +41,11 @@ public class Assembly {
   /** Wraps the version of a node. */
   public Build build(Build build) {
     return build;
+  }
+
+  /** Returns what keeps an offline backup from mixing two clusters. */
+  public OneFounding oneFounding() {
+    return OneFounding.SOUND;
   }
 
   /** Returns the settings of the Raft core. */

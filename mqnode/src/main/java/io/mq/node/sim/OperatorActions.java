@@ -32,7 +32,10 @@ final class OperatorActions {
     REVERT_AT_THE_WORST_MOMENT,
     MOUNT_EARLIER_DISK,
     CRASH,
-    PARTITION
+    PARTITION,
+    BACK_UP,
+    INSTALL_BOOT_SCRIPTS,
+    BOOT_WITHOUT_DISKS
   }
 
   private final Site site;
@@ -71,6 +74,7 @@ final class OperatorActions {
   void stop() {
     isStopped = true;
     cluster.network.partition(List.of());
+    cluster.servers.forEach(server -> server.hasBootScript = false);
   }
 
   /** Does one thing, or nothing if that would go beyond the promises now. */
@@ -92,6 +96,9 @@ final class OperatorActions {
           case MOUNT_EARLIER_DISK -> mountFromThePast(victim, earlierDisks.get(victim.id));
           case CRASH -> crash(victim);
           case PARTITION -> partition(someServers());
+          case BACK_UP -> backUp();
+          case INSTALL_BOOT_SCRIPTS -> installBootScripts();
+          case BOOT_WITHOUT_DISKS -> bootWithoutDisks();
         };
     if (isDone) {
       site.counters().fault(FaultKind.OPERATOR);
@@ -252,6 +259,56 @@ final class OperatorActions {
         other.mount(other.own);
       }
     }
+  }
+
+  /** Backs up the right disks, often along with any others that lie around. */
+  private boolean backUp() {
+    if (!site.invariants().isFounded()) {
+      return false;
+    }
+    List<Volume> strays = new ArrayList<>(earlierDisks.values());
+    for (Server server : cluster.servers) {
+      if (!server.hasOwnDisk() && server.mounted().isOfOrderedCluster) {
+        strays.add(server.mounted());
+      }
+    }
+    strays.removeIf(_ -> random.nextBoolean());
+    OfflineBackups.take(site, cluster, strays);
+    return true;
+  }
+
+  /** The nodes of earlier releases do not stop a second founding, so these must be gone. */
+  private boolean installBootScripts() {
+    if (!site.invariants().isFounded()
+        || !cluster.founders().stream().allMatch(it -> it.own.hasJoined || it.isLost)
+        || !cluster.servers.stream().allMatch(it -> it.release == Release.CURRENT)) {
+      return false;
+    }
+    cluster.servers.forEach(server -> server.hasBootScript = true);
+    return true;
+  }
+
+  /** The founders boot first after a power cut, without their disks, and then meet the others. */
+  private boolean bootWithoutDisks() {
+    List<Server> founders = cluster.founders();
+    if (!founders.stream().allMatch(Server::hasOwnDisk) || !installBootScripts()) {
+      return false;
+    }
+    cluster.network.partition(founders.stream().map(it -> it.id).toList());
+    site.scheduler().after(1_200 * Scheduler.MILLIS, () -> cluster.network.partition(List.of()));
+    for (Server server : founders) {
+      Volume bare = server.blank();
+      server.mount(bare);
+      site.scheduler()
+          .after(
+              LONGEST_MILLIS * Scheduler.MILLIS,
+              () -> {
+                if (server.mounted().equals(bare) && !server.hasOwnDisk()) {
+                  mountOwn(server);
+                }
+              });
+    }
+    return true;
   }
 
   private boolean crash(Server victim) {

@@ -18,12 +18,19 @@ final class OperatorInvariants {
   static final String ONE_CLUSTER = "two clusters never serve under one name";
   static final String AGREEMENT = "the replicas of a cluster agree";
   static final String SERVES = "with the right disks back the cluster serves";
+  static final String ONE_STOPS = "of two clusters that serve and meet, the second stops";
+  static final String IDENTITY = "an upgraded cluster gets one identity, and keeps it";
+  static final String WHOLE_BACKUP = "an offline backup without doubts has every message";
+  static final String OWN_SESSIONS = "a cluster refuses the sessions of another";
+  static final String OWN_RECEIPTS = "a cluster refuses the receipts of another";
 
   /** By message id. */
   private final Map<Long, String> acknowledged = new TreeMap<>();
 
   /** By log index. */
   private final Map<Long, Long> stateHashes = new TreeMap<>();
+
+  private long identity;
 
   /** Begins with the messages of the backup from which the cluster starts. */
   OperatorInvariants(List<String> restored) {
@@ -55,6 +62,23 @@ final class OperatorInvariants {
         before == null || before == stateHash,
         AGREEMENT,
         () -> node + " has a different state at " + index);
+  }
+
+  void identified(NodeId node, long id) {
+    identity = identity == 0 ? id : identity;
+    check(id == 0 || id == identity, IDENTITY, () -> node + " has another");
+  }
+
+  /** Returns the id that the queues have, or 0. */
+  long identity() {
+    return identity;
+  }
+
+  /** Checks the messages of an offline backup, by their ids. */
+  void backedUp(Map<Long, String> messages) {
+    acknowledged.forEach(
+        (id, message) ->
+            check(message.equals(messages.get(id)), WHOLE_BACKUP, () -> message + " is missing"));
   }
 
   /** Checks all that the queue held in the end, in its order. */

@@ -16,6 +16,7 @@ import java.util.random.RandomGenerator;
 final class Server implements ServerProcess.Host {
 
   private static final long RESTART_MILLIS = 400;
+  private static final int ORDERS = 6;
 
   final NodeId id;
 
@@ -23,6 +24,12 @@ final class Server implements ServerProcess.Host {
   final Volume bare;
 
   ServerFiles files;
+
+  /** What the next process runs. */
+  Release release;
+
+  /** Whether a script sends the order to found a cluster to each process that starts. */
+  boolean hasBootScript;
 
   /** The disk that belongs to this server. */
   Volume own;
@@ -44,11 +51,12 @@ final class Server implements ServerProcess.Host {
   private boolean isOn = true;
   private boolean isStarting;
 
-  Server(Site site, ServerNetwork network, NodeId id, ServerFiles files) {
+  Server(Site site, ServerNetwork network, NodeId id, ServerFiles files, Release release) {
     this.site = site;
     this.network = network;
     this.id = id;
     this.files = files;
+    this.release = release;
     this.random = site.random("supervisor", id);
     this.bare = blank();
     this.own = blank();
@@ -116,14 +124,25 @@ final class Server implements ServerProcess.Host {
       if (!SegmentedLog.isCreated(mounted.disk)) {
         files.create(mounted.disk, identity, random);
       }
-      ServerProcess started = new ServerProcess(site, identity, mounted, this, random);
+      ServerProcess started = new ServerProcess(site, identity, mounted, release, this, random);
       process = Optional.of(started);
       site.trace(id, () -> "started: " + started.core().status().describe());
       network.started(id, started);
+      if (hasBootScript) {
+        runBootScript(started, ORDERS);
+      }
     } catch (LogRefusedException e) {
       exited(false, e.getMessage());
     } catch (IOException e) {
       exited(SimNode.isPowerLoss(e), String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Repeats the order, because a node takes it only when it has met the other founders. */
+  private void runBootScript(ServerProcess node, int orders) {
+    node.order();
+    if (orders > 1 && node.isAlive()) {
+      site.within(RESTART_MILLIS, random, () -> runBootScript(node, orders - 1));
     }
   }
 
@@ -156,10 +175,16 @@ final class Server implements ServerProcess.Host {
   @Override
   public void joined() {
     mounted.hasJoined = true;
+    isAmbiguous |= hasOwnDisk() && mounted.isOfOrderedCluster;
     if (!hasOwnDisk() && !mounted.isOfOtherCluster) {
       isAmbiguous = true;
       own = mounted;
     }
+  }
+
+  @Override
+  public boolean isInOrderedCluster(NodeId peer) {
+    return network.process(peer).filter(it -> it.volume().isOfOrderedCluster).isPresent();
   }
 
   @Override

@@ -36,13 +36,13 @@ final class ServerCluster {
   private boolean hadEntries;
   private long newestTerm;
 
-  ServerCluster(Site site, int size, List<String> backup) {
+  ServerCluster(Site site, int size, List<String> backup, Release release) {
     this.site = site;
     this.random = site.seeds().of("commands");
     this.network = new ServerNetwork(site);
     this.files = new ServerFiles(members(size), backup);
     for (NodeId id : files.initial().voters()) {
-      servers.add(new Server(site, network, id, files));
+      servers.add(new Server(site, network, id, files, release));
     }
   }
 
@@ -57,6 +57,11 @@ final class ServerCluster {
 
   Server server(NodeId id) {
     return servers.get(id.number() - 1);
+  }
+
+  /** Returns the servers whose files let them found a cluster. */
+  List<Server> founders() {
+    return servers.subList(0, files.initial().voters().size());
   }
 
   /** Returns true from the first order to found the cluster on. */
@@ -137,7 +142,7 @@ final class ServerCluster {
       return false;
     }
     NodeId id = new NodeId(servers.size() + 1);
-    servers.add(new Server(site, network, id, ServerFiles.JOINING));
+    servers.add(new Server(site, network, id, ServerFiles.JOINING, servers.getFirst().release));
     SortedMap<NodeId, MemberAddress> added = new TreeMap<>();
     added.put(id, SimOperator.address(id.number()));
     change(leader.get(), new MemberChange.Add(added));
@@ -199,8 +204,11 @@ final class ServerCluster {
           if (answer instanceof Answer.Done(Result.Appended put)) {
             site.counters().operations++;
             site.counters().committedEntries++;
-            site.invariants()
-                .acknowledged(server.id, volume.isOfOtherCluster, put.firstMessageId(), message);
+            // A cluster that was ordered may serve until it meets the first; see SecondFoundings.
+            if (!volume.isOfOrderedCluster) {
+              site.invariants()
+                  .acknowledged(server.id, volume.isOfOtherCluster, put.firstMessageId(), message);
+            }
           } else if (answer instanceof Answer.Done) {
             Command create = new Command.CreateTopic(ServerFiles.TOPIC);
             site.scheduler().after(0, () -> execute(leader, create, _ -> {}));

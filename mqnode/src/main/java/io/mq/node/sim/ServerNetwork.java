@@ -3,10 +3,10 @@ package io.mq.node.sim;
 import io.mq.node.raft.Greeting;
 import io.mq.node.raft.RaftCore;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.wire.Formats;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -59,6 +59,21 @@ final class ServerNetwork {
     return connections.containsKey(key(one, other));
   }
 
+  Optional<ServerProcess> process(NodeId node) {
+    return Optional.ofNullable(running.get(node));
+  }
+
+  /** Returns true if a running node keeps dialing another, and they exchange greetings. */
+  boolean greets(NodeId node, NodeId peer) {
+    ServerProcess dialer = running.get(node);
+    ServerProcess dialed = running.get(peer);
+    return dialer != null
+        && dialed != null
+        && knows(dialer.core(), peer)
+        && isolated.contains(node) == isolated.contains(peer)
+        && dialer.formats().overlap(dialed.formats());
+  }
+
   private static int key(NodeId one, NodeId other) {
     return Math.min(one.number(), other.number()) << 16 | Math.max(one.number(), other.number());
   }
@@ -69,9 +84,9 @@ final class ServerNetwork {
         RaftCore own = process.core();
         if (rejects(own, peer) || rejects(running.get(peer).core(), node)) {
           close(node, peer);
-        } else if (knows(own, peer)
+          turnAway(node, peer);
+        } else if (greets(node, peer)
             && !isConnected(node, peer)
-            && isolated.contains(node) == isolated.contains(peer)
             && greet(node, peer)
             && greet(peer, node)) {
           connections.put(key(node, peer), new Connection());
@@ -82,6 +97,15 @@ final class ServerNetwork {
     }
     if (process.isAlive()) {
       site.within(DIAL_MILLIS, random, () -> dial(node, process));
+    }
+  }
+
+  private void turnAway(NodeId node, NodeId peer) {
+    if (greets(node, peer)) {
+      ServerProcess dialer = running.get(node);
+      ServerProcess dialed = running.get(peer);
+      dialed.checkForRival(node, dialer.greeting(peer));
+      dialer.checkForRival(peer, dialed.greeting(node));
     }
   }
 
@@ -115,10 +139,11 @@ final class ServerNetwork {
 
   private void announce(NodeId node, NodeId peer) {
     ServerProcess process = running.get(node);
-    if (process != null) {
+    if (process != null && running.containsKey(peer)) {
+      int newestFormat = running.get(peer).formats().newest();
       process.run(
           () -> {
-            process.replica().supports(peer, Formats.NEWEST);
+            process.replica().supports(peer, newestFormat);
             process.replica().wantsDigests(peer);
             process.replica().linkUp(peer);
           });

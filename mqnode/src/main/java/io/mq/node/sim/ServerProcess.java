@@ -6,15 +6,18 @@ import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.raft.Bootstrap;
+import io.mq.node.raft.Credentials;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Founding;
 import io.mq.node.raft.Greeting;
+import io.mq.node.raft.Input;
 import io.mq.node.raft.Output;
 import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.replica.Answer;
 import io.mq.node.replica.AnswerMemory;
+import io.mq.node.replica.Build;
 import io.mq.node.replica.Replica;
 import io.mq.node.replica.ReplicaEnvironment;
 import io.mq.node.replica.ReplicaEvent;
@@ -22,13 +25,16 @@ import io.mq.node.replica.ReplicaSettings;
 import io.mq.node.replica.ReplicaSettings.SnapshotSettings;
 import io.mq.node.snapshot.DiskRecovery;
 import io.mq.node.snapshot.SnapshotPort;
+import io.mq.node.storage.Divergence;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.KnownPeers;
+import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.Origin;
 import io.mq.node.storage.Refusal;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
+import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -51,6 +57,9 @@ final class ServerProcess implements SimWriter.Owner, SimSnapshots.Owner, Replic
     /** The node has recorded that its disk counts. */
     void joined();
 
+    /** Returns true if a peer runs in a cluster that a boot script has founded. */
+    boolean isInOrderedCluster(NodeId peer);
+
     /** What the node tells its peers has changed. */
     void greetAgain();
   }
@@ -63,6 +72,9 @@ final class ServerProcess implements SimWriter.Owner, SimSnapshots.Owner, Replic
   private final Site site;
   private final NodeId id;
   private final Volume volume;
+  private final Release release;
+  private final Build build;
+  private final Optional<Divergence> divergence;
   private final Host host;
   private final KnownPeers peers;
   private final SimWriter writer;
@@ -70,20 +82,36 @@ final class ServerProcess implements SimWriter.Owner, SimSnapshots.Owner, Replic
   private final Replica replica;
   private LogIndex applied;
   private boolean hasEntries;
+  private boolean isScripted;
   private boolean isAlive = true;
 
   /** Opens a data directory. */
-  ServerProcess(Site site, Identity identity, Volume volume, Host host, RandomGenerator random)
+  ServerProcess(
+      Site site,
+      Identity identity,
+      Volume volume,
+      Release release,
+      Host host,
+      RandomGenerator random)
       throws IOException {
     this.site = site;
     this.id = identity.nodeId();
     this.volume = volume;
+    this.release = release;
+    this.build = site.assembly().build(release.build());
+    this.divergence = Divergence.read(volume.disk);
     this.host = host;
+    LogSettings settings = ServerFiles.LOG.withFormatsUpTo(build.newestFormat());
     Origin origin = Origin.read(volume.disk).orElseThrow(() -> new IOException("no origin"));
     peers = KnownPeers.open(volume.disk);
     DiskRecovery.Opened opened =
-        new DiskRecovery(volume.disk, identity, ServerFiles.LOG, origin.initial(), _ -> {})
+        new DiskRecovery(volume.disk, identity, settings, origin.initial(), _ -> {})
             .open(random.nextLong());
+    Credentials credentials = peers.start(origin, random.nextLong(), Bootstrap.ORDERED);
+    if (release == Release.WITHOUT_FOUNDING) {
+      peers.admitted(Founding.UNKNOWN);
+      credentials = peers.start(origin, random.nextLong(), Bootstrap.ORDERED);
+    }
     Scheduler scheduler = site.scheduler();
     writer =
         new SimWriter(scheduler, opened.log(), new DiskTimes(scheduler, random, () -> {}), this);
@@ -93,8 +121,8 @@ final class ServerProcess implements SimWriter.Owner, SimSnapshots.Owner, Replic
     replica =
         new Replica(
             id,
-            SETTINGS,
-            opened.restored().with(peers.start(origin, random.nextLong(), Bootstrap.ORDERED)),
+            SETTINGS.with(build),
+            opened.restored().with(credentials),
             opened.queues(),
             random,
             site.assembly().environment(id, this, _ -> {}),
@@ -111,6 +139,30 @@ final class ServerProcess implements SimWriter.Owner, SimSnapshots.Owner, Replic
 
   RaftCore core() {
     return replica.core();
+  }
+
+  Volume volume() {
+    return volume;
+  }
+
+  Formats formats() {
+    return new Formats(replica.queues().format(), build.newestFormat());
+  }
+
+  /** Returns the id of the founding on this node's disk, or 0. */
+  long foundingId() {
+    return peers.founding().id();
+  }
+
+  /** Returns true if this node has a leader, and accepts or redirects requests. */
+  boolean serves() {
+    return core().leader().isPresent() && replica.status().divergence().isEmpty();
+  }
+
+  /** Takes a boot script's order to found a cluster. */
+  void order() {
+    isScripted = true;
+    run(() -> replica.found(_ -> {}));
   }
 
   boolean leads() {
@@ -148,16 +200,25 @@ final class ServerProcess implements SimWriter.Owner, SimSnapshots.Owner, Replic
 
   /** Returns what this node tells a peer that connects. */
   Greeting greeting(NodeId peer) {
-    return Greeting.decode(peers.greeting(peer, core().status()).encode()).orElseThrow();
+    boolean hasDiverged = replica.status().divergence().isPresent();
+    return Greeting.decode(peers.greeting(peer, core().status(), hasDiverged).encode())
+        .orElseThrow();
+  }
+
+  /** Takes a greeting only to see whether the peer is in a second cluster that serves. */
+  void checkForRival(NodeId peer, Greeting greeting) {
+    peers.rival(peer, greeting, core().status()).ifPresent(rival -> run(() -> replica.met(rival)));
   }
 
   /** Takes the greeting of a peer. Returns false if this node hangs up on it. */
   boolean meet(NodeId peer, Greeting greeting) {
     try {
-      var met = peers.meet(peer, greeting, core().status()).met();
+      checkForRival(peer, greeting);
+      Input.Met met = peers.meet(peer, greeting, core().status()).met();
       Founding.Claim own = greeting(peer).status().orElseThrow().claim();
+      Founding.Claim claim = greeting.status().orElseThrow().claim();
       Optional<String> conflict =
-          site.assembly().rules().conflict(id, own, peer, greeting.status().orElseThrow().claim());
+          site.assembly().rules().conflict(id, own, peer, claim, met.acquaintance());
       run(() -> replica.met(met));
       boolean hears = site.assembly().rules().hears(met.isStranger()) && conflict.isEmpty();
       if (!hears) {
@@ -172,20 +233,33 @@ final class ServerProcess implements SimWriter.Owner, SimSnapshots.Owner, Replic
 
   @Override
   public void run(Runnable action) {
-    if (isAlive) {
-      action.run();
+    try {
+      if (isAlive) {
+        action.run();
+      }
+      if (isAlive) {
+        replica.endBatch();
+        check();
+      }
+    } catch (Build.TooOldException e) {
+      host.exited(false, e.getMessage());
     }
-    if (isAlive) {
-      replica.endBatch();
-      check();
-    }
+  }
+
+  private void joinOrderedCluster() {
+    volume.isOfOtherCluster = true;
+    volume.isOfOrderedCluster = true;
   }
 
   private void check() {
     volume.voters = core().configuration().voters().size();
+    if (!volume.hasJoined && core().leader().filter(host::isInOrderedCluster).isPresent()) {
+      joinOrderedCluster();
+    }
     if (!replica.appliedIndex().equals(applied) && !volume.isOfOtherCluster) {
       applied = replica.appliedIndex();
       site.invariants().applied(id, applied.value(), replica.queues().stateHash());
+      site.invariants().identified(id, replica.queues().identity().id());
     }
   }
 
@@ -241,6 +315,23 @@ final class ServerProcess implements SimWriter.Owner, SimSnapshots.Owner, Replic
   }
 
   @Override
+  public Optional<Divergence> divergence() {
+    return divergence;
+  }
+
+  @Override
+  public void record(Optional<Divergence> finding) {
+    try {
+      if (isAlive) {
+        volume.votersWhenDisplaced = core().configuration().voters().size();
+        Divergence.write(volume.disk, finding);
+      }
+    } catch (IOException e) {
+      failed(e);
+    }
+  }
+
+  @Override
   public SnapshotPort snapshots() {
     return snapshots;
   }
@@ -263,10 +354,15 @@ final class ServerProcess implements SimWriter.Owner, SimSnapshots.Owner, Replic
       return;
     }
     site.trace(id, event::describe);
-    Invariants.check(
-        !(event instanceof ReplicaEvent.Diverged), OperatorInvariants.AGREEMENT, event::describe);
+    if (event instanceof ReplicaEvent.Diverged(Divergence finding)) {
+      Invariants.check(
+          finding.kind() == Divergence.Kind.DISPLACED, OperatorInvariants.AGREEMENT, finding::text);
+    }
     try {
       if (event instanceof ReplicaEvent.Joined(boolean isFounder)) {
+        if (isFounder && isScripted) {
+          joinOrderedCluster();
+        }
         peers.joined(isFounder);
         host.joined();
         later(host::greetAgain);
@@ -290,7 +386,7 @@ final class ServerProcess implements SimWriter.Owner, SimSnapshots.Owner, Replic
 
   private void recordAdmission(Founding founding) {
     try {
-      peers.admitted(founding);
+      peers.admitted(release == Release.WITHOUT_FOUNDING ? Founding.UNKNOWN : founding);
       host.greetAgain();
     } catch (IOException e) {
       failed(e);

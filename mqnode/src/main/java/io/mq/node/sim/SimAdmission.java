@@ -101,7 +101,7 @@ final class SimAdmission {
     if (!node.isUp() || !peer.isUp()) {
       return;
     }
-    String text = peers.greeting(peer.id(), node.replica().core().status()).encode();
+    String text = peers.greeting(peer.id(), node.replica().core().status(), false).encode();
     try {
       Input.Met met =
           peer.admission()

@@ -8,11 +8,17 @@ final class Volume {
   /** It belongs to an earlier cluster of this name, or has founded a second one. */
   boolean isOfOtherCluster;
 
+  /** It is of another cluster because a boot script gave the order to found one. */
+  boolean isOfOrderedCluster;
+
   /** A node has recorded on it that it counts. */
   boolean hasJoined;
 
   /** The number of voters in the last configuration of a node on it. */
   int voters;
+
+  /** That number when the node last gave way to another founding. */
+  int votersWhenDisplaced;
 
   Volume(SimDisk disk) {
     this.disk = disk;

@@ -22,8 +22,8 @@
  *       SharedRequests}.
  *   <li>Checks: the {@code *Invariants} after each step, and the {@code *Checker} classes at the
  *       end.
- *   <li>The careless operator: {@code OperatorRun} and the {@code Server*} classes, which share
- *       only the scheduler, the disks and the trace with the rest.
+ *   <li>The careless operator: {@code OperatorRun} with its servers, clients and checks, which
+ *       share only the scheduler, the disks and the trace with the rest.
  *   <li>Explanation: {@code Recorder}, {@code Narrator} and {@code Shrinker}.
  * </ul>
  *

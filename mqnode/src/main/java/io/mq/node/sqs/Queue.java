@@ -132,6 +132,7 @@ record Queue(TopicInfo topic) {
             + receipt.messageId()
             + ":"
             + receipt.attempt()
+            + receipt.suffix()
             + time
             + ":"
             + name();
@@ -145,7 +146,12 @@ record Queue(TopicInfo topic) {
           new String(Base64.getUrlDecoder().decode(handle), StandardCharsets.UTF_8).split(":", 4);
       if (parts.length == 4 && parts[3].equals(name())) {
         String[] delivery = parts[2].split("@", 2);
-        Receipt receipt = new Receipt(Long.parseLong(parts[1]), Integer.parseInt(delivery[0]));
+        String[] attempt = delivery[0].split("-", 2);
+        Receipt receipt =
+            new Receipt(
+                Long.parseLong(parts[1]),
+                Integer.parseInt(attempt[0]),
+                attempt.length == 2 ? Integer.parseInt(attempt[1], 16) : Receipt.NO_TAG);
         // Handles of an earlier queue with the same name are stale, but not invalid.
         return new Handle(
             parts[0].equals(Long.toHexString(id())) ? receipt : new Receipt(0, 0),

@@ -4,6 +4,7 @@ import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Credentials;
 import io.mq.node.raft.Founding;
+import io.mq.node.raft.Founding.Acquaintance;
 import io.mq.node.raft.Frame;
 import io.mq.node.raft.Greeting;
 import io.mq.node.raft.Input;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The file {@code peers}: the storage with which each peer joined, and what this directory knows of
@@ -125,8 +127,12 @@ public final class KnownPeers implements Restorable {
     write(new Contents(known.peers, known.starts, true, known.founding));
   }
 
-  /** Returns what a node in this state tells a peer. */
-  public Greeting greeting(NodeId peer, RaftStatus raft) {
+  /**
+   * Returns what a node in this state tells a peer.
+   *
+   * @param hasDiverged whether the node refuses to serve, even if it knows a leader
+   */
+  public Greeting greeting(NodeId peer, RaftStatus raft, boolean hasDiverged) {
     LogIndex match =
         raft.followers().stream()
             .filter(follower -> follower.node().equals(peer))
@@ -140,7 +146,11 @@ public final class KnownPeers implements Restorable {
         Optional.ofNullable(now.peers.get(peer))
             .map(seen -> new Greeting.Testimony(seen, term, match)),
         Optional.of(
-            new Greeting.Status(now.joined, current.sighting().start().nonce(), claim(now, raft))));
+            new Greeting.Status(
+                now.joined,
+                current.sighting().start().nonce(),
+                claim(now, raft),
+                hasDiverged ? 0 : Founding.rank(raft.leader(), raft.configuration()))));
   }
 
   private static Founding.Claim claim(Contents contents, RaftStatus raft) {
@@ -159,19 +169,61 @@ public final class KnownPeers implements Restorable {
       throws IOException {
     Storage storage = greeting.storage();
     Optional<Greeting.Status> status = greeting.status();
-    Optional<String> conflict =
-        status.flatMap(
-            its -> Founding.conflict(raft.self(), claim(contents, raft), peer, its.claim()));
+    Optional<String> conflict = conflict(peer, greeting, raft);
+    Acquaintance acquaintance = acquaintance(peer, greeting);
     boolean continues = !isStranger(peer, storage);
     newcomers.remove(peer);
-    if (continues && conflict.isEmpty()) {
+    // A peer that remembers another directory of this node may be a disk from before a restore. To
+    // record it would make a stranger of the right one.
+    boolean disowns =
+        greeting.testimony().filter(said -> said.sighting().id() != current.id()).isPresent();
+    if (continues && conflict.isEmpty() && (!disowns || contents.peers.containsKey(peer))) {
       record(peer, storage.sighting(), status.map(Greeting.Status::hasJoined).orElse(true));
     }
     // A greeting from before the peer's admission may arrive after a later one.
     boolean isOvertaken =
         status.filter(its -> !isStranger(peer, storage.started(its.start()))).isPresent();
     return new Meeting(
-        new Input.Met(peer, !continues && !isOvertaken, greeting.testimony(), status), conflict);
+        new Input.Met(peer, !continues && !isOvertaken, greeting.testimony(), status, acquaintance),
+        conflict);
+  }
+
+  /** Returns what the core must learn of a peer whose cluster is another one, and serves. */
+  public Optional<Input.Rival> rival(NodeId peer, Greeting greeting, RaftStatus raft) {
+    return greeting
+        .status()
+        .filter(its -> its.rank() != 0 && conflict(peer, greeting, raft).isPresent())
+        .map(its -> new Input.Rival(peer, its.claim().founding(), its.rank()));
+  }
+
+  private Optional<String> conflict(NodeId peer, Greeting greeting, RaftStatus raft) {
+    Founding.Claim own = claim(contents, raft);
+    Acquaintance acquaintance = acquaintance(peer, greeting);
+    return greeting
+        .status()
+        .flatMap(its -> Founding.conflict(raft.self(), own, peer, its.claim(), acquaintance));
+  }
+
+  private Acquaintance acquaintance(NodeId peer, Greeting greeting) {
+    return acquaintance(
+        hasJoined() && greeting.status().map(Greeting.Status::hasJoined).orElse(true),
+        recognizes(peer, greeting.storage()),
+        greeting.testimony().map(said -> said.sighting().id() == current.id()));
+  }
+
+  /** Combines what two directories say of each other in {@link #recognizes}. */
+  public static Acquaintance acquaintance(
+      boolean haveJoined, Optional<Boolean> one, Optional<Boolean> other) {
+    List<Boolean> records = Stream.concat(one.stream(), other.stream()).toList();
+    if (haveJoined && records.contains(false)) {
+      return Acquaintance.REPLACED;
+    }
+    return haveJoined && records.isEmpty() ? Acquaintance.NONE : Acquaintance.KNOWN;
+  }
+
+  /** Returns whether this is the directory with which a peer joined; empty without a record. */
+  public Optional<Boolean> recognizes(NodeId peer, Storage storage) {
+    return Optional.ofNullable(contents.peers.get(peer)).map(seen -> seen.id() == storage.id());
   }
 
   private void record(NodeId peer, Sighting now, boolean hasJoined) throws IOException {

@@ -3,6 +3,7 @@ package io.mq.node.api;
 import io.mq.node.loop.ReplicaPort;
 import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.CommandCodec;
 import io.mq.node.queue.command.Message;
@@ -233,7 +234,9 @@ public final class FakeReplica implements ReplicaPort {
         Optional.empty(),
         DiskStatus.INTACT,
         new CatchUpStatus(true, new LogIndex(8), Optional.empty()),
-        Optional.empty());
+        Optional.empty(),
+        false,
+        ClusterIdentity.NONE);
   }
 
   private Result apply(Command command) {

@@ -4,12 +4,16 @@ import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.api.HttpCaller;
 import io.mq.node.offline.BackupCommand;
 import io.mq.node.raft.Bootstrap;
+import io.mq.node.raft.Founding;
 import io.mq.node.storage.Identity;
+import io.mq.node.storage.KnownPeers;
+import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import java.io.IOException;
@@ -151,11 +155,13 @@ final class FoundingTest {
     cluster.start(1);
     cluster.start(3);
 
-    assertTrue(awaitRefusal(1).contains("second cluster"));
+    awaitDisplaced(cluster);
     cluster.awaitLog("n3 refuses n1: n1 and n3 belong to two clusters");
     cluster.stopAll();
     Path second = unmount(1, "second");
     assertTrue(backUp(second, cluster.data(3)).contains("two clusters"));
+    assertTrue(
+        backUp(withoutFounding(second), withoutFounding(cluster.data(3))).contains("two clusters"));
     backUp(second, cluster.data(2));
     assertTrue(
         Files.readString(folder.resolve("saved"), StandardCharsets.ISO_8859_1).contains("second"));
@@ -164,6 +170,63 @@ final class FoundingTest {
     cluster.start(3);
     put("third");
     assertEquals(2, cluster.state(cluster.awaitLeader()).messagesPut());
+  }
+
+  @Test
+  void a_server_that_founds_again_by_its_old_file_stops_when_the_grown_cluster_serves()
+      throws Exception {
+    cluster.startAll();
+    put("first");
+    awaitOneFounding();
+    cluster.stopAll();
+    try (TestCluster second = new TestCluster(folder.resolve("second"), 1)) {
+      second.bootstrap = Bootstrap.ORDERED;
+      second.move(cluster.address(1));
+      second.start(1);
+      assertTrue(readiness(second).contains("NOT_FOUNDED: "));
+      try (HttpCaller admin = second.admin(1)) {
+        assertTrue(admin.answer("POST", "/admin/init", "{}", TOKEN).startsWith("202"));
+      }
+      second.awaitLeader();
+      waitFor("the id").until(() -> second.state(1).founding().orElseThrow().id() != null);
+      cluster.start(2);
+      cluster.awaitLog("n2 refuses n1");
+      assertNull(second.state(1).divergence(), "a disk without a leader stops nothing");
+
+      cluster.start(3);
+      put("second");
+
+      awaitDisplaced(second);
+      second.stop(1);
+      second.start(1);
+      awaitDisplaced(second);
+      put("third");
+    }
+  }
+
+  /** Waits until n1 says that it is in a second cluster, and refuses clients. */
+  private static void awaitDisplaced(TestCluster side) throws Exception {
+    waitFor("the end of n1's service").until(() -> side.state(1).divergence() != null);
+    assertTrue(readiness(side).matches("(?s)503.*second cluster.*mqnode backup.*"));
+    try (HttpCaller client = side.client(1)) {
+      assertEquals(503, client.call("PUT", "/v1/topics/refused", null).statusCode());
+    }
+  }
+
+  private static String readiness(TestCluster side) throws Exception {
+    try (HttpCaller client = side.client(1)) {
+      return client.answer("GET", "/readyz", null);
+    }
+  }
+
+  /** Returns a copy of a directory as a release that knows no founding would have left it. */
+  private Path withoutFounding(Path data) throws IOException {
+    Path copy = Files.createTempDirectory(folder, "earlier");
+    copyFiles(data, copy);
+    try (FileDisk disk = FileDisk.open(copy)) {
+      KnownPeers.open(disk).admitted(Founding.UNKNOWN);
+    }
+    return copy;
   }
 
   private String order(int node) throws Exception {

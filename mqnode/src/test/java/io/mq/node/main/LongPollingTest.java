@@ -266,7 +266,7 @@ final class LongPollingTest {
     try (BufferedReader events =
         client.stream("/v1/topics/t/subscribe?max=2", "Cache-Control", "no-cache")) {
       String first = nextData(events);
-      assertTrue(first.endsWith("\"receipt\":\"1-1\",\"message\":\"a\"}"), first);
+      assertTrue(first.matches(".*\"receipt\":\"1-1-[0-9a-f]+\",\"message\":\"a\"}"), first);
       assertTrue(nextData(events).contains("\"b\""));
       put("c");
       assertEquals(1, ready());

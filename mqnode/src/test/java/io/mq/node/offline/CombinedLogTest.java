@@ -50,7 +50,7 @@ final class CombinedLogTest {
         }
       }
     }
-    return StoppedNode.inspect(path, FileDisk.openReadOnly(path));
+    return StoppedNode.inspect(path.toString(), FileDisk.openReadOnly(path));
   }
 
   @Test

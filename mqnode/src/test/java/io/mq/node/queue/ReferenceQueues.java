@@ -85,7 +85,7 @@ final class ReferenceQueues {
         topics.forEach(topic -> topic.pass(now));
         yield new Result.TopicChanged();
       }
-      case Command.ChangeFormat(int newer) -> {
+      case Command.ChangeFormat(int newer, _) -> {
         format = Math.max(format, newer);
         yield new Result.TopicChanged();
       }

@@ -139,11 +139,12 @@ class StandingTest {
     Optional<Greeting.Testimony> accusation =
         met(N1, new Storage(8, List.of()).sighting(), 0).testimony();
     core.step(new Input.Met(N1, false, accusation, greeted(N1, EMPTY.withId(42), true).status()));
-    assertEquals(Optional.empty(), core.refusal());
+    assertEquals(Optional.empty(), core.displacement());
 
     core.step(new Input.Met(N3, false, accusation, greeted(N3, EMPTY.withId(43), true).status()));
 
-    assertTrue(core.refusal().orElseThrow().contains("second cluster"));
+    assertTrue(core.displacement().orElseThrow().contains("second cluster"));
+    assertEquals(Optional.empty(), core.refusal());
   }
 
   @Test
@@ -159,6 +160,50 @@ class StandingTest {
     assertFalse(core.hears(N1));
   }
 
+  @Test
+  void a_restored_node_stays_when_a_disk_of_an_earlier_release_remembers_another_directory() {
+    Optional<Greeting.Testimony> accusation =
+        met(N1, new Storage(8, List.of()).sighting(), 0).testimony();
+    for (boolean hasJoined : List.of(false, true)) {
+      RaftCore core = core(hasJoined, Bootstrap.MAJORITY, Founding.of(MEMBERS, 0xbac));
+
+      core.step(new Input.Met(N1, false, accusation, greeted(N1, Founding.UNKNOWN, true).status()));
+      core.step(new Input.Met(N3, false, accusation, Optional.empty()));
+
+      assertEquals(Optional.empty(), core.refusal().or(core::displacement));
+    }
+  }
+
+  @Test
+  void a_cluster_gives_way_only_while_it_serves_and_only_to_one_with_more_or_newer_members() {
+    RaftCore core = core(true, Bootstrap.ORDERED);
+    Input larger = rival(N1, N2, N3, new NodeId(4));
+    core.step(larger);
+    replies(core, N1, firstEntry(42, new LogIndex(1)));
+    core.step(rival(N3));
+    core.step(rival(N1, N2, N3));
+    assertEquals(Optional.empty(), core.displacement());
+
+    core.step(rival(N3, new NodeId(4), new NodeId(5)));
+
+    assertTrue(core.displacement().orElseThrow().contains("mqnode backup"));
+  }
+
+  @Test
+  void an_upgraded_node_records_the_id_that_a_member_still_knows_and_else_a_new_one() {
+    RaftCore core = core(true, Bootstrap.ORDERED, Founding.UNKNOWN);
+    assertEquals(OWN.sighting().start().nonce(), core.foundingId());
+
+    core.step(greeted(N3, EMPTY.withId(43), true));
+
+    assertEquals(43, core.foundingId());
+  }
+
+  private static Input rival(NodeId... voters) {
+    long rank = Founding.rank(Optional.of(N3), Configuration.of(List.of(voters)));
+    return new Input.Rival(N3, EMPTY.withId(43), rank);
+  }
+
   private static Message firstEntry(long id, LogIndex commit) {
     Entry entry =
         Entry.of(
@@ -168,13 +213,17 @@ class StandingTest {
 
   private static Input.Met greeted(NodeId peer, Founding founding, boolean hasData) {
     Greeting.Status status =
-        new Greeting.Status(hasData, 1, new Founding.Claim(founding, hasData, true));
+        new Greeting.Status(hasData, 1, new Founding.Claim(founding, hasData, true), 0);
     return new Input.Met(peer, false, Optional.empty(), Optional.of(status));
   }
 
   private static RaftCore core(boolean hasJoined, Bootstrap bootstrap) {
+    return core(hasJoined, bootstrap, EMPTY);
+  }
+
+  private static RaftCore core(boolean hasJoined, Bootstrap bootstrap, Founding founding) {
     Restored restored =
-        Restored.fresh(MEMBERS).with(new Credentials(OWN, hasJoined, bootstrap, EMPTY));
+        Restored.fresh(MEMBERS).with(new Credentials(OWN, hasJoined, bootstrap, founding));
     return new RaftCore(N2, RaftSettings.DEFAULT, restored, new SplittableRandom(1), Rules.SOUND);
   }
 

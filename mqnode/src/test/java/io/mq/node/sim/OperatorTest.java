@@ -2,16 +2,21 @@ package io.mq.node.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.node.offline.OneFounding;
+import io.mq.node.offline.StoppedNode;
 import io.mq.node.raft.Bootstrap;
 import io.mq.node.raft.Founding;
 import io.mq.node.raft.Greeting;
 import io.mq.node.raft.Rules;
 import io.mq.node.raft.Storage;
+import io.mq.node.replica.Build;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -41,7 +46,11 @@ class OperatorTest {
         new Rules() {
           @Override
           public Optional<String> conflict(
-              NodeId self, Founding.Claim own, NodeId peer, Founding.Claim ofPeer) {
+              NodeId self,
+              Founding.Claim own,
+              NodeId peer,
+              Founding.Claim ofPeer,
+              Founding.Acquaintance acquaintance) {
             return Optional.empty();
           }
         });
@@ -81,14 +90,61 @@ class OperatorTest {
         });
   }
 
-  private static void assertBreaks(String promise, Rules rules) {
+  @Test
+  void a_second_founding_that_does_not_give_way_serves_beside_the_first() {
+    assertBreaks(
+        OperatorInvariants.ONE_STOPS,
+        new Rules() {
+          @Override
+          public boolean yields(long ownRank, long rivalRank) {
+            return false;
+          }
+        });
+  }
+
+  @Test
+  void an_offline_backup_that_mixes_two_foundings_lacks_messages() {
+    assertBreaks(
+        OperatorInvariants.WHOLE_BACKUP,
+        new Assembly() {
+          @Override
+          public OneFounding oneFounding() {
+            return new OneFounding() {
+              @Override
+              public List<StoppedNode> select(List<StoppedNode> nodes, Consumer<String> findings) {
+                return nodes;
+              }
+            };
+          }
+        });
+  }
+
+  @Test
+  void a_cluster_without_an_identity_accepts_the_sessions_of_its_predecessor() {
     Assembly planted =
+        new Assembly() {
+          @Override
+          public Build build(Build build) {
+            return Release.WITHOUT_IDENTITY.build();
+          }
+        };
+    assertBreaks(OperatorInvariants.IDENTITY, planted);
+    assertBreaks(OperatorInvariants.OWN_SESSIONS, planted);
+    assertBreaks(OperatorInvariants.OWN_RECEIPTS, planted);
+  }
+
+  private static void assertBreaks(String promise, Rules rules) {
+    assertBreaks(
+        promise,
         new Assembly() {
           @Override
           public Rules rules() {
             return rules;
           }
-        };
+        });
+  }
+
+  private static void assertBreaks(String promise, Assembly planted) {
     TreeSet<String> broken = new TreeSet<>();
     int seed = 0;
     while (seed < SEEDS && !broken.contains(promise)) {

@@ -96,7 +96,9 @@ class SimulationTest {
   @ParameterizedTest
   @EnumSource(Profile.class)
   void the_same_seed_gives_the_same_trace(Profile profile) {
-    SimOptions options = SimOptions.draw(7, profile, 0, SHORT_NANOS);
+    // The operator's servers spend much of a short run down or unfounded.
+    long nanos = profile == Profile.OPERATOR ? LONG_NANOS : SHORT_NANOS;
+    SimOptions options = SimOptions.draw(7, profile, 0, nanos);
     List<String> one = new ArrayList<>();
     List<String> other = new ArrayList<>();
 

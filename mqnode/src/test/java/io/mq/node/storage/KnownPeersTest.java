@@ -16,7 +16,9 @@ import io.mq.node.raft.Rules;
 import io.mq.node.raft.Storage;
 import io.mq.node.storage.disk.DiskFile;
 import io.mq.node.storage.disk.FileDisk;
+import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.id.Term;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -170,16 +172,44 @@ class KnownPeersTest {
   }
 
   @Test
+  void a_disk_of_an_earlier_release_that_knew_another_directory_is_of_another_cluster()
+      throws Exception {
+    Founding identified = new Founding(42, FOUNDING.data(), FOUNDING.voters());
+    KnownPeers.create(disk, Bootstrap.NEW, identified);
+    KnownPeers known = KnownPeers.open(disk);
+    Storage own = known.start(new Origin(1, MEMBERS), 5, Bootstrap.NEW).storage();
+
+    Greeting old = fromEarlierRelease(new Storage(2, List.of()));
+    assertTrue(known.meet(N1, old, RAFT).conflict().orElseThrow().contains("two clusters"));
+    assertEquals(77, known.rival(N1, old, RAFT).orElseThrow().rank());
+    assertEquals(Optional.empty(), known.recognizes(N1, old.storage()));
+
+    Greeting member = fromEarlierRelease(own);
+    assertEquals(Optional.empty(), known.meet(N1, member, RAFT).conflict());
+    assertEquals(Optional.empty(), known.rival(N1, member, RAFT));
+  }
+
+  /** Returns the greeting of a serving node without a founding that remembers a directory. */
+  private static Greeting fromEarlierRelease(Storage remembered) {
+    Greeting.Testimony said =
+        new Greeting.Testimony(remembered.sighting(), Term.ZERO, LogIndex.ZERO);
+    Greeting.Status status =
+        new Greeting.Status(true, 99, new Founding.Claim(Founding.UNKNOWN, true, false), 77);
+    Greeting sent = new Greeting(new Storage(7, List.of()), Optional.of(said), Optional.of(status));
+    return Greeting.decode(sent.encode()).orElseThrow();
+  }
+
+  @Test
   void a_start_is_neither_stored_nor_told_until_it_is_admitted() throws Exception {
     Origin origin = new Origin(1, MEMBERS);
     KnownPeers known = KnownPeers.open(disk);
     Storage started = known.start(origin, 5, Bootstrap.ALL).storage();
-    assertFalse(known.greeting(N1, RAFT).storage().continues(started.sighting()));
+    assertFalse(known.greeting(N1, RAFT, false).storage().continues(started.sighting()));
     assertFalse(KnownPeers.open(disk).storage(origin).continues(started.sighting()));
 
     known.admitted(FOUNDING);
 
-    assertEquals(started, known.greeting(N1, RAFT).storage());
+    assertEquals(started, known.greeting(N1, RAFT, false).storage());
     assertEquals(started, KnownPeers.open(disk).storage(origin));
     assertEquals(FOUNDING, KnownPeers.open(disk).founding());
   }
@@ -198,7 +228,7 @@ class KnownPeersTest {
   /** Returns the greeting of a node in its start 99, as it arrives over a link. */
   private static Greeting greeting(Storage storage, boolean hasJoined, Founding founding) {
     Greeting.Status status =
-        new Greeting.Status(hasJoined, 99, new Founding.Claim(founding, false, true));
+        new Greeting.Status(hasJoined, 99, new Founding.Claim(founding, false, true), 0);
     return Greeting.decode(new Greeting(storage, Optional.empty(), Optional.of(status)).encode())
         .orElseThrow();
   }

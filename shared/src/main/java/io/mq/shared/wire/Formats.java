@@ -41,11 +41,17 @@ public record Formats(int current, int newest) {
    */
   public static final int MESSAGE_TIMES = 9;
 
+  /**
+   * From this format on, the queues hold the identity of their cluster, and sessions and receipts
+   * carry it.
+   */
+  public static final int IDENTITY = 10;
+
   /** Every release that can be a member of a cluster supports this format. */
   public static final int OF_ALL_RELEASES = RETRIED_LEASES;
 
   /** The newest format that this version supports. */
-  public static final int NEWEST = STRONG_HASHES;
+  public static final int NEWEST = IDENTITY;
 
   private static final Pattern TEXT =
       Pattern.compile("\\(formats? ([0-9]{1,9})(?: to ([0-9]{1,9}))?\\)$");

@@ -4,12 +4,14 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.observe.StatusCommand;
 import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.FoundingFindings;
 import io.mq.ctl.cluster.change.Attacher;
 import io.mq.ctl.cluster.state.AddressMapping;
 import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.cluster.state.ClusterAccess;
 import io.mq.ctl.cluster.state.ClusterAccess.Tls;
 import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ServerFolder;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Credentials;
@@ -95,6 +97,13 @@ final class ClusterAttachCommand extends BaseCommand {
     ClusterHealth health =
         new Attacher(context().clusters(), name, access, token(), this::warn).attach(urls);
     printer().rows(StatusCommand.table(health));
+    FoundingFindings.of(health).forEach(this::note);
+    health.nodes().stream()
+        .flatMap(node -> node.state().stream())
+        .filter(state -> tokenFile != null && state.lastTerm() > 0)
+        .findFirst()
+        .flatMap(state -> ServerFolder.around(tokenFile, state.clusterId()))
+        .ifPresent(folder -> compareWithRecord(folder, health.foundingId()));
     boolean isInUse =
         clusterName()
             .or(() -> context().clusters().home().inUse().map(ClusterFolder::name))
@@ -106,6 +115,22 @@ final class ClusterAttachCommand extends BaseCommand {
                 ? "."
                 : "; select it with --cluster, or with mqctl cluster use " + name + "."));
     return ExitCode.OK;
+  }
+
+  /** The cluster may have been founded without {@code cluster init}, which must not repeat that. */
+  private void compareWithRecord(ServerFolder folder, Optional<String> id) {
+    Optional<String> recorded = folder.recordedId();
+    if (id.isPresent() && recorded.isPresent() && !id.equals(recorded)) {
+      warn(
+          ("these nodes are of founding %s, but the cluster was founded as %s; they may run"
+                  + " without their disks.")
+              .formatted(id.get(), recorded.get()));
+    }
+    try {
+      folder.recordFounding(id);
+    } catch (ClusterException readOnly) {
+      // A copy of the folder that cannot be written still serves to attach.
+    }
   }
 
   private static AddressMapping mapping(String text) {

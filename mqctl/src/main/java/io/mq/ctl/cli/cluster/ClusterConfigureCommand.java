@@ -6,6 +6,7 @@ import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.backup.Backup;
 import io.mq.ctl.cluster.state.ServerFiles;
 import io.mq.ctl.cluster.state.ServerFiles.Rotation;
+import io.mq.ctl.cluster.state.ServerNames;
 import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.ServersFile;
 import io.mq.shared.config.ConfigException;
@@ -56,7 +57,8 @@ final class ClusterConfigureCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() throws ConfigException {
-    ServersFile servers = ServersFile.read(requireFile(file), this::warn);
+    ServersFile servers =
+        ServersFile.read(requireFile(file), new ServerNames(folder, this::note), this::warn);
     ServerFiles files = new ServerFiles(folder, servers);
     if (backup != null) {
       var _ = Backup.verify(requireFile(backup));

@@ -43,7 +43,11 @@ public final class WaitCommand extends BaseCommand {
             .orElseThrow(
                 () ->
                     ClusterException.unreachable(
-                        "timed out after " + timeout + " waiting for a leader."));
+                        "timed out after "
+                            + timeout
+                            + " waiting for a leader"
+                            + cluster.health().whyNoLeader()
+                            + "."));
     note(leader.id() + " leads term " + leader.term() + ".");
     return ExitCode.OK;
   }

@@ -51,7 +51,10 @@ public final class WhenCommand extends BaseCommand {
       if (facts.isEmpty()) {
         throw ClusterException.failed(
             "timed out after %s waiting for \"%s\"; now: %s"
-                .formatted(timeout, condition, observer.look().describe()));
+                .formatted(
+                    timeout,
+                    condition,
+                    observer.look().describe() + cluster().health().whyNoLeader()));
       }
       note(facts.get().describe() + ".");
     }

@@ -66,11 +66,39 @@ public record ClusterHealth(List<NodeHealth> nodes) {
     }
   }
 
-  /** Returns the leader: of the nodes that claim to lead, the one with the highest term. */
+  /**
+   * Returns the leader: of the nodes that claim to lead, the one with the highest term. One that
+   * has diverged comes last, because its term may be that of another founding.
+   */
   public Optional<NodeHealth> leader() {
     return nodes.stream()
         .filter(NodeHealth::claimsToLead)
-        .max(Comparator.comparingLong(NodeHealth::term));
+        .max(
+            Comparator.comparing((NodeHealth node) -> !node.hasDiverged())
+                .thenComparingLong(NodeHealth::term));
+  }
+
+  /** Returns the id of the founding, if all nodes that know one agree. */
+  public Optional<String> foundingId() {
+    List<String> ids =
+        nodes.stream().flatMap(node -> node.foundingId().stream()).distinct().toList();
+    return ids.size() == 1 ? Optional.of(ids.getFirst()) : Optional.empty();
+  }
+
+  /** Returns true if the nodes that answer are empty, and found a cluster only on an order. */
+  public boolean awaitsInit() {
+    List<AdminState> states = nodes.stream().flatMap(node -> node.state().stream()).toList();
+    return states.stream().anyMatch(AdminState::awaitsInit)
+        && states.stream().allMatch(state -> state.lastTerm() == 0);
+  }
+
+  /**
+   * Returns what to add to the end of a clause that says that there is no leader; often nothing.
+   */
+  public String whyNoLeader() {
+    return awaitsInit()
+        ? "; the data directories are empty, and a new cluster waits for mqctl cluster init"
+        : "";
   }
 
   /** Returns true if there is no leader, but enough nodes answer to elect one. */
@@ -99,12 +127,16 @@ public record ClusterHealth(List<NodeHealth> nodes) {
             .mapToInt(Formats::current)
             .max()
             .getAsInt();
-    // A node that does not answer may still run the older version.
-    int unknown = current < newest ? 0 : newest;
-    String others = names(node -> formats(node).map(Formats::newest).orElse(unknown) < newest);
+    // The version of a node that does not answer is unknown, and most often the same.
+    String others = names(node -> formats(node).map(Formats::newest).orElse(newest) < newest);
     String refused = names(node -> formats(node).map(Formats::newest).orElse(newest) < current);
     if (others.isEmpty()) {
-      return Optional.empty();
+      String missing = names(node -> formats(node).isEmpty());
+      return leader().isPresent() && current < newest && !missing.isEmpty()
+          ? Optional.of(
+              "New features of mq %s wait until the leader has heard from %s."
+                  .formatted(upgraded.get().version(), missing))
+          : Optional.empty();
     }
     return Optional.of(
         refused.isEmpty()
@@ -135,6 +167,12 @@ public record ClusterHealth(List<NodeHealth> nodes) {
         .orElseThrow(
             () ->
                 ClusterException.unreachable(
-                    "there is no leader; " + countUp() + " of " + nodes.size() + " nodes answer."));
+                    "there is no leader; "
+                        + countUp()
+                        + " of "
+                        + nodes.size()
+                        + " nodes answer"
+                        + whyNoLeader()
+                        + "."));
   }
 }

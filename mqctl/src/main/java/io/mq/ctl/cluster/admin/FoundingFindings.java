@@ -4,8 +4,10 @@ import io.mq.shared.wire.AdminState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Finds members that cannot talk to each other, that wait for a founding, or could repeat one. */
@@ -16,10 +18,11 @@ public final class FoundingFindings {
   /** Returns one sentence for each finding. */
   public static List<String> of(ClusterHealth health) {
     List<String> findings = new ArrayList<>(brokenLinks(health));
+    twoFoundings(health).ifPresent(findings::add);
     String waiting = names(health, AdminState::awaitsInit);
     if (!waiting.isEmpty()) {
       findings.add(
-          states(health).stream().allMatch(state -> state.lastTerm() == 0)
+          health.awaitsInit()
               ? ("The data directory is empty on %s. If the cluster is new, found it with mqctl"
                       + " cluster init; if not, mount the disks, or start the other nodes.")
                   .formatted(waiting)
@@ -36,6 +39,25 @@ public final class FoundingFindings {
               .formatted(unsafe));
     }
     return findings;
+  }
+
+  /** Finds them even if they cannot reach each other, and so both serve. */
+  private static Optional<String> twoFoundings(ClusterHealth health) {
+    Map<String, String> nodesById = new TreeMap<>();
+    for (NodeHealth node : health.nodes()) {
+      node.foundingId()
+          .ifPresent(id -> nodesById.merge(id, node.id().toString(), (a, b) -> a + " " + b));
+    }
+    List<String> sides =
+        nodesById.entrySet().stream()
+            .map(side -> "%s (founding %s)".formatted(side.getValue(), side.getKey()))
+            .sorted()
+            .toList();
+    return sides.size() < 2
+        ? Optional.empty()
+        : Optional.of(
+            "The cluster was founded more than once, and each side has its own messages: %s."
+                .formatted(String.join(", ", sides)));
   }
 
   /** Leaves out peers that do not answer at all, unless they were refused before they stopped. */

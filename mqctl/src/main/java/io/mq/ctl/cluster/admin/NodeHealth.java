@@ -103,6 +103,11 @@ public record NodeHealth(
     return state.map(AdminState::divergence).isPresent();
   }
 
+  /** Returns the id of the founding, if the node answers and knows it. */
+  public Optional<String> foundingId() {
+    return state.flatMap(AdminState::founding).map(AdminState.Founding::id);
+  }
+
   /** Returns a sentence for each damage that the node has found on its disk. */
   public List<String> diskFindings() {
     List<String> findings = new ArrayList<>();

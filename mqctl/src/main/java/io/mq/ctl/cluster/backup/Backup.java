@@ -89,9 +89,10 @@ public final class Backup {
     while (true) {
       String trouble;
       boolean retryable = true;
-      Optional<NodeHealth> leader = ClusterHealth.of(state, admin).leader();
+      ClusterHealth health = ClusterHealth.of(state, admin);
+      Optional<NodeHealth> leader = health.leader();
       if (leader.isEmpty()) {
-        trouble = "there is no leader";
+        trouble = "there is no leader" + health.whyNoLeader();
       } else {
         progress.node(leader.get().id(), "sends the backup");
         try (FileChannel out = FileChannel.open(part, StandardOpenOption.WRITE)) {

@@ -63,7 +63,7 @@ public final class ServerInit {
       List<String> obstacles = obstacles(health);
       return obstacles.isEmpty() ? order(health, admin) : obstacles;
     }
-    folder.recordFounding();
+    folder.recordFounding(health.foundingId());
     if (!hasOrdered) {
       throw ClusterException.failed(
           "cluster %s is already founded: %s has its data. Nothing was changed."

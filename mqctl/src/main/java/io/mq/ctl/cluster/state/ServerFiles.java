@@ -34,9 +34,9 @@ import java.util.stream.Stream;
  * cluster's id, secrets and CA.
  *
  * <pre>
- * secrets.json    the id and the secrets, the first nodes, and the last addresses
+ * secrets.json    the id and the secrets, the first nodes, the last addresses and name
  * admin-token     for mqctl cluster attach
- * founded         written by mqctl cluster init
+ * founded         see {@link ServerFolder}
  * tls/            see {@link TlsFolder}
  * users.yaml      unless the cluster file names another
  * n1/             all that the server of n1 needs in /etc/mqnode:
@@ -62,7 +62,8 @@ public final class ServerFiles {
    * What must stay the same.
    *
    * @param firstNodes those that form the cluster; all others join it
-   * @param addresses the peer URL of each node
+   * @param addresses the peer URL of each node, in the order of the cluster file
+   * @param lastNumber the highest number that a node of this folder has had
    * @param isRestored whether the first nodes begin with a backup. This never ends, because a node
    *     that began without it would differ from the others
    */
@@ -71,13 +72,19 @@ public final class ServerFiles {
       ServerSecrets secrets,
       List<String> firstNodes,
       Map<String, String> addresses,
+      int lastNumber,
       boolean isRestored) {
+
+    Saved {
+      lastNumber = Math.max(lastNumber, highestNumber(addresses.keySet().stream()));
+    }
 
     String json() {
       Map<String, Object> fields = new LinkedHashMap<>(Json.object("clusterId", clusterId));
       fields.putAll(secrets.fields());
       fields.putAll(
           Json.object("firstNodes", firstNodes, "addresses", addresses, "restored", isRestored));
+      fields.put("lastNumber", lastNumber);
       return Json.writePretty(fields) + "\n";
     }
   }
@@ -103,8 +110,7 @@ public final class ServerFiles {
    * Writes all files, with new certificates.
    *
    * @param backup a verified backup with which a new cluster begins
-   * @throws ClusterException if the folder holds other files, or a node would take the place of
-   *     another; nothing is written then
+   * @throws ClusterException if the folder holds other files; nothing is written then
    * @throws ConfigException if the file of users is invalid
    */
   public List<Written> write(Optional<Rotation> rotation, Optional<Path> backup)
@@ -112,6 +118,9 @@ public final class ServerFiles {
     Saved saved = next(read(), rotation, backup.isPresent());
     Optional<String> users = users();
     createFolder(folder);
+    if (ServerFolder.foundsByItself(folder)) {
+      ServerFolder.recordFounding(folder, Optional.empty());
+    }
     ClusterFolder.writePrivately(folder.resolve("secrets.json"), saved.json());
     ClusterFolder.writePrivately(
         folder.resolve("admin-token"), saved.secrets().current().adminToken() + "\n");
@@ -193,7 +202,7 @@ public final class ServerFiles {
     return moved;
   }
 
-  /** Returns true if {@code mqctl cluster init} has seen the cluster of this folder. */
+  /** Returns true if the cluster of this folder has been founded, or may have been. */
   public boolean isFounded() {
     return Files.exists(folder.resolve(ServerFolder.FOUNDED));
   }
@@ -226,21 +235,33 @@ public final class ServerFiles {
     }
     try {
       JsonObject json = Json.parse(Files.readString(saved));
-      Map<String, String> addresses = new TreeMap<>();
+      Map<String, String> addresses = new LinkedHashMap<>();
       for (String node : json.object("addresses").fields().keySet()) {
         addresses.put(node, json.object("addresses").text(node));
       }
+      // Earlier releases kept no number, but the folders of the nodes that have left.
+      String[] retired = folder.resolve("retired").toFile().list();
+      int lastRetired = retired == null ? 0 : highestNumber(Stream.of(retired));
       return Optional.of(
           new Saved(
               json.text("clusterId"),
               ServerSecrets.read(json),
               json.texts("firstNodes"),
               addresses,
+              Math.max(lastRetired, (int) json.number("lastNumber", 0)),
               json.truth("restored", false)));
     } catch (IOException e) {
       throw ClusterException.failed(
           "cannot read %s: %s; restore it from a copy.".formatted(saved, e.getMessage()));
     }
+  }
+
+  private static int highestNumber(Stream<String> names) {
+    return names
+        .flatMap(name -> NodeId.parse(name).stream())
+        .mapToInt(NodeId::number)
+        .max()
+        .orElse(0);
   }
 
   private Saved next(Optional<Saved> before, Optional<Rotation> rotation, boolean restores) {
@@ -255,7 +276,6 @@ public final class ServerFiles {
     }
     Map<String, String> addresses = new LinkedHashMap<>();
     for (ServersFile.Server server : file.servers()) {
-      before.ifPresent(saved -> requireOwnName(server, saved));
       addresses.put(server.address().node().toString(), server.address().peerUrl());
     }
     if (before.isEmpty()) {
@@ -264,6 +284,7 @@ public final class ServerFiles {
           ServerSecrets.random(),
           List.copyOf(addresses.keySet()),
           addresses,
+          0,
           restores);
     }
     Saved saved = before.get();
@@ -276,24 +297,13 @@ public final class ServerFiles {
                       case FINISH -> saved.secrets().finishRotation();
                     })
             .orElse(saved.secrets());
-    return new Saved(saved.clusterId(), secrets, saved.firstNodes(), addresses, saved.isRestored());
-  }
-
-  /** Taking a line out of the list renames the nodes behind it, which would leave their data. */
-  private static void requireOwnName(ServersFile.Server server, Saved before) {
-    String name = server.address().node().toString();
-    before
-        .addresses()
-        .forEach(
-            (other, url) -> {
-              if (!server.isNamed()
-                  && !other.equals(name)
-                  && url.equals(server.address().peerUrl())) {
-                throw ClusterException.usage(
-                    "the node at %s was %s, and would become %s by its place in the list; write node: %2$s beside its ip."
-                        .formatted(server.address().ip(), other, name));
-              }
-            });
+    return new Saved(
+        saved.clusterId(),
+        secrets,
+        saved.firstNodes(),
+        addresses,
+        saved.lastNumber(),
+        saved.isRestored());
   }
 
   private Optional<String> users() throws ConfigException {

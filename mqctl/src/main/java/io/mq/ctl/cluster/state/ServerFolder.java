@@ -13,11 +13,15 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A folder that {@link ServerFiles} has written, as the way to its nodes. */
 public final class ServerFolder {
 
-  /** Exists once the cluster has had a leader. */
+  /**
+   * Exists once the cluster has had a leader, or may have had one. It has the time at which that
+   * was seen, and the id of the founding if the nodes knew it.
+   */
   static final String FOUNDED = "founded";
 
   private final Path path;
@@ -92,10 +96,11 @@ public final class ServerFolder {
    * @throws ClusterException if they have done so before, or a founder has left the cluster file
    */
   public void requireUnfounded() {
-    if (Files.exists(path.resolve(FOUNDED))) {
+    if (Files.exists(path.resolve(FOUNDED)) || foundsByItself(path)) {
       throw ClusterException.failed(
-          ("cluster %s is already founded. If its disks are lost, write the files of a new cluster"
-                  + " into another folder, with mqctl cluster configure --from BACKUP.")
+          ("cluster %s is already founded, or has had files with which it founds itself. If its"
+                  + " disks are lost, or it has never run, write the files of a new cluster into"
+                  + " another folder with mqctl cluster configure; --from restores a backup.")
               .formatted(cluster.clusterId()));
     }
     List<String> present = cluster.nodeIds().stream().map(NodeId::toString).toList();
@@ -110,9 +115,55 @@ public final class ServerFolder {
   }
 
   /** Makes sure that this folder never founds a cluster again. */
-  public void recordFounding() {
-    if (!Files.exists(path.resolve(FOUNDED))) {
-      ClusterFolder.writePrivately(path.resolve(FOUNDED), Instant.now() + "\n");
+  public void recordFounding(Optional<String> id) {
+    recordFounding(path, id);
+  }
+
+  /** Adds the id to a record that lacks it, and never replaces one. */
+  static void recordFounding(Path path, Optional<String> id) {
+    if (!Files.exists(path.resolve(FOUNDED)) || (id.isPresent() && recordedId(path).isEmpty())) {
+      ClusterFolder.writePrivately(
+          path.resolve(FOUNDED), Instant.now() + id.map(known -> " " + known).orElse("") + "\n");
+    }
+  }
+
+  /** Returns the id of the founding that this folder has seen. */
+  public Optional<String> recordedId() {
+    return recordedId(path);
+  }
+
+  private static Optional<String> recordedId(Path path) {
+    return Stream.of(textOf(path.resolve(FOUNDED)).orElse("").strip().split(" "))
+        .skip(1)
+        .findFirst();
+  }
+
+  /**
+   * Returns true if a folder has the files of a release whose nodes needed no order. Nothing has
+   * recorded whether they have run, so they must be taken to have founded their cluster.
+   */
+  static boolean foundsByItself(Path path) {
+    return ServerFiles.readSaved(path).stream()
+        .flatMap(saved -> saved.addresses().keySet().stream())
+        .flatMap(node -> textOf(path.resolve(node).resolve("mqnode.env")).stream())
+        .anyMatch(variables -> !variables.contains("MQ_WAIT_FOR_INIT="));
+  }
+
+  private static Optional<String> textOf(Path file) {
+    try {
+      return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot read %s: %s.".formatted(file, e.getMessage()));
+    }
+  }
+
+  /** Returns the folder to which a file with an admin token belongs, if it is that of a cluster. */
+  public static Optional<ServerFolder> around(Path tokenFile, String clusterId) {
+    Path path = tokenFile.toAbsolutePath().getParent();
+    try {
+      return Optional.of(read(path)).filter(it -> it.cluster.clusterId().equals(clusterId));
+    } catch (ClusterException notSuchAFolder) {
+      return Optional.empty();
     }
   }
 }

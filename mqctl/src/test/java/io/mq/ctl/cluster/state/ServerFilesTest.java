@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ class ServerFilesTest {
   private static final String THREE = "nodes: [{ip: a}, {ip: b}, {ip: c}]";
 
   @TempDir private Path home;
+  private final List<String> notes = new ArrayList<>();
 
   @Test
   void each_server_gets_its_own_key_and_neither_the_key_of_the_ca_nor_files_that_others_can_read()
@@ -83,12 +85,62 @@ class ServerFilesTest {
   void a_node_is_not_renamed_by_taking_another_out_of_the_list() throws Exception {
     write(THREE);
 
-    String error =
-        assertThrows(ClusterException.class, () -> write("nodes: [{ip: a}, {ip: c}]")).getMessage();
-    write("nodes: [{ip: a}, {ip: c, node: n3}]");
+    write("nodes: [{ip: a}, {ip: c}]");
 
-    assertTrue(error.startsWith("the node at c was n3, and would become n2"), error);
+    assertEquals("c\n", read("n3/server"));
     assertTrue(read("n3/mqnode.env").contains("MQ_DATA=\"/var/lib/mqnode/n3\""));
+    assertTrue(read("n3/mqnode.env").contains("config.json 1"));
+  }
+
+  @Test
+  void a_server_that_comes_after_another_has_left_gets_a_new_name_and_keeps_it() throws Exception {
+    write(THREE);
+    write("nodes: [{ip: a}, {ip: b}]");
+
+    write("nodes: [{ip: a}, {ip: b}, {ip: d}]");
+    assertEquals("d\n", read("n4/server"));
+    assertTrue(read("n4/mqnode.env").contains("--join"));
+    assertTrue(notes.getFirst().startsWith("The new server at d is n4"), notes.toString());
+
+    write("nodes: [{ip: a}, {ip: b}, {ip: moved}]");
+    assertEquals("moved\n", read("n4/server"));
+    assertEquals(1, notes.size());
+  }
+
+  @Test
+  void the_retired_folders_of_an_earlier_release_tell_which_names_are_used_up() throws Exception {
+    write("nodes: [{ip: a}]");
+    Files.createDirectories(home.resolve("out/retired/n2"));
+
+    write("nodes: [{ip: a}, {ip: b}]");
+
+    assertEquals("b\n", read("n3/server"));
+  }
+
+  @Test
+  void files_that_needed_no_order_count_as_founded_also_after_they_are_rewritten()
+      throws Exception {
+    write(THREE);
+    ServerFolder.read(home.resolve("out")).requireUnfounded();
+    Files.writeString(
+        home.resolve("out/n1/mqnode.env"), read("n1/mqnode.env").replace("MQ_WAIT_FOR_INIT", "X"));
+    assertThrows(ClusterException.class, ServerFolder.read(home.resolve("out"))::requireUnfounded);
+
+    write(THREE);
+
+    assertThrows(ClusterException.class, ServerFolder.read(home.resolve("out"))::requireUnfounded);
+  }
+
+  @Test
+  void the_record_of_the_founding_keeps_the_first_id_that_it_learns() throws Exception {
+    write(THREE);
+    ServerFolder folder = ServerFolder.read(home.resolve("out"));
+
+    folder.recordFounding(Optional.empty());
+    folder.recordFounding(Optional.of("f1"));
+    folder.recordFounding(Optional.of("f2"));
+
+    assertEquals(Optional.of("f1"), folder.recordedId());
   }
 
   @Test
@@ -206,7 +258,9 @@ class ServerFilesTest {
 
   private ServerFiles files(String text) throws IOException, ConfigException {
     Path file = Files.writeString(home.resolve("prod.yaml"), text);
-    return new ServerFiles(home.resolve("out"), ServersFile.read(file, Assertions::fail));
+    Path out = home.resolve("out");
+    return new ServerFiles(
+        out, ServersFile.read(file, new ServerNames(out, notes::add), Assertions::fail));
   }
 
   private String variable(String name) throws IOException {

@@ -29,6 +29,22 @@ public sealed interface Command {
     String topic();
   }
 
+  /** A command that ends or extends leases. */
+  sealed interface ReceiptCommand extends TopicCommand {
+    /** Returns the receipts of the leases. */
+    List<Receipt> receipts();
+
+    /** Returns true if any receipt has a tag. */
+    default boolean hasTags() {
+      return receipts().stream().anyMatch(receipt -> receipt.tag() != Receipt.NO_TAG);
+    }
+
+    @Override
+    default Feature feature() {
+      return hasTags() ? new Feature("receipts with a tag", Formats.IDENTITY) : Feature.BASE;
+    }
+  }
+
   /** Creates an empty topic. */
   record CreateTopic(String topic, TopicSettings settings) implements TopicCommand {
     /** Uses the default settings. */
@@ -123,7 +139,7 @@ public sealed interface Command {
 
     @Override
     public Feature feature() {
-      return FEATURE;
+      return command.feature().format() > FEATURE.format() ? command.feature() : FEATURE;
     }
   }
 
@@ -171,7 +187,7 @@ public sealed interface Command {
   }
 
   /** Removes leased messages. Stale receipts are rejected individually (lesson 35). */
-  record Acknowledge(String topic, List<Receipt> receipts) implements TopicCommand {
+  record Acknowledge(String topic, List<Receipt> receipts) implements ReceiptCommand {
     /** Copies the list. */
     public Acknowledge {
       receipts = List.copyOf(receipts);
@@ -179,7 +195,7 @@ public sealed interface Command {
   }
 
   /** Returns leased messages to the queue at once. */
-  record Return(String topic, List<Receipt> receipts) implements TopicCommand {
+  record Return(String topic, List<Receipt> receipts) implements ReceiptCommand {
     /** Copies the list. */
     public Return {
       receipts = List.copyOf(receipts);
@@ -187,7 +203,7 @@ public sealed interface Command {
   }
 
   /** Lets leases end {@code leaseMillis} from now; 0 returns the messages at once. */
-  record Extend(String topic, List<Receipt> receipts, long leaseMillis) implements TopicCommand {
+  record Extend(String topic, List<Receipt> receipts, long leaseMillis) implements ReceiptCommand {
     /** Copies the list. */
     public Extend {
       receipts = List.copyOf(receipts);
@@ -234,8 +250,15 @@ public sealed interface Command {
   /**
    * Changes the format of the cluster to a newer one. The leader sends it when all members support
    * that format.
+   *
+   * @param identity for a cluster that has none yet, from {@link Formats#IDENTITY} on
    */
-  record ChangeFormat(int format) implements Command {
+  record ChangeFormat(int format, ClusterIdentity identity) implements Command {
+    /** Creates a change that gives the cluster no identity. */
+    public ChangeFormat(int format) {
+      this(format, ClusterIdentity.NONE);
+    }
+
     @Override
     public Feature feature() {
       return new Feature("format " + format, format);
@@ -327,7 +350,7 @@ public sealed interface Command {
       case OpenSession(long idleMillis) -> "open session of " + idleMillis + " ms";
       case CloseSession(long session) -> "close session " + session;
       case RemoveExpired() -> "remove expired messages";
-      case ChangeFormat(int format) -> "change to format " + format;
+      case ChangeFormat(int format, _) -> "change to format " + format;
       case InSession in ->
           in.command().describe() + " (session " + in.session() + " #" + in.sequence() + ")";
     };

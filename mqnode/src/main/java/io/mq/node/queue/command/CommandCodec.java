@@ -13,6 +13,7 @@ import io.mq.node.queue.command.Command.Lease;
 import io.mq.node.queue.command.Command.OpenSession;
 import io.mq.node.queue.command.Command.Purge;
 import io.mq.node.queue.command.Command.Put;
+import io.mq.node.queue.command.Command.ReceiptCommand;
 import io.mq.node.queue.command.Command.Redrive;
 import io.mq.node.queue.command.Command.RemoveExpired;
 import io.mq.node.queue.command.Command.RetriablePut;
@@ -82,8 +83,13 @@ public final class CommandCodec {
       case CloseSession(long session) ->
           ByteBuffer.allocate(9).put(CLOSE_SESSION).putLong(session).flip();
       case RemoveExpired() -> ByteBuffer.allocate(1).put(REMOVE_EXPIRED).flip();
-      case ChangeFormat(int format) ->
-          ByteBuffer.allocate(5).put(CHANGE_FORMAT).putInt(format).flip();
+      case ChangeFormat(int format, ClusterIdentity identity) -> {
+        ByteBuffer out = ByteBuffer.allocate(14).put(CHANGE_FORMAT).putInt(format);
+        if (!identity.equals(ClusterIdentity.NONE)) {
+          out.putLong(identity.id()).put((byte) (identity.isSuccessor() ? 1 : 0));
+        }
+        yield out.flip();
+      }
       case InSession in -> {
         ByteBuffer out = ByteBuffer.allocate(IN_SESSION_BYTES + size(in.command()));
         out.put(in.waits() ? WAITING_IN_SESSION : IN_SESSION);
@@ -119,7 +125,12 @@ public final class CommandCodec {
               in.position(1);
               yield new RemoveExpired();
             }
-            case CHANGE_FORMAT -> new ChangeFormat(in.position(1).getInt());
+            case CHANGE_FORMAT ->
+                new ChangeFormat(
+                    in.position(1).getInt(),
+                    in.hasRemaining()
+                        ? new ClusterIdentity(in.getLong(), in.get() != 0)
+                        : ClusterIdentity.NONE);
             case IN_SESSION, WAITING_IN_SESSION ->
                 new InSession(
                     in.position(1).getLong(),
@@ -204,9 +215,9 @@ public final class CommandCodec {
           case Get _ -> 4;
           case Lease lease ->
               12 + (tag(lease) == LEASE ? 0 : 8) + (tag(lease) == LEASE_WITH_KEY ? 16 : 0);
-          case Acknowledge(_, List<Receipt> receipts) -> 4 + 12 * receipts.size();
-          case Return(_, List<Receipt> receipts) -> 4 + 12 * receipts.size();
-          case Extend(_, List<Receipt> receipts, _) -> 12 + 12 * receipts.size();
+          case ReceiptCommand settle ->
+              (settle instanceof Extend ? 12 : 4)
+                  + (settle.hasTags() ? 16 : 12) * settle.receipts().size();
           case Redrive(_, Optional<String> target, _, _) -> 8 + utf8(target.orElse("")).length;
         };
   }
@@ -243,12 +254,11 @@ public final class CommandCodec {
           out.putLong(lease.requestKey().high()).putLong(lease.requestKey().low());
         }
       }
-      case Acknowledge(_, List<Receipt> receipts) -> writeReceipts(receipts, out);
-      case Return(_, List<Receipt> receipts) -> writeReceipts(receipts, out);
-      case Extend(_, List<Receipt> receipts, long leaseMillis) -> {
-        writeReceipts(receipts, out);
-        out.putLong(leaseMillis);
+      case Extend extend -> {
+        writeReceipts(extend, out);
+        out.putLong(extend.leaseMillis());
       }
+      case ReceiptCommand settle -> writeReceipts(settle, out);
       case Redrive(_, Optional<String> target, int max, _) -> {
         writeText(target.orElse(""), out);
         out.putInt(max);
@@ -404,17 +414,24 @@ public final class CommandCodec {
     return new String(take(in, in.getInt()), StandardCharsets.UTF_8);
   }
 
-  private static void writeReceipts(List<Receipt> receipts, ByteBuffer out) {
-    out.putInt(receipts.size());
-    for (Receipt receipt : receipts) {
+  /** A negative count says that the receipts have tags, which older formats lack. */
+  private static void writeReceipts(ReceiptCommand command, ByteBuffer out) {
+    boolean hasTags = command.hasTags();
+    out.putInt(hasTags ? -command.receipts().size() : command.receipts().size());
+    for (Receipt receipt : command.receipts()) {
       out.putLong(receipt.messageId()).putInt(receipt.attempt());
+      if (hasTags) {
+        out.putInt(receipt.tag());
+      }
     }
   }
 
   private static List<Receipt> readReceipts(ByteBuffer in) {
     List<Receipt> receipts = new ArrayList<>();
-    for (int left = in.getInt(); left > 0; left--) {
-      receipts.add(new Receipt(in.getLong(), in.getInt()));
+    int count = in.getInt();
+    for (long left = Math.abs((long) count); left > 0; left--) {
+      receipts.add(
+          new Receipt(in.getLong(), in.getInt(), count < 0 ? in.getInt() : Receipt.NO_TAG));
     }
     return receipts;
   }

@@ -55,7 +55,7 @@ public final class Hashes {
         long hash = 3;
         for (Result.Reference message : messages) {
           Receipt receipt = message.receipt();
-          hash = of(hash, receipt.messageId(), receipt.attempt(), of(message.body()));
+          hash = of(hash, receipt.messageId(), delivery(receipt), of(message.body()));
           hash = message.deadLetter().isPresent() ? of(hash, of(message.deadLetter().get())) : hash;
         }
         yield hash;
@@ -140,9 +140,14 @@ public final class Hashes {
   private static long of(List<Receipt> receipts) {
     long hash = receipts.size();
     for (Receipt receipt : receipts) {
-      hash = of(hash, receipt.messageId(), receipt.attempt());
+      hash = of(hash, receipt.messageId(), delivery(receipt));
     }
     return hash;
+  }
+
+  /** Without a tag, this is the attempt, as in the hashes of older formats. */
+  private static long delivery(Receipt receipt) {
+    return ((long) receipt.tag() << Integer.SIZE) + receipt.attempt();
   }
 
   /**

@@ -5,10 +5,30 @@ package io.mq.node.queue.command;
  *
  * @param messageId position of the message in its topic, from 1 on
  * @param attempt 1 for the first delivery
+ * @param tag names the cluster that has issued the receipt; see {@link ClusterIdentity}
  */
-public record Receipt(long messageId, int attempt) {
+public record Receipt(long messageId, int attempt, int tag) {
+
+  /** The tag of a cluster without an identity, and of every receipt inside a topic. */
+  public static final int NO_TAG = 0;
+
+  /** Creates a receipt without a tag. */
+  public Receipt(long messageId, int attempt) {
+    this(messageId, attempt, NO_TAG);
+  }
+
+  /** Returns this receipt with another tag. */
+  public Receipt withTag(int other) {
+    return new Receipt(messageId, attempt, other);
+  }
+
+  /** Returns what follows the attempt in the texts that clients get: a dash and the tag, if any. */
+  public String suffix() {
+    return tag == NO_TAG ? "" : "-" + Integer.toHexString(tag);
+  }
+
   @Override
   public String toString() {
-    return messageId + "#" + attempt;
+    return messageId + "#" + attempt + suffix();
   }
 }

@@ -1,0 +1,76 @@
+package io.mq.node.sim;
+
+import io.mq.node.storage.Divergence;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Watches the clusters that boot scripts found beside the right one. No node can refuse such an
+ * order, so both may serve, but only until they meet.
+ */
+final class SecondFoundings {
+
+  /** Several attempts to dial, and longer than a leader outlasts its quorum. */
+  private static final long GRACE_NANOS = Scheduler.SECONDS;
+
+  private final Site site;
+  private final ServerCluster cluster;
+  private List<ServerProcess> rivals = List.of();
+  private long sinceNanos;
+
+  SecondFoundings(Site site, ServerCluster cluster) {
+    this.site = site;
+    this.cluster = cluster;
+  }
+
+  /** Checks that no two nodes keep serving for different clusters while they greet each other. */
+  void check() {
+    List<ServerProcess> now = findRivals();
+    if (now.isEmpty() || !now.equals(rivals)) {
+      rivals = now;
+      sinceNanos = site.scheduler().nowNanos();
+    }
+    Invariants.check(
+        site.scheduler().nowNanos() - sinceNanos < GRACE_NANOS,
+        OperatorInvariants.ONE_STOPS,
+        () -> String.join("; ", now.stream().map(it -> it.core().status().describe()).toList()));
+  }
+
+  private List<ServerProcess> findRivals() {
+    for (Server second : cluster.servers) {
+      for (Server first : cluster.servers) {
+        if (second.mounted().isOfOrderedCluster
+            && !first.mounted().isOfOtherCluster
+            && (cluster.network.greets(first.id, second.id)
+                || cluster.network.greets(second.id, first.id))
+            && second.process().orElseThrow().serves()
+            && first.process().orElseThrow().serves()) {
+          return List.of(first.process().orElseThrow(), second.process().orElseThrow());
+        }
+      }
+    }
+    return List.of();
+  }
+
+  /**
+   * Deletes the file {@code diverged} from a right disk, as the manual says. Only a cluster that
+   * has no more voters than it was founded with can have given way to a second one.
+   */
+  void reinstate(Server server) {
+    Volume own = server.own;
+    if (own.isOfOtherCluster || !own.disk.settledFiles().contains(Divergence.FILE)) {
+      return;
+    }
+    Invariants.check(
+        own.votersWhenDisplaced <= cluster.founders().size(),
+        OperatorInvariants.ONE_STOPS,
+        () -> server.id + " of the larger cluster has stopped");
+    server.mount(own);
+    try {
+      Divergence.write(own.disk, Optional.empty());
+    } catch (IOException e) {
+      throw new IllegalStateException("a disk without faults has failed", e);
+    }
+  }
+}
