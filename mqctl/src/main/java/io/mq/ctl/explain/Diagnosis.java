@@ -216,7 +216,9 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       }
       for (NodeId from : voters) {
         for (NodeId to : voters) {
-          if (connections.passes(from, to) && !connections.passes(to, from)) {
+          if (connections.passes(from, to)
+              && !connections.passes(to, from)
+              && !diverged.contains(from)) {
             reasons.add("%s reaches %s, but %s does not reach %s.".formatted(from, to, to, from));
           }
         }

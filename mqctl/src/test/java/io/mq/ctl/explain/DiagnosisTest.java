@@ -35,6 +35,8 @@ class DiagnosisTest {
   private String refuses;
   private List<String> damagedFiles = List.of();
   private String repairedDamage;
+  private String divergence;
+  private Optional<AdminState.Founding> founding = Optional.empty();
   private List<AdminState.Link> broken = List.of();
 
   DiagnosisTest() {
@@ -97,11 +99,11 @@ class DiagnosisTest {
             damage,
             damagedFiles,
             repairedDamage,
-            null,
+            divergence,
             Optional.empty(),
             Optional.empty(),
             false,
-            Optional.empty());
+            founding);
     put(number, Condition.UP, Optional.of(state), "");
   }
 
@@ -129,6 +131,26 @@ class DiagnosisTest {
 
   private Diagnosis diagnose() {
     return Diagnosis.of(new ClusterHealth(List.copyOf(nodes.values())), faults);
+  }
+
+  @Test
+  void a_leader_that_has_given_way_to_another_founding_does_not_count_for_all_its_terms() {
+    founding = Optional.of(new AdminState.Founding("a1", "ordered", true));
+    broken =
+        List.of(new AdminState.Link("n1", false, false, Optional.empty(), Optional.of("other")));
+    up(2, "LEADER", 4, 100);
+    founding = Optional.of(new AdminState.Founding("b2", "ordered", true));
+    broken = List.of();
+    divergence = "it is in a second cluster";
+    up(1, "LEADER", 9, 100);
+
+    Diagnosis diagnosis = diagnose();
+
+    assertEquals("n2 leads term 4 and can commit.", diagnosis.verdict());
+    String reasons = diagnosis.reasons().toString();
+    assertTrue(reasons.contains("n1 has diverged: it is in a second cluster."), reasons);
+    assertTrue(reasons.contains("own messages: n1 (founding b2), n2 (founding a1)."), reasons);
+    assertFalse(reasons.contains("cannot talk") || reasons.contains("does not reach"), reasons);
   }
 
   @Test

@@ -123,7 +123,7 @@ final class ClusterAttachCommand extends BaseCommand {
     if (id.isPresent() && recorded.isPresent() && !id.equals(recorded)) {
       warn(
           ("these nodes are of founding %s, but the cluster was founded as %s; they may run"
-                  + " without their disks.")
+                  + " without their disks. To manage the first cluster, attach one of its nodes.")
               .formatted(id.get(), recorded.get()));
     }
     try {

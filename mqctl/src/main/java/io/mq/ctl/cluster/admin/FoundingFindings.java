@@ -69,7 +69,13 @@ public final class FoundingFindings {
       for (AdminState.Link link : state.links()) {
         boolean answers = states.stream().anyMatch(peer -> peer.node().equals(link.peer()));
         Optional<String> reason = link.refusal().or(() -> link.problem().filter(_ -> answers));
+        // A node that has given way to another founding says so itself.
+        boolean isExplained =
+            link.refusal().isPresent()
+                && states.stream()
+                    .anyMatch(peer -> peer.node().equals(link.peer()) && peer.divergence() != null);
         if (reason.isPresent()
+            && !isExplained
             && !said.contains(List.of(link.peer(), state.node(), reason.get()))) {
           said.add(List.of(state.node(), link.peer(), reason.get()));
           sentences.add(
