@@ -68,7 +68,7 @@ public record Credentials(
    * @throws IOException with one sentence, if a file cannot be used
    */
   public void check() throws IOException {
-    var _ = TlsContext.load(ca, certificate, key);
+    TlsContext.load(ca, certificate, key);
   }
 
   /** Omits the token. */

@@ -43,6 +43,7 @@ public final class MqClient implements AutoCloseable {
   private final Set<Long> sessions = ConcurrentHashMap.newKeySet();
   private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
   private final Set<PutBuffer> sendingBuffers = ConcurrentHashMap.newKeySet();
+  private final Set<Callbacks> runningCallbacks = ConcurrentHashMap.newKeySet();
   private volatile boolean isClosed;
   private Executor senders;
 
@@ -121,7 +122,7 @@ public final class MqClient implements AutoCloseable {
     if (lanes.size() >= MAX_LANES) {
       lanes.clear(); // Those in use still serve the operations that they have.
     }
-    return lanes.computeIfAbsent(url, _ -> new Lane(url, http, this::inBackground));
+    return lanes.computeIfAbsent(url, node -> new Lane(node, http, this::inBackground));
   }
 
   /** Runs a task on a daemon thread. A client that one thread uses in turn starts none. */
@@ -144,6 +145,11 @@ public final class MqClient implements AutoCloseable {
     return sendingBuffers;
   }
 
+  /** Returns the callbacks that {@link #close} has to wait for. */
+  Set<Callbacks> runningCallbacks() {
+    return runningCallbacks;
+  }
+
   boolean isClosed() {
     return isClosed;
   }
@@ -158,14 +164,14 @@ public final class MqClient implements AutoCloseable {
    * Finds the leader among nodes that do not redirect by asking each for {@code GET /status}.
    * Returns false if there is none.
    */
-  boolean findLeader() {
+  boolean findLeader(long timeoutMillis) {
     if (!settings.asksForLeader() || leader.get() != null) {
       return true;
     }
     List<CompletableFuture<Optional<Claim>>> claims = new ArrayList<>();
     try (ExecutorService threads = CallThreads.open()) {
       for (String url : urls) {
-        claims.add(CompletableFuture.supplyAsync(() -> claim(url), threads));
+        claims.add(CompletableFuture.supplyAsync(() -> claim(url, timeoutMillis), threads));
       }
     }
     Optional<Claim> latest =
@@ -179,10 +185,11 @@ public final class MqClient implements AutoCloseable {
   /** A node that reports to be the leader. */
   private record Claim(String url, long term) {}
 
-  private Optional<Claim> claim(String url) {
+  private Optional<Claim> claim(String url, long timeoutMillis) {
     try {
       HttpRequest request = HttpRequest.of("GET", "/status");
-      JsonObject status = http.send(url, request, STATUS_TIMEOUT_MILLIS).json();
+      JsonObject status =
+          http.send(url, request, Math.min(timeoutMillis, STATUS_TIMEOUT_MILLIS)).json();
       return status.text("role", "").equalsIgnoreCase("leader")
           ? Optional.of(new Claim(url, status.number("term", 0)))
           : Optional.empty();
@@ -210,13 +217,16 @@ public final class MqClient implements AutoCloseable {
   }
 
   /**
-   * Waits until each asynchronous put has its outcome, which takes until its deadline at most. Then
-   * closes the sessions, without waiting for slow nodes, and the connections.
+   * Waits for the asynchronous puts of all sessions, as {@link MqSession#flush} does. Then closes
+   * the sessions, without waiting for slow nodes, and the connections. Any number of threads and
+   * callbacks may call it.
    */
   @Override
   public void close() {
     isClosed = true;
-    sendingBuffers.forEach(PutBuffer::flush);
+    Callbacks.stepAside();
+    sendingBuffers.forEach(buffer -> buffer.awaitOutcomes(Long.MAX_VALUE));
+    runningCallbacks.forEach(callbacks -> callbacks.awaitAll(Long.MAX_VALUE));
     try {
       for (long session : sessions) {
         HttpRequest request = HttpRequest.of("DELETE", "/v1/sessions/" + session);

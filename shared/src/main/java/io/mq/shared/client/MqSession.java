@@ -16,11 +16,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
 /**
  * Sends requests that take effect exactly once, however often they are retried. Opens its session
- * with the first request that needs one. Not thread-safe, so each thread needs its own.
+ * with the first request that needs one. It sends one request at a time, so each thread should have
+ * its own. The callbacks of its asynchronous puts may use it too.
  *
  * <p>Programs without sessions get plain requests: one that was sent and not answered is not
  * retried, and its outcome is unknown.
@@ -70,16 +72,22 @@ public final class MqSession {
   /** Longer waits take several requests, so that a node that hangs is noticed. */
   private static final long MAX_WAIT_MILLIS = 10_000;
 
+  /** The longest request while a callback may call the session, which would have to wait for it. */
+  private static final long SHORT_WAIT_MILLIS = 50;
+
   private final MqClient client;
-  private int timeoutMillis;
+  private volatile int timeoutMillis;
   private volatile boolean supported;
+
+  // Only the call whose turn it is uses these two; see PutBuffer.
   private long session = UNOPENED;
   private long sequence;
+
   private volatile String lastNode = "";
   private final PutBuffer buffer;
 
   /** Whether the last lease got messages while other operations were under way. */
-  private boolean expectsMessages;
+  private volatile boolean expectsMessages;
 
   MqSession(MqClient client, int timeoutMillis, boolean supported) {
     this.client = client;
@@ -148,31 +156,35 @@ public final class MqSession {
 
   /** Appends one message. */
   public Outcome<Boolean> put(String topic, String message) {
-    return change(putOne(topic, Json.quote(message)), response -> true, 0);
+    return putInTurn(topic, putOne(topic, Json.quote(message)));
   }
 
   /** Appends one message with options, which {@code docs/reference/http-api.md} describes. */
   public Outcome<Boolean> put(String topic, String message, Map<String, Object> options) {
     return options.isEmpty()
         ? put(topic, message)
-        : change(putList(topic, "[" + withOptions(message, options) + "]"), response -> true, 0);
+        : putInTurn(topic, putList(topic, "[" + withOptions(message, options) + "]"));
   }
 
   /** Appends up to 1000 messages, all or none, in order. */
   public Outcome<Boolean> putAll(String topic, List<String> messages) {
-    return change(putList(topic, Json.write(messages)), response -> true, 0);
+    return putInTurn(topic, putList(topic, Json.write(messages)));
   }
 
   /**
    * Appends one message without waiting for the outcome. The puts of a session take effect in the
    * order of their calls, each at most once, and one that fails does not stop the next. The other
-   * methods of the session first wait for them, and so does {@link MqClient#close}.
+   * methods of the session first wait for them, and so does {@link MqClient#close}. A put waits for
+   * room in a full topic only until a later put to another topic has used half its time.
    *
    * <p>A session buffers 16,384 messages, 16 Mi characters or 128 changes of the topic. While its
    * buffer is full, this method blocks; at the deadline, the put is refused with {@code BUSY}.
    *
-   * @return completes with the outcome, on a thread that sends nothing while callbacks run.
-   *     Cancelling it withdraws the put unless that is on its way
+   * <p>Callbacks may call every method of any session or client, and may wait for other puts. Those
+   * of a session run one at a time, in order. The next one starts on another thread if the running
+   * one waits for a future of a put, has run for a second, or would delay it beyond its deadline.
+   *
+   * @return completes with the outcome. Cancelling it withdraws the put unless that is on its way
    */
   public CompletableFuture<Outcome<Boolean>> putAsync(String topic, String message) {
     return putAsync(topic, message, Map.of());
@@ -181,11 +193,19 @@ public final class MqSession {
   /** Like {@link #putAsync(String, String)}, with the options of a message. */
   public CompletableFuture<Outcome<Boolean>> putAsync(
       String topic, String message, Map<String, Object> options) {
-    String json = options.isEmpty() ? Json.quote(message) : withOptions(message, options);
-    return buffer.add(Objects.requireNonNull(topic), json, timeoutMillis);
+    return putAsync(topic, message, options, null);
   }
 
-  /** Waits until each asynchronous put has its outcome, which takes until its deadline at most. */
+  CompletableFuture<Outcome<Boolean>> putAsync(
+      String topic, String message, Map<String, Object> options, AtomicBoolean seriesFailed) {
+    String json = options.isEmpty() ? Json.quote(message) : withOptions(message, options);
+    return buffer.add(Objects.requireNonNull(topic), json, timeoutMillis, seriesFailed);
+  }
+
+  /**
+   * Waits until the future of each asynchronous put is complete and its callbacks have returned,
+   * until the put's deadline at most. In a callback, it does not wait for other callbacks.
+   */
   public void flush() {
     buffer.flush();
   }
@@ -229,15 +249,19 @@ public final class MqSession {
 
   /** Removes and returns the first message. */
   public Outcome<String> get(String topic) {
+    return get(topic, new Backoff(timeoutMillis));
+  }
+
+  private Outcome<String> get(String topic, Backoff backoff) {
     HttpRequest request = HttpRequest.of("GET", "/message/" + encode(topic));
-    return change(Change.shared(request, "take", topic, "\"max\":1"), Replies::message, 0);
+    return change(Change.shared(request, "take", topic, "\"max\":1"), Replies::message, backoff);
   }
 
   /** Removes and returns the first messages, up to {@code max}, at most 256. */
   public Outcome<List<String>> getAll(String topic, int max) {
     String path = messagesPath(topic) + "/take?max=" + max;
     Change take = Change.shared(HttpRequest.of("POST", path), "take", topic, "\"max\":" + max);
-    return change(take, Replies::messages, 0);
+    return change(take, Replies::messages, new Backoff(timeoutMillis));
   }
 
   /**
@@ -275,22 +299,25 @@ public final class MqSession {
     // A request that may wait travels alone, so a busy consumer first asks without waiting.
     long left = expectsMessages ? 0 : waitMillis;
     Outcome<List<LeasedBytes>> leased;
+    Backoff backoff;
     do {
-      leased = change(lease, Replies::leased, Math.clamp(left, 0, MAX_WAIT_MILLIS));
+      long longest = buffer.isIdle() ? MAX_WAIT_MILLIS : SHORT_WAIT_MILLIS;
+      backoff = new Backoff(timeoutMillis, Math.clamp(left, 0, longest));
+      leased = change(lease, Replies::leased, backoff);
       left = waitMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-    } while (isEmpty(leased) && left > 0 && !Thread.currentThread().isInterrupted());
+    } while (isRefused(leased, ErrorCode.QUEUE_EMPTY)
+        && left > 0
+        && !Thread.currentThread().isInterrupted());
     expectsMessages = leased instanceof Outcome.Done && client.lane(lastNode).isBusy();
-    if (leased instanceof Outcome.Refused<List<LeasedBytes>>(ErrorCode code, String _)
-        && code == ErrorCode.NOT_FOUND) {
-      return get(topic)
+    if (isRefused(leased, ErrorCode.NOT_FOUND)) {
+      return get(topic, backoff)
           .map(text -> List.of(new LeasedBytes("", text.getBytes(StandardCharsets.UTF_8))));
     }
     return leased;
   }
 
-  private static boolean isEmpty(Outcome<?> outcome) {
-    return outcome instanceof Outcome.Refused<?>(ErrorCode code, String _)
-        && code == ErrorCode.QUEUE_EMPTY;
+  private static boolean isRefused(Outcome<?> outcome, ErrorCode code) {
+    return outcome instanceof Outcome.Refused<?> refused && refused.code() == code;
   }
 
   /** Removes up to 1000 leased messages. Returns the receipts that were stale. */
@@ -322,28 +349,34 @@ public final class MqSession {
     HttpRequest request =
         HttpRequest.json("POST", messagesPath(topic) + "/" + how + query, "{" + fields + "}");
     Change settle = Change.shared(request, how, topic, fields + queryAsFields);
-    return change(settle, response -> response.json().texts("stale"), 0);
+    return change(settle, response -> response.json().texts("stale"), new Backoff(timeoutMillis));
   }
 
   /** Returns the first messages, up to {@code max}, without removing them. */
   public Outcome<List<String>> peek(String topic, int max) {
     String path = messagesPath(topic) + "?max=" + max;
-    return ask(HttpRequest.of("GET", path), Replies::messages);
+    return ask(HttpRequest.of("GET", path), Replies::messages, new Backoff(timeoutMillis));
   }
 
   /** Returns the statistics of a topic. */
   public Outcome<TopicInfo> topic(String topic) {
     HttpRequest request = HttpRequest.of("GET", "/v1/topics/" + encode(topic));
-    return ask(request, response -> Replies.info(response.json()));
+    return ask(request, response -> Replies.info(response.json()), new Backoff(timeoutMillis));
   }
 
   /** Returns the names of all topics, in order of creation. */
   public Outcome<List<String>> topicNames() {
-    return ask(HttpRequest.of("GET", "/topic"), response -> response.json().texts("topics"));
+    return topicNames(new Backoff(timeoutMillis));
+  }
+
+  private Outcome<List<String>> topicNames(Backoff backoff) {
+    return ask(
+        HttpRequest.of("GET", "/topic"), response -> response.json().texts("topics"), backoff);
   }
 
   /** Returns the statistics of all topics, in order of creation. */
   public Outcome<List<TopicInfo>> topics() {
+    Backoff backoff = new Backoff(timeoutMillis);
     Outcome<List<TopicInfo>> topics =
         ask(
             HttpRequest.of("GET", "/v1/topics"),
@@ -353,10 +386,10 @@ public final class MqSession {
                 all.add(Replies.info(each));
               }
               return all;
-            });
-    if (topics instanceof Outcome.Refused<List<TopicInfo>>(ErrorCode code, String _)
-        && code == ErrorCode.NOT_FOUND) {
-      return topicNames()
+            },
+            backoff);
+    if (isRefused(topics, ErrorCode.NOT_FOUND)) {
+      return topicNames(backoff)
           .map(
               names ->
                   names.stream()
@@ -366,23 +399,28 @@ public final class MqSession {
     return topics;
   }
 
-  private <T> Outcome<T> ask(HttpRequest request, Reader<T> reader) {
+  private <T> Outcome<T> ask(HttpRequest request, Reader<T> reader, Backoff backoff) {
     Optional<Outcome<T>> refusal = refusal(request);
     if (refusal.isPresent()) {
       return refusal.get();
     }
-    buffer.flush();
+    RetryingCall<T> attempts =
+        new RetryingCall<>(client, buffer, Retry.IDEMPOTENT, reader, backoff);
+    return buffer.inTurn(null, backoff.leftMillis(), () -> run(attempts, request, null));
+  }
+
+  private Outcome<Boolean> putInTurn(String topic, Change put) {
     Backoff backoff = new Backoff(timeoutMillis);
-    return run(new RetryingCall<>(client, Retry.IDEMPOTENT, reader, backoff), request, null);
+    return buffer.inTurn(
+        topic, backoff.leftMillis(), () -> send(put, response -> true, backoff, false));
   }
 
   private <T> Outcome<T> change(HttpRequest request, Reader<T> reader) {
-    return change(Change.alone(request), reader, 0);
+    return change(Change.alone(request), reader, new Backoff(timeoutMillis));
   }
 
-  private <T> Outcome<T> change(Change change, Reader<T> reader, long waitMillis) {
-    buffer.flush();
-    return send(change, reader, new Backoff(timeoutMillis, waitMillis), false);
+  private <T> Outcome<T> change(Change change, Reader<T> reader, Backoff backoff) {
+    return buffer.inTurn(null, backoff.leftMillis(), () -> send(change, reader, backoff, false));
   }
 
   /** Sends a command with the next sequence number of the session. */
@@ -404,7 +442,8 @@ public final class MqSession {
         }
       }
       RetryingCall<T> attempts =
-          new RetryingCall<>(client, supported ? Retry.IN_SESSION : Retry.NEVER, reader, backoff);
+          new RetryingCall<>(
+              client, buffer, supported ? Retry.IN_SESSION : Retry.NEVER, reader, backoff);
       if (givesUpWhenFull) {
         attempts.giveUpWhenFull();
       }
@@ -451,14 +490,17 @@ public final class MqSession {
     // Idempotent, because an additional session does no harm and expires.
     RetryingCall<Long> attempts =
         new RetryingCall<>(
-            client, Retry.IDEMPOTENT, response -> response.json().number("session"), backoff);
+            client,
+            buffer,
+            Retry.IDEMPOTENT,
+            response -> response.json().number("session"),
+            backoff);
     Outcome<Long> outcome = run(attempts, HttpRequest.of("POST", "/v1/sessions"), null);
     if (outcome instanceof Outcome.Done<Long>(Long id)) {
       session = id;
       sequence = 0;
       client.sessions().add(id);
-    } else if (outcome instanceof Outcome.Refused<Long>(ErrorCode code, String _)
-        && code == ErrorCode.NOT_FOUND) {
+    } else if (isRefused(outcome, ErrorCode.NOT_FOUND)) {
       supported = false;
     }
     return outcome;

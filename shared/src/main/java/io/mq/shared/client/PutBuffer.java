@@ -4,18 +4,25 @@ import io.mq.shared.wire.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * The asynchronous puts of one session. A background thread sends those that follow each other to
- * the same topic as one command, and the next command only when that one has ended. With several in
- * flight, a node could refuse one and accept the next, which would break their order. A command
- * whose outcome stayed unknown cannot overtake either: the next one confirms it, and the session
- * then refuses it.
+ * Keeps the calls of one session in order. Asynchronous puts wait here for a background thread, and
+ * a blocking call waits for its turn among them, whichever thread makes it.
  *
- * <p>While that thread runs, it alone uses the session; see {@link #flush}. Thread-safe.
+ * <p>The next command leaves only when the one before has ended. With several in flight, a node
+ * could refuse one and accept the next, which would break their order. A command whose outcome
+ * stayed unknown cannot overtake either: the next one confirms it, and the session then refuses it.
+ *
+ * <p>No code of the user runs here; see {@link Callbacks}. So every wait ends by the deadline of a
+ * command. Thread-safe.
  */
 final class PutBuffer {
 
@@ -28,216 +35,443 @@ final class PutBuffer {
    */
   private static final int MAX_RUNS = 128;
 
-  /** The most that a node accepts in one command. */
-  private static final int MAX_GROUP = 1000;
+  /** From {@link #MAX_PUTS} unfinished callbacks on, puts are slowed down; from here, refused. */
+  private static final int MAX_CALLBACKS = 4 * MAX_PUTS;
 
-  private static final int MAX_GROUP_CHARS = 256 << 10;
-
-  /** Puts share a command, and so a deadline, only if theirs are this close. */
-  private static final long DEADLINE_SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** A put with less time left is refused, because an attempt would only leave it unknown. */
-  private static final long MIN_ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
-  /** Refusals that may be due to one message, or to the number of them. */
-  private static final Set<ErrorCode> WORTH_SPLITTING =
-      Set.of(
-          ErrorCode.BAD_REQUEST,
-          ErrorCode.TOO_LARGE,
-          ErrorCode.TOPIC_FULL,
-          ErrorCode.QUEUES_FULL,
-          ErrorCode.NOT_UPGRADED,
-          ErrorCode.NOT_FOUND);
-
-  /**
-   * One call.
-   *
-   * @param json the message as a text, or as an object with its options
-   * @param expires the last moment to send it
-   * @param startsRun whether it cannot share a command with the put before it
-   */
-  private record Put(
-      String topic,
-      String json,
-      long deadline,
-      long expires,
-      boolean startsRun,
-      CompletableFuture<Outcome<Boolean>> future) {
-
-    boolean hasOptions() {
-      return json.charAt(0) == '{';
-    }
-  }
+  /** A blocking call. */
+  private record Turn(SessionCall call, Condition isNext) {}
 
   private final MqClient client;
   private final MqSession session;
+  private final PutSender sender;
+  private final Callbacks callbacks;
 
-  /** The puts without an outcome, including those on their way. */
-  private final ArrayDeque<Put> puts = new ArrayDeque<>();
+  /** Taken before the lock of the callbacks. */
+  private final ReentrantLock lock = new ReentrantLock();
 
+  private final Condition putsEnded = lock.newCondition();
+  private final Condition callArrived = lock.newCondition();
+
+  /** The puts without an outcome. The first {@link #underWay} of them are being sent. */
+  private final ArrayDeque<BufferedPut> puts = new ArrayDeque<>();
+
+  /** The blocking calls, including one that is being sent. */
+  private final ArrayDeque<Turn> turns = new ArrayDeque<>();
+
+  /** The puts that wait for room in this buffer. */
+  private final List<SessionCall> blocked = new ArrayList<>();
+
+  private long calls;
+  private long lastPut;
+  private long latestDeadline;
   private long chars;
   private int runs;
+  private int underWay;
   private boolean isSending;
-  private Thread sender;
+  private boolean isWatched;
 
-  /** Starts at one, until it is known that the nodes accept more. Used by the sender only. */
-  private int groupLimit = 1;
+  /** Whether a put has failed since the last command left. */
+  private boolean hasFailed;
 
-  /** The outcome of the last command. Used by the sender only. */
-  private Outcome<Boolean> last;
+  /** How long the sender has waited for callbacks in all. */
+  private long held;
+
+  /** The number of the last call to which the command under way has yielded, or 0. */
+  private long yieldedTo;
 
   PutBuffer(MqClient client, MqSession session) {
     this.client = client;
     this.session = session;
+    this.sender = new PutSender(session);
+    this.callbacks = new Callbacks(client);
   }
 
   /** Adds a put. Blocks while the buffer is full, until the put's deadline. */
-  synchronized CompletableFuture<Outcome<Boolean>> add(
-      String topic, String json, int timeoutMillis) {
+  CompletableFuture<Outcome<Boolean>> add(
+      String topic, String json, int timeoutMillis, AtomicBoolean seriesFailed) {
+    long start = System.nanoTime();
     long timeout = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-    long deadline = System.nanoTime() + timeout;
-    while (puts.size() >= MAX_PUTS || chars >= MAX_CHARS || runs >= MAX_RUNS) {
-      long left = deadline - System.nanoTime();
-      // A callback would wait for its own thread.
-      if (left <= 0 || Thread.currentThread().equals(sender)) {
+    if (callbacks.unfinished() >= MAX_PUTS && !Callbacks.isInCallback()) {
+      callbacks.awaitFewerThan(MAX_PUTS, timeout / 10);
+    }
+    if (callbacks.unfinished() >= MAX_CALLBACKS) {
+      return refused(ErrorCode.BUSY, "the callbacks of " + MAX_CALLBACKS + " puts have not ended");
+    }
+    lock.lock();
+    try {
+      if (isFull() && !awaitSpace(new SessionCall(Long.MAX_VALUE, topic, start, timeout, held))) {
         return refused(ErrorCode.BUSY, "the buffer of asynchronous puts is full");
       }
-      try {
-        TimeUnit.NANOSECONDS.timedWait(this, left);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return refused(ErrorCode.BUSY, "interrupted while the buffer of puts was full");
+      if (puts.isEmpty()) {
+        // Before the check: either close() finds this buffer, or this put finds the client closed.
+        client.sendingBuffers().add(this);
       }
+      if (client.isClosed()) {
+        advance();
+        return refused(ErrorCode.STOPPING, "the client is closed");
+      }
+      return append(new SessionCall(++calls, topic, start, timeout, held), json, seriesFailed);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return refused(ErrorCode.BUSY, "interrupted while the buffer of puts was full");
+    } finally {
+      lock.unlock();
     }
-    if (!isSending) {
-      // Before the check: either close() finds this buffer, or this put finds the client closed.
-      client.sendingBuffers().add(this);
-    }
-    if (client.isClosed()) {
-      return refused(ErrorCode.STOPPING, "the client is closed");
-    }
-    long expires = deadline - Math.min(MIN_ATTEMPT_NANOS, timeout / 2);
-    boolean startsRun =
-        puts.isEmpty() || !puts.getLast().topic().equals(topic) || !session.isNumbered();
-    Put put = new Put(topic, json, deadline, expires, startsRun, new CompletableFuture<>());
-    if (!isSending) {
-      client.inBackground(this::sendAll);
-      isSending = true;
-    }
-    puts.add(put);
-    chars += json.length();
-    runs += startsRun ? 1 : 0;
-    return put.future();
   }
 
   private static CompletableFuture<Outcome<Boolean>> refused(ErrorCode code, String detail) {
     return CompletableFuture.completedFuture(new Outcome.Refused<>(code, detail));
   }
 
-  /**
-   * Waits until the sender has ended, after which the caller may use the session. Returns at once
-   * in a callback, which runs between two commands.
-   */
-  synchronized void flush() {
-    boolean interrupted = false;
-    while (isSending && !Thread.currentThread().equals(sender)) {
-      try {
-        wait();
-      } catch (InterruptedException e) {
-        interrupted = true;
+  private boolean isFull() {
+    return puts.size() >= MAX_PUTS || chars >= MAX_CHARS || runs >= MAX_RUNS;
+  }
+
+  private boolean awaitSpace(SessionCall call) throws InterruptedException {
+    callbacks.noteWaitForSession();
+    blocked.add(call);
+    callArrived.signal();
+    try {
+      long left = call.deadline() - System.nanoTime();
+      while (isFull() && left > 0) {
+        left = putsEnded.awaitNanos(left);
       }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
+      return !isFull();
+    } finally {
+      blocked.remove(call);
     }
   }
 
-  private void sendAll() {
-    for (List<Put> group = nextGroup(); !group.isEmpty(); group = nextGroup()) {
-      try {
-        Outcome<Boolean> outcome = send(group);
-        if (outcome != null) {
-          remove(group.size());
-          group.forEach(put -> put.future().complete(outcome));
+  private CompletableFuture<Outcome<Boolean>> append(
+      SessionCall call, String json, AtomicBoolean seriesFailed) {
+    boolean startsRun =
+        puts.isEmpty() || !puts.getLast().topic().equals(call.topic()) || !session.isNumbered();
+    boolean endsLast = puts.isEmpty() || call.deadline() - latestDeadline >= 0;
+    BufferedPut put = new BufferedPut(call, json, startsRun, seriesFailed, new PutFuture<>());
+    puts.add(put);
+    lastPut = call.number();
+    latestDeadline = endsLast ? call.deadline() : latestDeadline;
+    chars += json.length();
+    if (startsRun) {
+      runs++;
+      callArrived.signal();
+    }
+    if (!isWatched && !(endsLast && turns.isEmpty())) {
+      client.inBackground(this::watchDeadlines);
+      isWatched = true;
+    }
+    advance();
+    return put.future();
+  }
+
+  /**
+   * Sends a blocking call when all earlier calls have ended, or refuses it at its deadline.
+   *
+   * @param topic that it puts messages into; null if it is no put
+   */
+  <T> Outcome<T> inTurn(String topic, long timeoutMillis, Supplier<Outcome<T>> send) {
+    long start = System.nanoTime();
+    long timeout = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    Turn turn;
+    lock.lock();
+    try {
+      turn = new Turn(new SessionCall(++calls, topic, start, timeout, held), lock.newCondition());
+      turns.add(turn);
+      if (!isNext(turn)) {
+        callbacks.noteWaitForSession();
+        callArrived.signal();
+        if (!Waiting.until(turn.isNext(), () -> isNext(turn), turn.call().expires() - start)) {
+          leave(turn);
+          return sender.timedOut(turn.call());
         }
-      } catch (RuntimeException | Error e) {
-        // Such as an invalid URL, which a blocking put throws to its caller.
-        remove(group.size());
-        group.forEach(put -> put.future().completeExceptionally(e));
       }
-      var _ = Thread.interrupted(); // A callback must not end the attempts at the next puts.
+    } finally {
+      lock.unlock();
+    }
+    try {
+      // The caller may look at the futures of earlier puts when this call has returned.
+      if (callbacks.unfinished() > 0 && !Callbacks.isInCallback()) {
+        callbacks.awaitQuickOnes((turn.call().deadline() - System.nanoTime()) / 10);
+      }
+      return send.get();
+    } finally {
+      leave(turn);
+    }
+  }
+
+  /** Returns true if no put is left whose callback could call the session. */
+  boolean isIdle() {
+    lock.lock();
+    try {
+      return puts.isEmpty() && callbacks.unfinished() == 0;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean isNext(Turn turn) {
+    return !isSending && nextTurn() == turn.call().number() && !isPutNext();
+  }
+
+  private long nextTurn() {
+    return turns.isEmpty() ? Long.MAX_VALUE : turns.getFirst().call().number();
+  }
+
+  private boolean isPutNext() {
+    return !puts.isEmpty() && puts.getFirst().call().number() < nextTurn();
+  }
+
+  private void leave(Turn turn) {
+    lock.lock();
+    try {
+      turns.remove(turn);
+      advance();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Lets the next call start if none is being sent. Follows each change of the queues. */
+  private void advance() {
+    if (!isSending && isPutNext()) {
+      client.inBackground(this::sendAll);
+      isSending = true;
+    } else if (!isSending && !turns.isEmpty()) {
+      turns.getFirst().isNext().signal();
+    }
+    if (puts.isEmpty()) {
+      client.sendingBuffers().remove(this);
+    }
+  }
+
+  /**
+   * Waits until the futures of the puts so far are complete. Outside callbacks, also waits for the
+   * callbacks and for the puts that those make, until the deadline of the puts so far.
+   */
+  void flush() {
+    Callbacks.stepAside();
+    lock.lock();
+    long end = latestDeadline;
+    lock.unlock();
+    long left = Long.MAX_VALUE;
+    for (long flushed = -1; left > 0; left = end - System.nanoTime()) {
+      long start = System.nanoTime();
+      long last = awaitOutcomes(left);
+      if (last == flushed) {
+        return;
+      }
+      callbacks.awaitAll(left - (System.nanoTime() - start));
+      if (Callbacks.isInCallback()) {
+        return;
+      }
+      flushed = last;
+    }
+  }
+
+  /** Waits for the outcomes of the puts so far, and returns the number of the last. */
+  long awaitOutcomes(long nanos) {
+    lock.lock();
+    try {
+      long last = lastPut;
+      Waiting.until(
+          putsEnded, () -> puts.isEmpty() || puts.getFirst().call().number() > last, nanos);
+      return last;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Pauses the command under way, whose topic is full. A later call cannot overtake it, so the
+   * command has to yield before that call runs out of time.
+   *
+   * @return false if it is to give up
+   */
+  boolean awaitRoom(long pauseMillis) {
+    lock.lock();
+    try {
+      SessionCall own = isSending ? puts.getFirst().call() : turns.getFirst().call();
+      long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+      while (true) {
+        long now = System.nanoTime();
+        long patience = Long.MAX_VALUE;
+        long mostUrgent = 0;
+        for (SessionCall later : waitingCalls().filter(call -> !call.equals(own)).toList()) {
+          long left = later.timeForRoom(own, now);
+          patience = Math.min(patience, left);
+          mostUrgent = left <= 0 ? Math.max(mostUrgent, later.number()) : mostUrgent;
+        }
+        if (patience <= 0) {
+          yieldedTo = isSending ? mostUrgent : 0;
+          return false;
+        }
+        if (end - now <= 0) {
+          return true;
+        }
+        callArrived.awaitNanos(Math.min(end - now, patience));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Stream<SessionCall> waitingCalls() {
+    return Stream.concat(
+        puts.stream().filter(put -> !put.isWithdrawn()).map(BufferedPut::call),
+        Stream.concat(turns.stream().map(Turn::call), blocked.stream()));
+  }
+
+  private void sendAll() {
+    for (List<BufferedPut> group = nextGroup(); !group.isEmpty(); ) {
+      Runnable runCallbacks = send(group);
+      group = nextGroup();
+      if (runCallbacks != null && group.isEmpty()) {
+        runCallbacks.run(); // This thread is no longer the sender.
+      } else {
+        start(runCallbacks);
+      }
+    }
+  }
+
+  private void start(Runnable runCallbacks) {
+    if (runCallbacks != null) {
+      client.inBackground(runCallbacks);
     }
   }
 
   /** Returns the first puts, which stay in the buffer. If there are none, the sender has ended. */
-  private synchronized List<Put> nextGroup() {
-    sender = Thread.currentThread();
-    while (!puts.isEmpty() && puts.getFirst().future().isDone()) {
-      remove(1);
-    }
-    List<Put> group = new ArrayList<>();
-    long size = 0;
-    for (Put put : puts) {
-      size += put.json().length();
-      if (!group.isEmpty()
-          && (group.size() == groupLimit
-              || size > MAX_GROUP_CHARS
-              || !canJoin(put, group.getFirst()))) {
-        break;
+  private List<BufferedPut> nextGroup() {
+    lock.lock();
+    try {
+      underWay = 0;
+      while (hasFailed && isPutNext()) {
+        hasFailed = !holdForCallbacks();
       }
-      group.add(put);
+      while (isPutNext() && puts.getFirst().isWithdrawn()) {
+        start(end(puts.remove(), new Outcome.Refused<>(ErrorCode.BUSY, "withdrawn"), null));
+      }
+      List<BufferedPut> group = sender.group(puts, nextTurn());
+      underWay = group.size();
+      isSending = !group.isEmpty();
+      advance();
+      return group;
+    } finally {
+      lock.unlock();
     }
-    if (group.isEmpty()) {
-      sender = null;
-      isSending = false;
-      client.sendingBuffers().remove(this);
-      notifyAll();
-    }
-    return group;
   }
 
-  private static boolean canJoin(Put put, Put first) {
-    return put.topic().equals(first.topic())
-        && Math.abs(put.deadline() - first.deadline()) <= DEADLINE_SLACK_NANOS
-        && !put.future().isDone();
+  /**
+   * Gives the callbacks of a failed put a moment to withdraw the puts behind it.
+   *
+   * @return true if there is no reason or no time to wait any longer
+   */
+  private boolean holdForCallbacks() {
+    long start = System.nanoTime();
+    long nanos =
+        waitingCalls().mapToLong(call -> call.timeForCallbacks(start, held)).min().orElse(0);
+    lock.unlock();
+    try {
+      return nanos <= 0 || callbacks.awaitQuickOnes(Math.min(nanos, Callbacks.TICK_NANOS));
+    } finally {
+      lock.lock();
+      held += System.nanoTime() - start;
+    }
   }
 
-  private synchronized void remove(int count) {
-    for (int i = 0; i < count; i++) {
-      Put put = puts.remove();
-      chars -= put.json().length();
-      runs -= put.startsRun() ? 1 : 0;
+  /** Sends the puts that are under way. Returns work for {@link Callbacks}, or null. */
+  private Runnable send(List<BufferedPut> group) {
+    Outcome<Boolean> outcome = null;
+    Throwable failure = null;
+    try {
+      outcome = sender.send(group);
+      if (outcome == null) {
+        return null;
+      }
+    } catch (RuntimeException | Error e) {
+      failure = e; // Such as an invalid URL, which a blocking put throws to its caller.
     }
-    notifyAll();
+    lock.lock();
+    try {
+      Runnable runCallbacks = null;
+      for (; underWay > 0; underWay--) {
+        Runnable work = end(puts.remove(), outcome, failure);
+        runCallbacks = work == null ? runCallbacks : work;
+      }
+      if (yieldedTo > 0) {
+        // An attempt for each of thousands would take the time that is left to the later call.
+        String topic = group.getFirst().topic();
+        refuse(put -> put.call().number() < yieldedTo && put.topic().equals(topic), true);
+        yieldedTo = 0;
+      }
+      if (hasFailed) {
+        start(runCallbacks);
+        return null;
+      }
+      return runCallbacks;
+    } finally {
+      lock.unlock();
+    }
   }
 
-  /** Returns the outcome of all these puts, or null if they are to be sent in smaller groups. */
-  private Outcome<Boolean> send(List<Put> group) {
-    long now = System.nanoTime();
-    Put newest = group.getLast();
-    if (newest.expires() - now < 0) {
-      String detail = "timed out behind earlier puts";
-      return last instanceof Outcome.Refused<Boolean>(ErrorCode code, String why)
-          ? new Outcome.Refused<>(code, detail + "; last error: " + why)
-          : new Outcome.Refused<>(ErrorCode.BUSY, detail);
+  /** Refuses puts at their deadlines while they may wait behind a call with a later one. */
+  private void watchDeadlines() {
+    lock.lock();
+    try {
+      while (!Waiting.until(putsEnded, puts::isEmpty, Callbacks.TICK_NANOS)) {
+        long now = System.nanoTime();
+        refuse(put -> put.call().expires() - now < 0, false);
+        advance();
+      }
+    } finally {
+      isWatched = false;
+      lock.unlock();
     }
-    boolean asObjects = group.stream().anyMatch(Put::hasOptions);
-    List<String> messages = new ArrayList<>(group.size());
-    for (Put put : group) {
-      messages.add(
-          asObjects && !put.hasOptions() ? "{\"message\":" + put.json() + "}" : put.json());
+  }
+
+  /** Refuses some of the puts that are not under way. */
+  private void refuse(Predicate<BufferedPut> which, boolean isTopicFull) {
+    List<BufferedPut> refused = puts.stream().skip(underWay).filter(which).toList();
+    if (refused.isEmpty()) {
+      return;
     }
-    long millis = TimeUnit.NANOSECONDS.toMillis(newest.deadline() - now);
-    last = session.putBuffered(newest.topic(), messages, millis);
-    if (group.size() > 1
-        && last instanceof Outcome.Refused<Boolean>(ErrorCode code, String _)
-        && WORTH_SPLITTING.contains(code)) {
-      groupLimit = group.size() / 2;
+    long first = refused.getFirst().call().number();
+    puts.removeIf(put -> put.call().number() >= first && which.test(put));
+    for (BufferedPut put : refused) {
+      Outcome<Boolean> outcome =
+          isTopicFull
+              ? new Outcome.Refused<>(
+                  ErrorCode.TOPIC_FULL, "the topic is full, and a later call cannot wait longer")
+              : sender.timedOut(put.call());
+      start(end(put, outcome, null));
+    }
+  }
+
+  /**
+   * Passes a put that has left the buffer on to {@link Callbacks}, and returns their work or null.
+   *
+   * @param outcome null if there is a failure
+   */
+  private Runnable end(BufferedPut put, Outcome<Boolean> outcome, Throwable failure) {
+    chars -= put.json().length();
+    runs -= put.startsRun() ? 1 : 0;
+    putsEnded.signalAll();
+    CompletableFuture<Outcome<Boolean>> future = put.future();
+    if (future.isDone()) {
       return null;
     }
-    if (session.isNumbered()) {
-      groupLimit = Math.min(MAX_GROUP, 2 * groupLimit);
+    if (!(outcome instanceof Outcome.Done)) {
+      hasFailed = true;
+      if (put.seriesFailed() != null) {
+        put.seriesFailed().set(true);
+      }
     }
-    return last;
+    Runnable complete =
+        failure == null
+            ? () -> future.complete(outcome)
+            : () -> future.completeExceptionally(failure);
+    return callbacks.add(future, complete, put.call().deadline());
   }
 }

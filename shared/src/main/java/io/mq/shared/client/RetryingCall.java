@@ -71,9 +71,14 @@ final class RetryingCall<T> {
       return leftMillis() < MIN_ATTEMPT_MILLIS || Thread.currentThread().isInterrupted();
     }
 
-    void pause() {
+    long nextPauseMillis() {
       long millis = Math.min(pauseMillis, Math.max(0, leftMillis()));
       pauseMillis = Math.clamp(pauseMillis * 2, MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
+      return millis;
+    }
+
+    void pause() {
+      long millis = nextPauseMillis();
       if (millis > 0) {
         try {
           Thread.sleep(millis);
@@ -90,6 +95,7 @@ final class RetryingCall<T> {
   private static final int MAX_IGNORED_REDIRECTS = 7;
 
   private final MqClient client;
+  private final PutBuffer buffer;
   private final Retry retry;
   private final Reader<T> reader;
   private final Backoff backoff;
@@ -105,8 +111,9 @@ final class RetryingCall<T> {
   /** The last refusal; empty again once a node could not be reached. */
   private Optional<Outcome.Refused<T>> lastRefusal = Optional.empty();
 
-  RetryingCall(MqClient client, Retry retry, Reader<T> reader, Backoff backoff) {
+  RetryingCall(MqClient client, PutBuffer buffer, Retry retry, Reader<T> reader, Backoff backoff) {
     this.client = client;
+    this.buffer = buffer;
     this.retry = retry;
     this.reader = reader;
     this.backoff = backoff;
@@ -135,7 +142,7 @@ final class RetryingCall<T> {
    */
   Outcome<T> run(HttpRequest request, String operation) {
     do {
-      if (!client.findLeader()) {
+      if (!client.findLeader(backoff.leftMillis())) {
         lastError = "no node reports to be the leader";
         backoff.pause();
         continue;
@@ -216,8 +223,7 @@ final class RetryingCall<T> {
         if (code == ErrorCode.TOPIC_FULL) {
           // Only the leader says this. Forgetting it would send all other threads on a search.
           lastError = target + ": " + code.name();
-          backoff.pause();
-          yield null;
+          yield buffer.awaitRoom(backoff.nextPauseMillis()) ? null : timedOut();
         }
         yield failed(target, code.name(), false);
       }

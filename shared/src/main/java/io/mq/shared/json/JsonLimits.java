@@ -25,6 +25,6 @@ public record JsonLimits(int maxValues, LongPredicate reserve) {
 
   /** Limits the number of values, and reserves nothing. */
   public JsonLimits(int maxValues) {
-    this(maxValues, _ -> true);
+    this(maxValues, bytes -> true);
   }
 }

@@ -324,6 +324,29 @@ class MqClientTest {
   }
 
   @Test
+  void after_a_restore_only_the_puts_that_a_new_session_stored_are_done() {
+    long before = (1L << 53) - 2;
+    long after = before + 1;
+    FakeNode leader =
+        node()
+            .answers(201, "{\"session\":" + before + "}")
+            .answersError(504, "OUTCOME_UNKNOWN")
+            .answersError(410, "SESSION_UNKNOWN")
+            .answersError(410, "SESSION_UNKNOWN")
+            .answers(201, "{\"session\":" + after + "}")
+            .answers(201, SUCCESS);
+    MqSession session = session(PATIENT, leader.url());
+
+    assertInstanceOf(Unknown.class, session.putAsync("t", "a").join());
+    assertEquals(new Done<>(true), session.putAsync("t", "b").join());
+
+    assertEquals(
+        List.of(
+            "PUT /message " + before + "/2", "POST /v1/sessions", "PUT /message " + after + "/1"),
+        leader.asked.subList(3, 6));
+  }
+
+  @Test
   void sessions_that_keep_expiring_end_in_a_timeout() {
     FakeNode node = node();
     for (int i = 0; i < 20_000; i++) {
