@@ -18,6 +18,7 @@
     <module>picocli</module>
     <module>mqnode</module>
     <module>junit</module>
+    <module>client</module>
     <module>mqctl</module>
   </modules>
 
@@ -102,7 +103,20 @@
         <version>${project.version}</version>
         <scope>test</scope>
       </dependency>
-      <!-- These two decide the order of the modules, and add nothing to a class path. -->
+      <!-- These three decide the order of the modules, and add nothing to a class path. -->
+      <dependency>
+        <groupId>io.mq</groupId>
+        <artifactId>mq-client</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+        <scope>test</scope>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
       <dependency>
         <groupId>io.mq</groupId>
         <artifactId>mqnode</artifactId>

@@ -67,6 +67,12 @@
       <artifactId>mq-junit</artifactId>
     </dependency>
     <dependency>
+      <!-- The archive and an end-to-end test need its jar. -->
+      <groupId>io.mq</groupId>
+      <artifactId>mq-client</artifactId>
+      <type>pom</type>
+    </dependency>
+    <dependency>
       <groupId>org.jetbrains.pty4j</groupId>
       <artifactId>pty4j</artifactId>
       <scope>test</scope>

@@ -65,7 +65,7 @@ outdated() {
   # Maven writes only the jars whose modules have changed, so the newest one says when it last ran.
   newest=$jar
   for product in "$stamp" "$root"/mqctl/target/mqctl.jar "$root"/mqnode/target/mqnode.jar "$root"/shared/target/*.jar \
-    "$root"/junit/target/mq-junit.jar; do
+    "$root"/junit/target/mq-junit.jar "$root"/client/target/mq-client.jar; do
     # shellcheck disable=SC3013 # every sh in use has -nt, and POSIX since 2024
     [ "$product" -nt "$newest" ] && newest=$product
   done
