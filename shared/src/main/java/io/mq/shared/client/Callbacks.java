@@ -25,7 +25,7 @@ final class Callbacks {
 
   private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The time for the callbacks of a put that has used up its own. */
+  /** The least time that callbacks get, both to start in order and to end. */
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** Further threads are virtual, so that thousands of callbacks can wait. */
@@ -42,15 +42,15 @@ final class Callbacks {
     /** No call waits for its callbacks beyond this. */
     final long deadline;
 
-    /** The earliest deadline of this one and those behind it. */
+    /** When it must start, for its own sake or that of one behind it. */
     long startBy;
 
-    Completion(long number, CompletableFuture<?> future, Runnable complete, long deadline) {
+    Completion(long number, CompletableFuture<?> future, Runnable complete, long deadline, long startBy) {
       this.number = number;
       this.future = future;
       this.complete = complete;
       this.deadline = deadline;
-      this.startBy = deadline;
+      this.startBy = startBy;
     }
   }
 
@@ -134,16 +134,17 @@ final class Callbacks {
   Runnable add(CompletableFuture<?> future, Runnable complete, long putDeadline) {
     long now = System.nanoTime();
     long deadline = now + Math.max(putDeadline - now, GRACE_NANOS);
+    long startBy = now + Math.max(putDeadline - GRACE_NANOS - now, GRACE_NANOS);
     lock.lock();
     try {
       for (Iterator<Completion> earlier = waiting.descendingIterator(); earlier.hasNext(); ) {
         Completion each = earlier.next();
-        if (each.startBy - deadline <= 0) {
+        if (each.startBy - startBy <= 0) {
           break;
         }
-        each.startBy = deadline;
+        each.startBy = startBy;
       }
-      waiting.add(new Completion(++added, future, complete, deadline));
+      waiting.add(new Completion(++added, future, complete, deadline, startBy));
       unfinished = unfinished + 1;
       if (current == null) {
         client.runningCallbacks().add(this);
