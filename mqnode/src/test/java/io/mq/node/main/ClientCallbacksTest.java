@@ -156,11 +156,11 @@ final class ClientCallbacksTest {
   }
 
   @Test
-  void a_thousand_callbacks_wait_for_puts_of_their_own() {
+  void a_thousand_callbacks_wait_for_puts_of_their_own_and_further_ones_fail_at_once() {
     String copies = newTopic(Map.of());
     List<CompletableFuture<Boolean>> results = new ArrayList<>();
     Runnable open = closeGate(session);
-    for (String number : numbers(1000)) {
+    for (String number : numbers(1100)) {
       results.add(
           session
               .putAsync(topic, number)
@@ -170,8 +170,9 @@ final class ClientCallbacksTest {
 
     session.flush();
 
-    results.forEach(result -> assertTrue(result.getNow(false)));
-    assertEquals(1000, stored(copies).size());
+    results.subList(0, 1000).forEach(result -> assertTrue(result.getNow(false)));
+    assertInstanceOf(IllegalStateException.class, results.getLast().exceptionNow());
+    assertEquals(1100, stored(copies).size());
   }
 
   @Test
@@ -293,7 +294,8 @@ final class ClientCallbacksTest {
     CompletableFuture<Outcome<Boolean>> refused = session.putAsync("missing", "0");
     CompletableFuture<Outcome<Boolean>> next = session.putAsync(topic, "1");
     // The pause gives the next put time to leave.
-    var _ = refused.thenRun(() -> LockSupport.parkNanos(50_000_000)).thenRun(() -> next.cancel(false));
+    var _ =
+        refused.thenRun(() -> LockSupport.parkNanos(50_000_000)).thenRun(() -> next.cancel(false));
     open.run();
 
     session.flush();

@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -28,8 +29,7 @@ final class Callbacks {
   /** The least time that callbacks get, both to start in order and to end. */
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** Further threads are virtual, so that thousands of callbacks can wait. */
-  private static final int MAX_PLATFORM_THREADS = 64;
+  private static final int MAX_RUNNERS = 1024;
 
   private static final ThreadLocal<Runner> RUNNER = new ThreadLocal<>();
 
@@ -45,7 +45,8 @@ final class Callbacks {
     /** When it must start, for its own sake or that of one behind it. */
     long startBy;
 
-    Completion(long number, CompletableFuture<?> future, Runnable complete, long deadline, long startBy) {
+    Completion(
+        long number, CompletableFuture<?> future, Runnable complete, long deadline, long startBy) {
       this.number = number;
       this.future = future;
       this.complete = complete;
@@ -73,12 +74,10 @@ final class Callbacks {
       }
     }
 
-    void stepAside() {
+    boolean tryStepAside() {
       lock.lock();
       try {
-        if (this == current) {
-          replaceCurrent();
-        }
+        return this != current || replaceCurrent();
       } finally {
         lock.unlock();
       }
@@ -87,7 +86,7 @@ final class Callbacks {
 
   private final MqClient client;
 
-  /** Not a monitor: on Java 21, a virtual thread that waits in one blocks its carrier. */
+  /** Not a monitor: on Java 21, a caller's virtual thread that waits in one blocks its carrier. */
   private final ReentrantLock lock = new ReentrantLock();
 
   private final Condition changed = lock.newCondition();
@@ -101,7 +100,7 @@ final class Callbacks {
   private boolean isWatched;
 
   /** Completions that wait or run. Written under the lock. */
-  private volatile int unfinished;
+  private final AtomicInteger unfinished = new AtomicInteger();
 
   Callbacks(MqClient client) {
     this.client = client;
@@ -112,17 +111,29 @@ final class Callbacks {
     return RUNNER.get() != null;
   }
 
-  /** In a callback, lets the next ones start, because it is about to wait for a future. */
-  static void stepAside() {
+  /**
+   * In a callback, lets the next ones start, because it is about to wait for a future.
+   *
+   * @return false if no thread is left for them, so that it must not wait
+   */
+  static boolean tryStepAside() {
     Runner runner = RUNNER.get();
-    if (runner != null) {
-      runner.stepAside();
+    return runner == null || runner.tryStepAside();
+  }
+
+  /** Like {@link #tryStepAside}, but throws if the callback must not wait. */
+  static void stepAside() {
+    if (!tryStepAside()) {
+      throw new IllegalStateException(
+          "this callback cannot wait for a put, because "
+              + MAX_RUNNERS
+              + " callbacks of its session are running; chain the put with thenCompose instead");
     }
   }
 
   /** Returns the number of futures whose callbacks have not returned. */
   int unfinished() {
-    return unfinished;
+    return unfinished.get();
   }
 
   /**
@@ -145,10 +156,11 @@ final class Callbacks {
         each.startBy = startBy;
       }
       waiting.add(new Completion(++added, future, complete, deadline, startBy));
-      unfinished = unfinished + 1;
+      unfinished.incrementAndGet();
       if (current == null) {
         client.runningCallbacks().add(this);
-        current = newRunner();
+        current = new Runner();
+        runners.add(current);
         return current;
       }
       if (!isWatched) {
@@ -161,29 +173,24 @@ final class Callbacks {
     }
   }
 
-  private Runner newRunner() {
+  private Runner startRunner() {
     Runner runner = new Runner();
+    client.inBackground(runner);
     runners.add(runner);
     return runner;
   }
 
-  private Runner startRunner() {
-    Runner runner = newRunner();
-    if (runners.size() <= MAX_PLATFORM_THREADS) {
-      client.inBackground(runner);
-    } else {
-      Thread.ofVirtual().name("mq-callback").start(runner);
+  private boolean replaceCurrent() {
+    if (runners.size() >= MAX_RUNNERS) {
+      return false;
     }
-    return runner;
-  }
-
-  private void replaceCurrent() {
     if (waiting.isEmpty()) {
       current = null;
       changed.signalAll();
     } else {
       current = startRunner();
     }
+    return true;
   }
 
   /** Returns null if the runner is to end. */
@@ -191,7 +198,9 @@ final class Callbacks {
     long now = System.nanoTime();
     lock.lock();
     try {
-      unfinished = unfinished - (runner.running == null ? 0 : 1);
+      if (runner.running != null) {
+        unfinished.decrementAndGet();
+      }
       boolean takesNext = !waiting.isEmpty() && (runner == current || isOverdue(now));
       runner.running = takesNext ? waiting.remove() : null;
       runner.since = now;
@@ -227,8 +236,9 @@ final class Callbacks {
           replaceCurrent();
         } else if (isOverdue(System.nanoTime())) {
           // Doubles them with each tick, until they keep up.
-          int busy = unfinished - waiting.size();
-          for (int more = Math.min(busy, waiting.size()); runners.size() < busy + more; ) {
+          int busy = unfinished() - waiting.size();
+          int wanted = Math.min(busy + Math.min(busy, waiting.size()), MAX_RUNNERS);
+          while (runners.size() < wanted) {
             startRunner();
           }
         }
@@ -262,7 +272,7 @@ final class Callbacks {
    * @return false if the time was too short
    */
   boolean awaitQuickOnes(long nanos) {
-    return unfinished == 0
+    return unfinished() == 0
         || await(
             () ->
                 current == null
@@ -273,7 +283,7 @@ final class Callbacks {
 
   /** Waits until fewer than {@code limit} are unfinished. */
   void awaitFewerThan(int limit, long nanos) {
-    await(() -> unfinished < limit, nanos);
+    await(() -> unfinished() < limit, nanos);
   }
 
   /**

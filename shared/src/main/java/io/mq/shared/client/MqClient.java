@@ -224,9 +224,11 @@ public final class MqClient implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    Callbacks.stepAside();
+    boolean canAwaitFutures = Callbacks.tryStepAside();
     sendingBuffers.forEach(buffer -> buffer.awaitOutcomes(Long.MAX_VALUE));
-    runningCallbacks.forEach(callbacks -> callbacks.awaitAll(Long.MAX_VALUE));
+    if (canAwaitFutures) {
+      runningCallbacks.forEach(callbacks -> callbacks.awaitAll(Long.MAX_VALUE));
+    }
     try {
       for (long session : sessions) {
         HttpRequest request = HttpRequest.of("DELETE", "/v1/sessions/" + session);

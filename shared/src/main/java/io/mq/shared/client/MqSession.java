@@ -205,6 +205,8 @@ public final class MqSession {
   /**
    * Waits until the future of each asynchronous put is complete and its callbacks have returned,
    * until the put's deadline at most. In a callback, it does not wait for other callbacks.
+   *
+   * @throws IllegalStateException in a callback, if 1024 callbacks of its session are running
    */
   public void flush() {
     buffer.flush();

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -38,6 +39,10 @@ final class PutBuffer {
   /** From {@link #MAX_PUTS} unfinished callbacks on, puts are slowed down; from here, refused. */
   private static final int MAX_CALLBACKS = 4 * MAX_PUTS;
 
+  private static final Outcome<Boolean> YIELDED =
+      new Outcome.Refused<>(
+          ErrorCode.TOPIC_FULL, "the topic is full, and a later call cannot wait longer");
+
   /** A blocking call. */
   private record Turn(SessionCall call, Condition isNext) {}
 
@@ -63,7 +68,7 @@ final class PutBuffer {
 
   private long calls;
   private long lastPut;
-  private long latestDeadline;
+  private volatile long latestDeadline;
   private long chars;
   private int runs;
   private int underWay;
@@ -150,7 +155,9 @@ final class PutBuffer {
     BufferedPut put = new BufferedPut(call, json, startsRun, seriesFailed, new PutFuture<>());
     puts.add(put);
     lastPut = call.number();
-    latestDeadline = endsLast ? call.deadline() : latestDeadline;
+    if (endsLast) {
+      latestDeadline = call.deadline();
+    }
     chars += json.length();
     if (startsRun) {
       runs++;
@@ -250,9 +257,7 @@ final class PutBuffer {
    */
   void flush() {
     Callbacks.stepAside();
-    lock.lock();
     long end = latestDeadline;
-    lock.unlock();
     long left = Long.MAX_VALUE;
     for (long flushed = -1; left > 0; left = end - System.nanoTime()) {
       long start = System.nanoTime();
@@ -403,7 +408,8 @@ final class PutBuffer {
       if (yieldedTo > 0) {
         // An attempt for each of thousands would take the time that is left to the later call.
         String topic = group.getFirst().topic();
-        refuse(put -> put.call().number() < yieldedTo && put.topic().equals(topic), true);
+        refuse(
+            put -> put.call().number() < yieldedTo && put.topic().equals(topic), call -> YIELDED);
         yieldedTo = 0;
       }
       if (hasFailed) {
@@ -422,7 +428,7 @@ final class PutBuffer {
     try {
       while (!Waiting.until(putsEnded, puts::isEmpty, Callbacks.TICK_NANOS)) {
         long now = System.nanoTime();
-        refuse(put -> put.call().expires() - now < 0, false);
+        refuse(put -> put.call().expires() - now < 0, sender::timedOut);
         advance();
       }
     } finally {
@@ -432,7 +438,8 @@ final class PutBuffer {
   }
 
   /** Refuses some of the puts that are not under way. */
-  private void refuse(Predicate<BufferedPut> which, boolean isTopicFull) {
+  private void refuse(
+      Predicate<BufferedPut> which, Function<SessionCall, Outcome<Boolean>> refusal) {
     List<BufferedPut> refused = puts.stream().skip(underWay).filter(which).toList();
     if (refused.isEmpty()) {
       return;
@@ -440,12 +447,7 @@ final class PutBuffer {
     long first = refused.getFirst().call().number();
     puts.removeIf(put -> put.call().number() >= first && which.test(put));
     for (BufferedPut put : refused) {
-      Outcome<Boolean> outcome =
-          isTopicFull
-              ? new Outcome.Refused<>(
-                  ErrorCode.TOPIC_FULL, "the topic is full, and a later call cannot wait longer")
-              : sender.timedOut(put.call());
-      start(end(put, outcome, null));
+      start(end(put, refusal.apply(put.call()), null));
     }
   }
 
