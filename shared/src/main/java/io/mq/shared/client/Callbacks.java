@@ -173,13 +173,6 @@ final class Callbacks {
     }
   }
 
-  private Runner startRunner() {
-    Runner runner = new Runner();
-    client.inBackground(runner);
-    runners.add(runner);
-    return runner;
-  }
-
   private boolean replaceCurrent() {
     if (runners.size() >= MAX_RUNNERS) {
       return false;
@@ -188,7 +181,10 @@ final class Callbacks {
       current = null;
       changed.signalAll();
     } else {
-      current = startRunner();
+      Runner next = new Runner();
+      client.inBackground(next);
+      runners.add(next);
+      current = next;
     }
     return true;
   }
@@ -235,18 +231,29 @@ final class Callbacks {
         if (isCurrentSlow()) {
           replaceCurrent();
         } else if (isOverdue(System.nanoTime())) {
-          // Doubles them with each tick, until they keep up.
-          int busy = unfinished() - waiting.size();
-          int wanted = Math.min(busy + Math.min(busy, waiting.size()), MAX_RUNNERS);
-          while (runners.size() < wanted) {
-            startRunner();
-          }
+          doubleRunners();
         }
         Waiting.until(changed, waiting::isEmpty, TICK_NANOS);
       }
     } finally {
       isWatched = false;
       lock.unlock();
+    }
+  }
+
+  /** Starts the threads without the lock, because that takes long on a busy machine. */
+  private void doubleRunners() {
+    int busy = unfinished() - waiting.size();
+    int wanted = Math.min(busy + Math.min(busy, waiting.size()), MAX_RUNNERS);
+    while (runners.size() < wanted && !waiting.isEmpty() && isOverdue(System.nanoTime())) {
+      Runner runner = new Runner();
+      runners.add(runner);
+      lock.unlock();
+      try {
+        client.inBackground(runner);
+      } finally {
+        lock.lock();
+      }
     }
   }
 
