@@ -7,6 +7,7 @@ import io.mq.ctl.script.Utf8Lines;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
+import io.mq.shared.client.PutSeries;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
