@@ -131,9 +131,9 @@ class ServersIT {
     assertTrue(mqctl.run("explain").out().contains("No leader is possible"));
     assertFalse(mqctl.run("status").err().contains("configure"));
     for (String command :
-        List.of("wait leader 1ms", "put orders x --timeout 8s", "cluster backup b --timeout 1ms")) {
-      Tool.Ended ended = mqctl.run(command);
-      assertTrue(ended.err().contains("mqctl cluster init"), ended.toString());
+        List.of("wait leader 1ms", "put orders x --timeout 2s", "cluster backup b --timeout 1ms")) {
+      waitFor(command)
+          .until(() -> mqctl.run(command).err(), said -> said.contains("mqctl cluster init"));
     }
     assertTrue(mqctl.run("cluster init " + prod).err().contains("is already founded"));
     kill("n1");

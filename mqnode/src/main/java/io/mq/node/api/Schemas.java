@@ -229,7 +229,7 @@ final class Schemas {
 
   private static Map<String, Object> ofDeliveries() {
     Map<String, Object> receipt =
-        with(text("Identifies one lease of a message."), "examples", List.of("5-1"));
+        with(text("Identifies one lease of a message."), "examples", List.of("5-1-3fa94c07"));
     Map<String, Object> message =
         message(
             "id", count("Increases within the topic."),

@@ -87,7 +87,10 @@ final class Subscriptions {
     /** Leases as many messages as may be unacknowledged. */
     private final Command.Lease lease;
 
-    /** When the leases of unacknowledged messages expire, the earliest first. */
+    /**
+     * When the leases of unacknowledged messages expire, the earliest first. A receipt may come
+     * back without its tag, so the keys have none.
+     */
     private final Map<Receipt, Long> unacknowledged = new LinkedHashMap<>();
 
     private volatile CompletableFuture<Answer> next = new CompletableFuture<>();
@@ -122,7 +125,7 @@ final class Subscriptions {
     }
 
     synchronized void settled(Collection<Receipt> receipts) {
-      receipts.forEach(unacknowledged::remove);
+      receipts.forEach(receipt -> unacknowledged.remove(receipt.withTag(Receipt.NO_TAG)));
       notifyAll();
     }
 
@@ -174,7 +177,8 @@ final class Subscriptions {
 
     private synchronized void expect(List<Delivered> messages) {
       long expiry = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lease.leaseMillis());
-      messages.forEach(message -> unacknowledged.put(message.receipt(), expiry));
+      messages.forEach(
+          message -> unacknowledged.put(message.receipt().withTag(Receipt.NO_TAG), expiry));
     }
 
     /** Sends messages, or a comment if there are none. */

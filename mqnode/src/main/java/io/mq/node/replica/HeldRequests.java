@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Requests that wait for a leader to be elected. Each has a deadline in ticks. */
 final class HeldRequests {
@@ -14,11 +13,9 @@ final class HeldRequests {
 
   private final ArrayDeque<Held> held = new ArrayDeque<>();
   private final int maxHeld;
-  private final Supplier<Answer> noLeader;
 
-  HeldRequests(int maxHeld, Supplier<Answer> noLeader) {
+  HeldRequests(int maxHeld) {
     this.maxHeld = maxHeld;
-    this.noLeader = noLeader;
   }
 
   int size() {
@@ -28,7 +25,7 @@ final class HeldRequests {
   /** Holds a request, or fails it immediately if too many are held. */
   void add(long deadlineTick, Runnable retry, Consumer<Answer> client) {
     if (held.size() >= maxHeld) {
-      client.accept(noLeader.get());
+      client.accept(Answer.failed(ErrorCode.NO_LEADER));
     } else {
       held.addLast(new Held(deadlineTick, retry, client));
     }
@@ -37,7 +34,7 @@ final class HeldRequests {
   /** Fails requests whose deadline has passed. */
   void expire(long tick) {
     while (!held.isEmpty() && held.peekFirst().deadlineTick() <= tick) {
-      held.removeFirst().client().accept(noLeader.get());
+      held.removeFirst().client().accept(Answer.failed(ErrorCode.NO_LEADER));
     }
   }
 

@@ -40,7 +40,7 @@ final class RequestRouting {
       StateComparison comparison) {
     this.comparison = comparison;
     this.core = core;
-    this.held = new HeldRequests(maxHeld, this::noLeader);
+    this.held = new HeldRequests(maxHeld);
     this.waiting = waiting;
     this.electionTicks = electionTicks;
     this.isBusy = isBusy;
@@ -73,12 +73,6 @@ final class RequestRouting {
                     : new Answer.Failed(ErrorCode.NO_LEADER, Optional.empty(), divergence.text()));
   }
 
-  private Answer noLeader() {
-    return core.awaitsOrder()
-        ? new Answer.Failed(ErrorCode.NO_LEADER, Optional.empty(), ReplicaStatus.AWAITS_ORDER)
-        : Answer.failed(ErrorCode.NO_LEADER);
-  }
-
   private Optional<NodeId> leaderElsewhere() {
     if (comparison.isOutvoted()) {
       return overheardLeader.filter(_ -> tick - overheardAtTick <= electionTicks);
@@ -100,6 +94,10 @@ final class RequestRouting {
       client.accept(Answer.notLeader(leader));
     } else if (comparison.hasDiverged()) {
       client.accept(refusal().orElseThrow());
+    } else if (core.awaitsOrder()) {
+      // No election is coming, and a client that gave up on a held request would not learn why.
+      client.accept(
+          new Answer.Failed(ErrorCode.NO_LEADER, Optional.empty(), ReplicaStatus.AWAITS_ORDER));
     } else {
       held.add(tick + electionTicks, retry, client);
     }

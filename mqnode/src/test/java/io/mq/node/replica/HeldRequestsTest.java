@@ -13,7 +13,7 @@ class HeldRequestsTest {
 
   private static final Answer NO_LEADER = new Answer.Failed(ErrorCode.NO_LEADER, Optional.empty());
 
-  private final HeldRequests held = new HeldRequests(2, () -> Answer.failed(ErrorCode.NO_LEADER));
+  private final HeldRequests held = new HeldRequests(2);
   private final List<Answer> answers = new ArrayList<>();
   private final List<String> retried = new ArrayList<>();
   private final Consumer<Answer> client = answers::add;
