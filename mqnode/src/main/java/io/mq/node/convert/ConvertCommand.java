@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Convert the data directories of a stopped cluster of release 00dd57ab.",
-      "Name those of all nodes. If it is interrupted, run it again. The old files stay in",
-      "DIR/" + DataLayout.OLD_FILES + "; delete them when the cluster serves."
+      "Name those of all nodes. If it is interrupted, run it again. The old files stay",
+      "in DIR/" + DataLayout.OLD_FILES + "; delete them when the cluster serves."
     },
     footer = {"", "Exit codes: 0 converted or nothing to do, 1 failed, 2 wrong usage."})
 public final class ConvertCommand implements Callable<Integer> {

@@ -26,7 +26,7 @@ import picocli.CommandLine.TypeConversionException;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Verify every file of a data directory and show its contents, without changing it.",
+      "Verify and show every file of a data directory, without changing it.",
       "While the node runs, the end of the log may look incomplete."
     },
     footer = {"", "Exit codes: 0 intact, 1 failed, 2 wrong usage, 4 damaged."})

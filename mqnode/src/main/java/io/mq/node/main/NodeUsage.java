@@ -49,17 +49,21 @@ final class NodeUsage {
     addOptions(spec);
     spec.usageMessage()
         .sortOptions(false)
+        .abbreviateSynopsis(true)
         .description("Run one node of a replicated message queue.")
         .footer(
             "",
             "Environment:",
-            "  MQ_CLUSTER_SECRET  authenticates peers; without it, only loopback is accepted",
-            "  MQ_ADMIN_TOKEN     authenticates /admin requests; without it, all are rejected",
-            "  MQ_NEXT_CLUSTER_SECRET, MQ_NEXT_ADMIN_TOKEN are also valid, for a rotation",
-            "  MQ_SESSION_KEY     keys the numbers of sessions (default: MQ_CLUSTER_SECRET)",
-            "  MQ_SQS_CREDENTIALS ACCESS_KEY:SECRET_KEY of SQS clients; optional on loopback",
-            "  MQ_WAIT_FOR_INIT   true: without data, wait for a leader or mqctl cluster init",
-            "  MQ_BOOTSTRAP       else who founds a cluster: a majority (default) or all nodes",
+            "  MQ_CLUSTER_SECRET   authenticates peers; without it, only loopback works",
+            "  MQ_ADMIN_TOKEN      authenticates /admin; without it, /admin rejects all",
+            "  MQ_NEXT_CLUSTER_SECRET, MQ_NEXT_ADMIN_TOKEN",
+            "                      are also valid, for a rotation",
+            "  MQ_SESSION_KEY      keys the numbers of sessions (default: MQ_CLUSTER_SECRET)",
+            "  MQ_SQS_CREDENTIALS  ACCESS_KEY:SECRET_KEY of SQS clients, optional on",
+            "                      loopback",
+            "  MQ_WAIT_FOR_INIT    true: without data, wait for a leader or for",
+            "                      mqctl cluster init",
+            "  MQ_BOOTSTRAP        else who founds a cluster: majority (default) or all",
             "",
             "Exit codes: 0 stopped by a signal, 1 failed, 2 usage error.",
             "",
@@ -74,7 +78,9 @@ final class NodeUsage {
             .paramLabel("CONFIG.json")
             .type(Path.class)
             .required(true)
-            .description("The cluster: {\"addresses\":[{\"ip\",\"port\",\"internal_port\"}]}.")
+            .description(
+                "The cluster: a list named addresses, with the ip, port and internal_port of each"
+                    + " node.")
             .build());
     spec.addPositional(
         PositionalParamSpec.builder()
@@ -92,23 +98,23 @@ final class NodeUsage {
     spec.addOption(
         flag(
             JOIN,
-            "Join a running cluster. CONFIG.json contains the cluster_id, this node and some",
-            "existing ones. Add the node with POST /admin/members at the leader. Ignored if the",
-            "node has data."));
+            "Join a running cluster. CONFIG.json contains the cluster_id, this node and some"
+                + " existing ones. Add the node with POST /admin/members at the leader. Ignored if"
+                + " the node has data."));
     spec.addOption(
         path(INITIAL, "FILE", "Start with the given term and log. Ignored if the node has data."));
     spec.addOption(
         path(
             RESTORE,
             "FILE",
-            "Restore a backup. All initial nodes of the new cluster need the same file. Ignored",
-            "if the node has data."));
+            "Restore a backup. All initial nodes of the new cluster need the same file. Ignored"
+                + " if the node has data."));
     spec.addOption(
         path(
             USERS,
             "FILE",
-            "Serve only the users in this file, which mqctl user writes. It is reloaded when it",
-            "changes. Needs MQ_CLUSTER_SECRET."));
+            "Serve only the users in this file, which mqctl user writes. It is reloaded when it"
+                + " changes. Needs MQ_CLUSTER_SECRET."));
     addMonitorOptions(spec);
     spec.addOption(flag(ALLOW_FAULTS, "Allow fault injection through /admin (for tests)."));
     addTlsOptions(spec);
@@ -211,7 +217,7 @@ final class NodeUsage {
         .build();
   }
 
-  private static OptionSpec path(String name, String label, String... description) {
+  private static OptionSpec path(String name, String label, String description) {
     return OptionSpec.builder(name)
         .paramLabel(label)
         .type(Path.class)
@@ -219,7 +225,7 @@ final class NodeUsage {
         .build();
   }
 
-  private static OptionSpec flag(String name, String... description) {
+  private static OptionSpec flag(String name, String description) {
     return OptionSpec.builder(name).description(description).build();
   }
 }

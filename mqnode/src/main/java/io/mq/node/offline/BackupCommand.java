@@ -33,8 +33,8 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Exit codes: 0 the backup has every acknowledged message, 1 failed, 2 wrong usage,",
-      "5 the backup was written but may lack some."
+      "Exit codes: 0 the backup has every acknowledged message, 1 failed,",
+      "2 wrong usage, 5 the backup was written but may lack some."
     })
 public final class BackupCommand implements Callable<Integer> {
 

@@ -40,9 +40,8 @@ import picocli.CommandLine.TypeConversionException;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Simulate whole clusters with random faults, and check Raft's and the queue's invariants"
-          + " after every step.",
-      "The same seed always gives the same run."
+      "Simulate whole clusters with random faults, and check Raft's and the queue's",
+      "invariants after every step. The same seed always gives the same run."
     },
     footer = {"", "Exit codes: 0 success, 1 error, 2 wrong usage, 4 an invariant was violated."})
 public final class SimulateCommand implements Callable<Integer> {
