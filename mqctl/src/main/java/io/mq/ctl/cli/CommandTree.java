@@ -48,6 +48,7 @@ import io.mq.ctl.cli.observe.PlaygroundCommand;
 import io.mq.ctl.cli.observe.StatusCommand;
 import io.mq.ctl.cli.observe.UiCommand;
 import io.mq.ctl.cli.observe.WatchCommand;
+import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cli.queue.BenchCommand;
 import io.mq.ctl.cli.queue.ConsumeCommand;
 import io.mq.ctl.cli.queue.GetCommand;
@@ -64,13 +65,20 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.RunLast;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * All commands by name. Builds only the branch that a line names, because building all of them
@@ -181,6 +189,13 @@ public final class CommandTree implements Commands {
     if (line.isEmpty()) {
       line.add(context.terminals().in() && context.terminals().out() ? "repl" : "--help");
     }
+    // Hints and examples begin with the name of the program, and people paste them into the shell.
+    if (line.getFirst().equals("mqctl")) {
+      line.removeFirst();
+    }
+    if (line.isEmpty() || line.equals(List.of("--version"))) {
+      line = List.of(line.isEmpty() ? "--help" : "version");
+    }
     if (!context.enterCommand()) {
       err.println(
           "mqctl: commands are nested more than "
@@ -193,6 +208,8 @@ public final class CommandTree implements Commands {
       CommandLine root = built.computeIfAbsent(branch(line), this::build);
       root.setOut(out);
       root.setErr(err);
+      boolean colored = context.style(out, line.contains("--no-color")).colored();
+      root.setColorScheme(Help.defaultColorScheme(colored ? Ansi.ON : Ansi.OFF));
       return root.execute(line.toArray(String[]::new));
     } finally {
       context.leaveCommand();
@@ -247,12 +264,28 @@ public final class CommandTree implements Commands {
     ErrorHandler errors = new ErrorHandler();
     root.setExecutionExceptionHandler(errors);
     root.setParameterExceptionHandler(errors);
+    root.setExecutionStrategy(CommandTree::execute);
     root.registerConverter(TimeSpan.class, TimeSpan::parse);
     root.setCaseInsensitiveEnumValuesAllowed(true);
     root.setExpandAtFiles(false); // A word that begins with @ is that text.
     root.setUsageHelpAutoWidth(false);
     root.setHelpFactory(HelpPage::new);
+    Map<String, IHelpSectionRenderer> sections = new LinkedHashMap<>(root.getHelpSectionMap());
+    sections.replaceAll((_, section) -> help -> Style.ownColors(section.render(help)));
+    root.setHelpSectionMap(sections);
     return root;
+  }
+
+  /** With {@code --help}, picocli ignores an unknown command and describes its parent instead. */
+  private static int execute(ParseResult parsed) {
+    CommandLine last = parsed.asCommandLineList().getLast();
+    List<String> unknown = last.getUnmatchedArguments();
+    if (!last.getSubcommands().isEmpty()
+        && !unknown.isEmpty()
+        && !unknown.getFirst().startsWith("-")) {
+      throw new UnmatchedArgumentException(last, unknown);
+    }
+    return new RunLast().execute(parsed);
   }
 
   private static String[] exitCodes() {

@@ -38,7 +38,7 @@ final class HelpPage extends Help {
           "put",
           "get",
           "run",
-          "chaos run",
+          "chaos search",
           "cluster down");
 
   HelpPage(CommandSpec command, ColorScheme colors) {

@@ -40,6 +40,8 @@ public final class NodeProcesses {
   private final Cluster cluster;
   private final Host host;
   private final Progress progress;
+
+  /** Where the output of each node that this object has started begins. */
   private final Map<NodeId, Long> logOffsets = new TreeMap<>();
 
   public NodeProcesses(Cluster cluster, Progress progress) {
@@ -63,6 +65,9 @@ public final class NodeProcesses {
           false,
           timeoutMillis);
       running.addAll(launch(next));
+    }
+    if (logOffsets.isEmpty() && running.size() == nodes.size()) {
+      progress.note("All nodes are already running.");
     }
     if (running.size() <= nodes.size() / 2) {
       throw ClusterException.failed(
@@ -96,13 +101,12 @@ public final class NodeProcesses {
     requireOwnSharedPort(state);
     Map<NodeId, RunState> states = host.states(nodes);
     List<NodeRecord> running = new ArrayList<>();
-    int found = 0;
     for (NodeRecord node : nodes) {
       if (states.get(node.id()) != RunState.DOWN) {
-        found++;
-        boolean paused = states.get(node.id()) == RunState.PAUSED;
-        progress.node(node.id(), paused ? "is paused and stays so" : "is already running");
-        if (!paused) {
+        if (states.get(node.id()) == RunState.PAUSED) {
+          progress.node(
+              node.id(), "is paused and stays so; mqctl resume " + node.id() + " resumes it");
+        } else {
           running.add(node);
         }
         continue;
@@ -117,9 +121,6 @@ public final class NodeProcesses {
       progress.node(
           node.id(),
           "starting" + started.process().map(process -> ", pid " + process.pid()).orElse(""));
-    }
-    if (found == nodes.size()) {
-      progress.note(found == 1 ? "It is already running." : "All nodes are already running.");
     }
     return running;
   }
@@ -149,7 +150,9 @@ public final class NodeProcesses {
           if (!ready.contains(node.id()) && answers(state, admin, node)) {
             ready.add(node.id());
             recordData(node.id());
-            progress.node(node.id(), "is ready");
+            if (logOffsets.containsKey(node.id())) {
+              progress.node(node.id(), "is ready");
+            }
           }
         }
         if (ready.size() == nodes.size() && (!withLeader || hasCommitted(state, admin))) {
@@ -240,7 +243,7 @@ public final class NodeProcesses {
       } else {
         host.runner().signal(node, Signal.KILL);
         awaitKilled(node);
-        progress.node(node.id(), "did not stop in time and was killed");
+        progress.note(node.id() + " did not stop in time and was killed.");
       }
     }
     ClusterState state = cluster.state();

@@ -1,6 +1,7 @@
 package io.mq.ctl.complete;
 
 import io.mq.ctl.cluster.admin.NodeSelector;
+import io.mq.ctl.cluster.host.Host.RunState;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import picocli.CommandLine;
@@ -32,6 +34,11 @@ public final class Completions {
       return List.of();
     }
 
+    /** Returns the states of the nodes, as far as they are known. */
+    default Map<String, RunState> states() {
+      return Map.of();
+    }
+
     default List<String> topics() {
       return List.of();
     }
@@ -44,6 +51,11 @@ public final class Completions {
     default List<Completion> files(String start) {
       return Completions.files(start);
     }
+  }
+
+  /** A command that is of use only for nodes in some states. */
+  public interface ActsOn {
+    boolean actsOn(RunState state);
   }
 
   /**
@@ -146,7 +158,9 @@ public final class Completions {
 
   private List<Completion> values(ArgSpec argument, String start) {
     return switch (ValueKind.of(argument)) {
-      case NODES -> withPrefix(start.substring(0, start.lastIndexOf(',') + 1), start, this::nodes);
+      case NODES ->
+          withPrefix(
+              start.substring(0, start.lastIndexOf(',') + 1), start, word -> nodes(argument, word));
       case TOPICS -> matching(names.topics(), start, "topic");
       case CLUSTERS -> matching(names.clusters(), start, "cluster");
       case CLUSTERS_TO_USE -> {
@@ -161,9 +175,24 @@ public final class Completions {
     };
   }
 
-  private List<Completion> nodes(String start) {
-    List<Completion> found = new ArrayList<>(matching(names.nodes(), start, "node"));
-    found.addAll(matching(NodeSelector.WORDS, start, "selector"));
+  private List<Completion> nodes(ArgSpec argument, String start) {
+    List<String> nodes = names.nodes();
+    List<String> selectors = NodeSelector.WORDS;
+    if (argument.command().userObject() instanceof ActsOn command) {
+      Map<String, RunState> states = names.states();
+      nodes =
+          nodes.stream()
+              .filter(
+                  node -> {
+                    RunState state = states.getOrDefault(node, RunState.UNKNOWN);
+                    return state == RunState.UNKNOWN || command.actsOn(state);
+                  })
+              .toList();
+      // The other selectors are mostly for nodes that run.
+      selectors = command.actsOn(RunState.RUNNING) ? selectors : List.of("all");
+    }
+    List<Completion> found = new ArrayList<>(matching(nodes, start, "node"));
+    found.addAll(matching(selectors, start, "selector"));
     return found;
   }
 

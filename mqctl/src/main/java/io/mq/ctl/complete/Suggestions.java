@@ -1,32 +1,51 @@
 package io.mq.ctl.complete;
 
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 
 /** Suggests corrections for mistyped words. */
 public final class Suggestions {
 
   private static final int MAX_SUGGESTIONS = 3;
 
+  /** Comparing two words takes the product of their lengths in time and memory. */
+  private static final int MAX_LENGTH = 256;
+
   private Suggestions() {}
 
-  /** Returns the candidates that the user may have meant by {@code word}, best first. */
+  /** Returns the candidates that are most like {@code word}, if they are similar enough. */
   public static List<String> of(String word, Collection<String> candidates) {
-    int maxDistance = Math.clamp(word.length() / 3, 1, 3);
+    // One edit turns a word of two letters into an unrelated one, such as up into ui.
+    int maxDistance = word.length() < 3 ? 0 : Math.clamp(word.length() / 3, 1, 3);
+    if (word.length() > MAX_LENGTH) {
+      return List.of();
+    }
+    String typed = word.toLowerCase(Locale.ROOT);
     record Scored(String candidate, int distance) {}
-    return candidates.stream()
-        .distinct()
-        .map(candidate -> new Scored(candidate, distanceOrPrefix(word, candidate)))
-        .filter(scored -> scored.distance() <= maxDistance)
-        .sorted(Comparator.comparingInt(Scored::distance).thenComparing(Scored::candidate))
+    List<Scored> near =
+        candidates.stream()
+            .distinct()
+            .filter(candidate -> candidate.length() <= MAX_LENGTH)
+            .map(each -> new Scored(each, distanceOrPrefix(typed, each.toLowerCase(Locale.ROOT))))
+            .filter(scored -> scored.distance() <= maxDistance)
+            .toList();
+    int best = near.stream().mapToInt(Scored::distance).min().orElse(0);
+    return near.stream()
+        .filter(scored -> scored.distance() == best)
         .map(Scored::candidate)
+        .sorted()
         .limit(MAX_SUGGESTIONS)
         .toList();
   }
 
+  /** Returns the end of a sentence that rejects a word: a question, or else just a full stop. */
+  public static String ending(List<String> suggestions) {
+    return suggestions.isEmpty() ? "." : "; did you mean " + String.join(" or ", suggestions) + "?";
+  }
+
   private static int distanceOrPrefix(String word, String candidate) {
-    return word.length() > 1 && candidate.startsWith(word) ? 1 : distance(word, candidate);
+    return word.length() > 1 && candidate.startsWith(word) ? 0 : distance(word, candidate);
   }
 
   /** Returns the Damerau-Levenshtein distance (optimal string alignment). */

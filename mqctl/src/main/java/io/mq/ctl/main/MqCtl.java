@@ -7,7 +7,6 @@ import io.mq.ctl.cli.help.Version;
 import io.mq.ctl.cli.output.StandardStream;
 import io.mq.ctl.cli.output.Terminals;
 import java.io.FileDescriptor;
-import java.io.PrintWriter;
 import java.net.ProxySelector;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
@@ -18,11 +17,9 @@ public final class MqCtl {
   private MqCtl() {}
 
   public static void main(String[] args) {
-    PrintWriter out = new StandardStream(FileDescriptor.out);
     if (args.length == 1 && (args[0].equals("version") || args[0].equals("--version"))) {
       // Answers quickly, without building the command line.
-      out.println(Version.text());
-      out.flush();
+      System.out.println(Version.text());
       return;
     }
     List<String> words;
@@ -35,13 +32,14 @@ public final class MqCtl {
       return;
     }
     ProxySelector.setDefault(new LocalProxyBypass(ProxySelector.getDefault()));
+    Terminals terminals = Terminals.detect();
     Context context =
         new Context(
             System.getenv(),
             System.in,
-            out,
-            new StandardStream(FileDescriptor.err),
-            Terminals.detect());
+            new StandardStream(FileDescriptor.out, terminals.out()),
+            new StandardStream(FileDescriptor.err, terminals.err()),
+            terminals);
     // Also after Ctrl-C: closes the session, which the cluster would otherwise keep for minutes.
     Runtime.getRuntime().addShutdownHook(new Thread(context::close, "close"));
     System.exit(new CommandTree(context).run(words));

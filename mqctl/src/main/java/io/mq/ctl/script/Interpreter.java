@@ -81,6 +81,16 @@ public final class Interpreter implements AutoCloseable {
     this.narration = narration;
   }
 
+  /** Returns whether the reader of the output has ended, as {@code head} does. */
+  public boolean isUnread() {
+    return out.checkError();
+  }
+
+  void warn(String message) {
+    err.println("mqctl: " + message);
+    err.flush();
+  }
+
   /** Sets a variable, like {@code let}. */
   public void set(String name, String value) {
     variables.put(name, value);
@@ -212,6 +222,12 @@ public final class Interpreter implements AutoCloseable {
         if (exitCode != 0) {
           err.print(messages);
           return exitCode;
+        }
+        if (i < last && Thread.currentThread().isInterrupted()) {
+          throw new ScriptException("interrupted");
+        }
+        if (i < last && isUnread()) {
+          throw new ScriptException("stdout was closed; stopped after " + i + " of " + last);
         }
       }
       return 0;

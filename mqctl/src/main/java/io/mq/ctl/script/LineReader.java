@@ -1,6 +1,7 @@
 package io.mq.ctl.script;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads the lines of a file, a pipe or a terminal. */
@@ -15,6 +16,14 @@ public interface LineReader extends AutoCloseable {
 
   /** Returns the next line; empty at the end of the input. */
   Optional<Line> next() throws IOException;
+
+  /** Returns the lines that were typed in earlier sessions, oldest first. */
+  default List<String> history() {
+    return List.of();
+  }
+
+  /** Clears the screen, if the lines come from a terminal. */
+  default void clearScreen() {}
 
   @Override
   void close() throws IOException;

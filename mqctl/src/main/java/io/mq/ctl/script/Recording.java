@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** Records output in a file that asciinema plays (asciicast, version 2). Thread-safe. */
 public final class Recording implements Closeable {
@@ -34,8 +35,12 @@ public final class Recording implements Closeable {
     return text != null && text.matches("[1-9][0-9]{0,3}") ? Integer.parseInt(text) : defaultValue;
   }
 
-  /** Returns a writer that prints to {@code screen} and records what it prints. */
-  public PrintWriter tee(PrintWriter screen) {
+  /**
+   * Returns a writer that prints to {@code screen} and records what it prints.
+   *
+   * @param shown returns what a terminal gets for a text
+   */
+  public PrintWriter tee(PrintWriter screen, UnaryOperator<String> shown) {
     return new PrintWriter(
         new Writer() {
           @Override
@@ -43,7 +48,7 @@ public final class Recording implements Closeable {
             String text = new String(characters, offset, length);
             screen.write(text);
             double seconds = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) / 1e3;
-            addLine(List.of(seconds, "o", text.replace("\n", "\r\n")));
+            addLine(List.of(seconds, "o", shown.apply(text).replace("\n", "\r\n")));
           }
 
           @Override

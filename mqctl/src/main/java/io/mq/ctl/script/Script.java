@@ -45,6 +45,9 @@ public final class Script {
       if (text.isEmpty() || text.startsWith("#")) {
         continue;
       }
+      if (interpreter.isUnread()) {
+        throw new ScriptException("stdout was closed; stopped before " + line.place() + ".");
+      }
       if (!text.startsWith("echo ") && !text.startsWith("say ")) {
         echo.ifPresent(
             to -> {
@@ -66,6 +69,13 @@ public final class Script {
   }
 
   private void runLine(String place, String text) {
+    // Only a warning, because scripts have always got such words as text.
+    Operators.first(text)
+        .ifPresent(
+            word ->
+                interpreter.warn(
+                    "%sscripts have no pipes or redirections, so \"%s\" is an argument; quote it if you mean that."
+                        .formatted(place, word)));
     int exitCode;
     try {
       exitCode = interpreter.run(text);

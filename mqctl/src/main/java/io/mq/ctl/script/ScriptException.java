@@ -3,7 +3,7 @@ package io.mq.ctl.script;
 /** A script failed. The message has the line, what was expected and what happened. */
 public final class ScriptException extends RuntimeException {
 
-  ScriptException(String message) {
+  public ScriptException(String message) {
     super(message);
   }
 }

@@ -1,6 +1,7 @@
 package io.mq.ctl.shell;
 
 import io.mq.ctl.complete.Completions;
+import io.mq.ctl.script.Keywords;
 import io.mq.ctl.script.Words;
 import io.mq.ctl.script.Words.Scan;
 import io.mq.ctl.script.Words.Word;
@@ -37,7 +38,7 @@ final class LineHighlighter implements Highlighter {
   AttributedString highlight(String line) {
     Scan scan = Words.scan(line);
     List<String> texts = scan.words().stream().map(Word::text).toList();
-    int commandIndex = Keywords.commandIndex(texts);
+    int commandIndex = Shell.commandIndex(texts);
     AttributedStringBuilder colored = new AttributedStringBuilder();
     int end = 0;
     for (int i = 0; i < texts.size(); i++) {

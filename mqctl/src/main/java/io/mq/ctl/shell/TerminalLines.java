@@ -2,11 +2,13 @@ package io.mq.ctl.shell;
 
 import io.mq.ctl.complete.Completions;
 import io.mq.ctl.complete.Completions.Completion;
+import io.mq.ctl.script.Keywords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +28,7 @@ import org.jline.terminal.Terminal.Signal;
 import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
+import org.jline.utils.InfoCmp.Capability;
 import org.jline.utils.Signals;
 
 /**
@@ -34,7 +37,8 @@ import org.jline.utils.Signals;
  */
 public final class TerminalLines implements io.mq.ctl.script.LineReader {
 
-  private static final int HISTORY_LINES = 2_000;
+  private static final int MAX_DESCRIBED = 20;
+  private static final String REDRAW = "redraw-prompt";
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
   private static final AttributedStyle NORMAL = AttributedStyle.DEFAULT.bold();
@@ -50,10 +54,16 @@ public final class TerminalLines implements io.mq.ctl.script.LineReader {
    *
    * @param completions for Tab and for colors
    * @param prompt called whenever the prompt is drawn; must not block
+   * @param refresh called before each line is read, because the last one may have changed the
+   *     prompt
    * @param history file that keeps the history
    */
   public record Settings(
-      Completions completions, Supplier<Prompt> prompt, Path history, boolean colored) {}
+      Completions completions,
+      Supplier<Prompt> prompt,
+      Runnable refresh,
+      Path history,
+      boolean colored) {}
 
   /**
    * A prompt.
@@ -67,6 +77,9 @@ public final class TerminalLines implements io.mq.ctl.script.LineReader {
     this.dumb = tty.isDumb();
     this.settings = settings;
     this.reader = reader(terminal, settings);
+    // The cluster may change after readLine was given a prompt, but before redraw has an effect.
+    reader.getWidgets().put(LineReader.CALLBACK_INIT, this::updatePrompt);
+    reader.getWidgets().put(REDRAW, () -> updatePrompt() && redisplay());
     Thread thread = Thread.currentThread();
     terminal.handle(Signal.INT, _ -> thread.interrupt());
     if (dumb) {
@@ -87,8 +100,8 @@ public final class TerminalLines implements io.mq.ctl.script.LineReader {
             // Exclamation marks are common in messages.
             .option(Option.DISABLE_EVENT_EXPANSION, true)
             .option(Option.HISTORY_REDUCE_BLANKS, false)
-            .variable(LineReader.HISTORY_SIZE, HISTORY_LINES)
-            .variable(LineReader.HISTORY_FILE_SIZE, HISTORY_LINES);
+            .variable(LineReader.HISTORY_SIZE, Shell.HISTORY_LINES)
+            .variable(LineReader.HISTORY_FILE_SIZE, Shell.HISTORY_LINES);
     if (createPrivateFile(settings.history())) {
       builder.variable(LineReader.HISTORY_FILE, settings.history());
     }
@@ -112,16 +125,23 @@ public final class TerminalLines implements io.mq.ctl.script.LineReader {
   private static Completer completer(Completions completions) {
     return (_, line, candidates) -> {
       List<String> before = line.words().subList(0, line.wordIndex());
-      int commandIndex = Keywords.commandIndex(before);
+      int commandIndex = Shell.commandIndex(before);
       if (commandIndex > before.size()) {
         return;
+      }
+      if (before.isEmpty()) {
+        Shell.COMMANDS.forEach(command -> candidates.add(new Candidate(command)));
       }
       if (commandIndex == before.size()) {
         Keywords.ALL.forEach(keyword -> candidates.add(new Candidate(keyword)));
       }
-      completions
-          .next(before.subList(commandIndex, before.size()), startOfWord(line))
-          .forEach(completion -> candidates.add(candidate(completion)));
+      List<Completion> found =
+          completions.next(before.subList(commandIndex, before.size()), startOfWord(line));
+      // With descriptions, each takes a line, and JLine would ask before it filled the screen.
+      String typed = line.word().substring(0, line.wordCursor());
+      boolean isShort =
+          found.stream().filter(each -> each.word().startsWith(typed)).count() <= MAX_DESCRIBED;
+      found.forEach(completion -> candidates.add(candidate(completion, isShort)));
     };
   }
 
@@ -134,14 +154,16 @@ public final class TerminalLines implements io.mq.ctl.script.LineReader {
     return typed.chars().anyMatch(c -> "-,=/".indexOf(c) >= 0) ? typed : "";
   }
 
-  private static Candidate candidate(Completion completion) {
-    String description = completion.description().isEmpty() ? null : completion.description();
+  private static Candidate candidate(Completion completion, boolean isDescribed) {
+    String description =
+        !isDescribed || completion.description().isEmpty() ? null : completion.description();
     return new Candidate(
         completion.word(), completion.word(), null, description, null, null, completion.complete());
   }
 
   @Override
   public Optional<Line> next() {
+    settings.refresh().run();
     while (true) {
       try {
         String typed = reader.readLine(promptText());
@@ -166,14 +188,36 @@ public final class TerminalLines implements io.mq.ctl.script.LineReader {
 
   /** Redraws the prompt if it is visible. Thread-safe. */
   public void redraw() {
-    if (!dumb && reader.isReading() && reader instanceof LineReaderImpl line) {
+    if (!dumb && reader.isReading()) {
       try {
-        line.setPrompt(promptText());
-        line.callWidget(LineReader.REDISPLAY);
+        reader.callWidget(REDRAW);
       } catch (IllegalStateException e) {
         // The user has just pressed Enter; the next prompt will be up to date.
       }
     }
+  }
+
+  private boolean updatePrompt() {
+    ((LineReaderImpl) reader).setPrompt(promptText());
+    return true;
+  }
+
+  private boolean redisplay() {
+    reader.callWidget(LineReader.REDISPLAY);
+    return true;
+  }
+
+  @Override
+  public List<String> history() {
+    List<String> lines = new ArrayList<>();
+    reader.getHistory().forEach(entry -> lines.add(entry.line()));
+    return lines;
+  }
+
+  @Override
+  public void clearScreen() {
+    terminal.puts(Capability.clear_screen);
+    terminal.flush();
   }
 
   private String promptText() {

@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -23,9 +22,14 @@ import org.jline.utils.AttributedStyle;
 /** Formats a {@link Snapshot} as lines of text. A pure function. */
 final class Frame {
 
-  /** The last line of a frame with a selected node. */
-  static final String KEYS =
-      "1-9 or arrows select   k kill   r restart   p pause/resume   i isolate   h heal   q quit";
+  /** The last line of a frame with a selected node. A narrow screen loses the first ones. */
+  private static final List<String> KEYS =
+      List.of(
+          "1-9 select", "k kill", "r restart", "p pause/resume", "i isolate", "h heal", "q quit");
+
+  /** The columns that a narrow screen loses, in this order. A cut number would be a wrong one. */
+  private static final List<String> OPTIONAL =
+      List.of("APPLIED", "VOTE", "LAST", "PID", "QUEUE", "COMMIT", "LAG", "FAULTS", "TERM");
 
   private static final AttributedStyle PLAIN = AttributedStyle.DEFAULT;
   private static final AttributedStyle BOLD = PLAIN.bold();
@@ -38,12 +42,18 @@ final class Frame {
       DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
   private static final String UNKNOWN = "-";
   private static final int SPARKS = 30;
+
+  /** The width of the line of rates without its sparklines. */
+  private static final int RATES_WIDTH = 31;
+
   private static final int MIN_EVENTS = 3;
 
   private final Snapshot snapshot;
+  private final int width;
   private final long commit;
 
-  private Frame(Snapshot snapshot) {
+  private Frame(Snapshot snapshot, int width) {
+    this.width = width;
     this.snapshot = snapshot;
     this.commit =
         snapshot.health().nodes().stream()
@@ -58,11 +68,22 @@ final class Frame {
    * events.
    */
   static List<AttributedString> of(Snapshot snapshot, int width, int height) {
-    List<AttributedString> lines = new Frame(snapshot).lines(height);
-    return lines.stream()
-        .limit(height)
-        .map(line -> line.columnLength() <= width ? line : line.columnSubSequence(0, width))
-        .toList();
+    List<AttributedString> lines = new Frame(snapshot, width).lines(height);
+    return lines.stream().limit(height).map(line -> cut(line, width)).toList();
+  }
+
+  private static AttributedString cut(AttributedString line, int width) {
+    return line.columnLength() <= width
+        ? line
+        : new AttributedStringBuilder()
+            .append(line.columnSubSequence(0, Math.max(0, width - 1)))
+            .append("…")
+            .toAttributedString();
+  }
+
+  /** Replaces control characters, which would move the cursor. */
+  private static String printable(String text) {
+    return text.replaceAll("\\p{Cc}", " ");
   }
 
   private List<AttributedString> lines(int height) {
@@ -92,8 +113,11 @@ final class Frame {
         }
       }
     }
-    top.addAll(bottom);
-    return top;
+    // However low the screen is, it says how to quit.
+    List<AttributedString> lines =
+        new ArrayList<>(top.subList(0, Math.clamp(height - bottom.size(), 0, top.size())));
+    lines.addAll(bottom);
+    return lines;
   }
 
   private AttributedString headline() {
@@ -125,6 +149,12 @@ final class Frame {
     }
     rows.add(heading);
     snapshot.health().nodes().forEach(node -> rows.add(row(node)));
+    for (String name : OPTIONAL) {
+      if (align(rows).getFirst().columnLength() > width) {
+        int column = heading.stream().map(Cell::text).toList().indexOf(name);
+        rows.forEach(row -> row.remove(column));
+      }
+    }
     return align(rows);
   }
 
@@ -192,11 +222,12 @@ final class Frame {
     return line.toAttributedString();
   }
 
-  private static void rate(AttributedStringBuilder line, String name, List<Double> rates) {
-    String bars = Traffic.sparkline(rates, SPARKS);
+  private void rate(AttributedStringBuilder line, String name, List<Double> rates) {
+    int sparks = Math.clamp((width - RATES_WIDTH) / 2, 0, SPARKS);
+    String bars = Traffic.sparkline(rates, sparks);
     line.append(name, BOLD)
         .append(String.format(Locale.ROOT, " %6.0f ", Traffic.last(rates)))
-        .append(bars + " ".repeat(SPARKS - bars.length()), GREEN);
+        .append(bars + " ".repeat(sparks - bars.length()), GREEN);
   }
 
   /** Shows o for a link that works, x for one that does not, and a dot if it is unknown. */
@@ -244,7 +275,7 @@ final class Frame {
         .append(TIME.format(Instant.parse(event.at())) + "  ", DIM)
         .append(String.format(Locale.ROOT, "%-3s  ", event.node()), BOLD)
         .append(String.format(Locale.ROOT, "%-10s  ", event.type()), style)
-        .append(event.text().replace('\n', ' '))
+        .append(printable(event.text()))
         .toAttributedString();
   }
 
@@ -252,8 +283,13 @@ final class Frame {
     if (snapshot.selected().isEmpty()) {
       return List.of();
     }
-    return Arrays.asList(
-        new AttributedString(snapshot.message(), BOLD), new AttributedString(KEYS, DIM));
+    List<String> keys = KEYS;
+    while (keys.size() > 1 && String.join("  ", keys).length() > width) {
+      keys = keys.subList(1, keys.size());
+    }
+    return List.of(
+        new AttributedString(printable(snapshot.message()), BOLD),
+        new AttributedString(String.join("  ", keys), DIM));
   }
 
   private record Cell(String text, AttributedStyle style, boolean right) {

@@ -14,6 +14,7 @@ import io.mq.shared.wire.NodeEvent;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -126,7 +127,9 @@ public final class Probe implements AutoCloseable {
 
   /** Returns the current content of the screen; empty once the cluster is removed. */
   Optional<Snapshot> snapshot(Optional<NodeId> selected, int scrolledBack, String message) {
-    String clock = LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS).toString();
+    String clock =
+        DateTimeFormatter.ISO_LOCAL_TIME.format(
+            LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS));
     return found.map(
         last ->
             new Snapshot(
@@ -156,11 +159,11 @@ public final class Probe implements AutoCloseable {
   }
 
   /** Returns the current frame as plain text; empty once the cluster is removed. */
-  public Optional<List<String>> lines(int height) {
+  public Optional<List<String>> lines(int width, int height) {
     return snapshot(Optional.empty(), 0, "")
         .map(
             snapshot ->
-                Frame.of(snapshot, PLAIN_WIDTH, height).stream()
+                Frame.of(snapshot, Math.min(width, PLAIN_WIDTH), height).stream()
                     .map(line -> line.toString().stripTrailing())
                     .toList());
   }

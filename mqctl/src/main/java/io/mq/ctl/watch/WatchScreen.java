@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jline.keymap.BindingReader;
@@ -38,6 +39,7 @@ public final class WatchScreen {
     PAUSE,
     ISOLATE,
     HEAL,
+    REDRAW,
     QUIT,
     DIGIT,
     OTHER
@@ -53,6 +55,9 @@ public final class WatchScreen {
   private String message = "";
   private Optional<Future<String>> running = Optional.empty();
   private volatile boolean over;
+
+  /** Whether the screen may hold what the display does not know of, as after a resize. */
+  private final AtomicBoolean isDirty = new AtomicBoolean(true);
 
   /**
    * Creates a view on a terminal.
@@ -70,6 +75,7 @@ public final class WatchScreen {
   /** Shows the cluster until q, Ctrl-C or its removal, and restores the screen. */
   public void run() {
     SignalHandler before = terminal.handle(Signal.INT, _ -> over = true);
+    SignalHandler beforeResize = terminal.handle(Signal.WINCH, _ -> isDirty.set(true));
     Attributes attributes = terminal.enterRawMode();
     terminal.puts(Capability.enter_ca_mode);
     terminal.puts(Capability.keypad_xmit);
@@ -83,6 +89,7 @@ public final class WatchScreen {
       terminal.puts(Capability.exit_ca_mode);
       terminal.setAttributes(attributes);
       terminal.handle(Signal.INT, before);
+      terminal.handle(Signal.WINCH, beforeResize);
       terminal.flush();
     }
   }
@@ -118,8 +125,12 @@ public final class WatchScreen {
   }
 
   private void draw(Display display, Snapshot snapshot) {
+    boolean mustClear = isDirty.getAndSet(false);
     Size size = terminal.getSize();
     display.resize(size);
+    if (mustClear) {
+      display.clear();
+    }
     List<AttributedString> lines = Frame.of(snapshot, size.getColumns(), size.getRows());
     display.update(coloured ? lines : lines.stream().map(WatchScreen::plain).toList(), -1);
   }
@@ -137,6 +148,7 @@ public final class WatchScreen {
     bind(map, Key.DOWN, Capability.key_down, "\u001b[B");
     bind(map, Key.BACK, Capability.key_ppage, "\u001b[5~");
     bind(map, Key.FORTH, Capability.key_npage, "\u001b[6~");
+    map.bind(Key.REDRAW, KeyMap.ctrl('L'));
     map.bind(Key.KILL, "k");
     map.bind(Key.RESTART, "r", "s");
     map.bind(Key.PAUSE, "p");
@@ -169,6 +181,7 @@ public final class WatchScreen {
       case PAUSE -> act(worker, probe.isPaused(selected.orElseThrow()) ? "resume" : "pause", node);
       case ISOLATE -> act(worker, "isolate", node);
       case HEAL -> act(worker, "heal");
+      case REDRAW -> isDirty.set(true);
       case QUIT -> over = true;
       case OTHER -> message = "";
     }

@@ -18,6 +18,7 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -207,7 +208,8 @@ class CommandLineTest {
 
     assertEquals(2, mqctl("help", "cluster", "dwn"));
     assertEquals(
-        "mqctl: unknown command \"cluster dwn\"; did you mean down?\nTry: mqctl cluster --help\n",
+        "mqctl: unknown command \"cluster dwn\"; did you mean cluster down?\n"
+            + "Try: mqctl cluster --help\n",
         err.toString());
   }
 
@@ -435,5 +437,91 @@ class CommandLineTest {
     assertEquals("One.\nTwo.\n", out.toString());
     assertEquals(
         "> let v version\n> let w version\nStopped before " + story + ":4.\n", err.toString());
+  }
+
+  private void assertRefused(String line, String message) {
+    assertEquals(2, mqctl(line.split(" ")), line);
+    assertEquals("mqctl: " + message, err.toString().lines().findFirst().orElseThrow());
+  }
+
+  @Test
+  void an_unknown_command_gets_the_one_that_was_meant_wherever_that_is() {
+    assertRefused("up -n 5", "unknown command \"up\"; did you mean cluster up?");
+    assertRefused("up --help", "unknown command \"up\"; did you mean cluster up?");
+    assertRefused("serach", "unknown command \"serach\"; did you mean chaos search?");
+    assertRefused("ls topics", "unknown command \"ls\"; did you mean topic list?");
+    assertRefused("topic rm t", "unknown command \"topic rm\"; did you mean topic delete?");
+    assertRefused("frobnicate", "unknown command \"frobnicate\".");
+  }
+
+  @Test
+  void a_wrong_command_line_is_described_in_our_own_words() {
+    assertRefused("kill", "kill needs NODE, as in: mqctl kill n2");
+    assertRefused("put", "put needs TOPIC and MESSAGE, as in: mqctl put orders hello");
+    assertRefused("get t -n", "--count needs a value, as in --count N.");
+    assertRefused("get t -n --wait 1s", "--count needs a value, as in --count N.");
+    assertRefused("get t -n x", "--count must be a whole number; got \"x\".");
+    assertRefused("get t -n 9999999999", "--count is out of range; got 9999999999.");
+    assertRefused("get t -n 1 -n 2", "--count is given more than once.");
+    assertRefused("get t 5", "unexpected argument \"5\": get takes only TOPIC.");
+    assertRefused("get t --wiat 1s", "get has no option --wiat; did you mean --wait?");
+    assertRefused(
+        "get t --wait x", "--wait: expected a duration such as 500ms, 10s or 2m; got \"x\".");
+    assertRefused("status -o xml", "--output must be one of table, json, yaml, tsv; got \"xml\".");
+    assertRefused(
+        "status -o \u001b", "--output must be one of table, json, yaml, tsv; got \"\\u001b\".");
+    assertEquals(2, mqctl("fault", "add", "delay"));
+    assertTrue(err.toString().startsWith("mqctl: fault add delay needs --delay TIME, as in: "));
+  }
+
+  @Test
+  void the_shell_takes_commands_as_hints_print_them() {
+    String lines = "mqctl version\nmqctl --version\nexpect contains Usage: mqctl --help\n";
+    assertEquals(0, mqctl(input(lines), "repl"), err.toString());
+    assertEquals(2, out.toString().lines().filter(line -> line.startsWith("mqctl 0.")).count());
+  }
+
+  @Test
+  void several_scripts_run_in_turn_and_a_table_says_which_passed() throws Exception {
+    Path a = Files.writeString(temporary.resolve("a.mq"), "expect no version\necho never");
+    Path b = Files.writeString(temporary.resolve("b.mq"), "echo second");
+    String results = "second\nscript\tresult\n%s\tfailed\n%s\tpassed\n".formatted(a, b);
+
+    assertEquals(1, mqctl("run", "-o", "tsv", a.toString(), b.toString()));
+    assertEquals(results, out.toString());
+    assertTrue(err.toString().endsWith("1 of 2 scripts passed.\n"), err.toString());
+    assertEquals(1, mqctl(input("run -o tsv " + temporary + "/*.mq"), "repl"));
+    assertEquals(results, out.toString());
+    assertEquals(0, mqctl("run", b.toString(), b.toString()));
+
+    assertEquals(2, mqctl("run", b.toString(), temporary + "/typo.mq"));
+    assertEquals("", out.toString(), "nothing has run");
+  }
+
+  @Test
+  void a_script_warns_of_a_redirection_but_passes_it_on_as_before() throws Exception {
+    assertEquals(0, mqctl("-q", "run", script("expect fail put t a > f").toString()));
+    assertTrue(err.toString().contains("story.mq:1: scripts have no pipes"), err.toString());
+  }
+
+  @Test
+  void scripts_and_the_shell_stop_when_their_reader_has_ended() throws Exception {
+    for (String lines : List.of("echo a\nsleep 1h", "repeat 999999999 echo a")) {
+      for (List<String> command : List.of(List.of("run", "-"), List.of("repl"))) {
+        Writer closed = Writer.nullWriter();
+        closed.close();
+        StringWriter said = new StringWriter();
+        try (Context context =
+            new Context(
+                Map.of(),
+                input(lines),
+                new PrintWriter(closed),
+                new PrintWriter(said),
+                Terminals.NONE)) {
+          assertEquals(1, new CommandTree(context).run(command));
+        }
+        assertTrue(said.toString().contains("stdout was closed"), said.toString());
+      }
+    }
   }
 }

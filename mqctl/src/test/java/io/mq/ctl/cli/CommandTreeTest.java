@@ -88,11 +88,12 @@ class CommandTreeTest {
   }
 
   @Test
-  void every_description_fits_a_terminal_of_80_columns() {
+  void every_description_and_example_fits_a_terminal_of_80_columns() {
     assertEquals(
         List.of(),
         all().stream()
-            .flatMap(command -> Arrays.stream(command.usageMessage().description()))
+            .map(CommandSpec::usageMessage)
+            .flatMap(help -> Stream.concat(Stream.of(help.description()), Stream.of(help.footer())))
             .filter(line -> line.replace("%%", "%").length() > 80)
             .toList());
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.output.Terminals;
+import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.complete.Completions;
 import io.mq.ctl.complete.Completions.Completion;
 import io.mq.ctl.complete.Completions.Meaning;
@@ -28,6 +29,11 @@ class CompletionsTest {
         @Override
         public List<String> nodes() {
           return List.of("n1", "n2", "n3");
+        }
+
+        @Override
+        public Map<String, RunState> states() {
+          return Map.of("n1", RunState.PAUSED, "n2", RunState.RUNNING, "n3", RunState.DOWN);
         }
 
         @Override
@@ -86,7 +92,7 @@ class CompletionsTest {
             "random",
             "minority",
             "majority"),
-        offered("kill "));
+        offered("restart "));
     assertEquals(List.of("n1,follower", "n1,followers"), offered("kill n1,f"));
     assertEquals(List.of("n2"), offered("pause n1 n2"));
     assertEquals(List.of("leader"), offered("get orders --node l"));
@@ -144,5 +150,13 @@ class CompletionsTest {
     assertEquals(Meaning.VALUE, meaning("cluster up -n 5"));
     assertEquals(Meaning.VALUE, meaning("put t -- --nmae"));
     assertEquals(Meaning.UNKNOWN, meaning("status now"));
+  }
+
+  @Test
+  void offers_only_the_nodes_that_a_command_can_change() {
+    assertEquals(List.of("n1", "all"), offered("resume "));
+    assertEquals(List.of("n3", "all"), offered("start "));
+    assertEquals(List.of("n2"), offered("pause n"));
+    assertEquals(List.of("n1", "n2"), offered("kill n"));
   }
 }

@@ -26,4 +26,11 @@ class SuggestionsTest {
     assertEquals(3, Suggestions.distance("", "put"));
     assertEquals(0, Suggestions.distance("put", "put"));
   }
+
+  @Test
+  void two_letters_only_match_the_start_of_a_word_and_case_does_not_matter() {
+    assertEquals(List.of(), Suggestions.of("ls", List.of("tls", "ui")));
+    assertEquals(List.of("topic"), Suggestions.of("to", KNOWN));
+    assertEquals(List.of("get"), Suggestions.of("GET", KNOWN));
+  }
 }

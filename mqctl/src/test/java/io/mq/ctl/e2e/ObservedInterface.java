@@ -52,6 +52,7 @@ final class ObservedInterface {
       events|-n 1
       watch|--frames 1
       select|leader
+      run|/dev/null /dev/null
       values|nodes
       fault add|slow-force n1 --delay 1ms
       fault list

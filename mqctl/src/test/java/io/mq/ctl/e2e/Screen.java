@@ -2,6 +2,7 @@ package io.mq.ctl.e2e;
 
 import com.pty4j.PtyProcess;
 import com.pty4j.PtyProcessBuilder;
+import com.pty4j.WinSize;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
@@ -15,6 +16,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import org.jline.terminal.Size;
 import org.jline.utils.ScreenTerminal;
 
 /**
@@ -24,12 +27,14 @@ import org.jline.utils.ScreenTerminal;
 final class Screen implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
-  private static final int COLUMNS = 140;
-  private static final int ROWS = 40;
+  private static final int COLUMNS = 80;
+  private static final int ROWS = 24;
 
   private final ScreenTerminal emulator = new ScreenTerminal(COLUMNS, ROWS);
   private final PtyProcess process;
   private final Thread reader;
+  private int columns = COLUMNS;
+  private int rows = ROWS;
 
   /** Runs a program with these variables added to the environment. */
   Screen(Map<String, String> environment, Path program, String... arguments) throws IOException {
@@ -79,6 +84,24 @@ final class Screen implements AutoCloseable {
     }
   }
 
+  /** Resizes the window, which sends SIGWINCH to the program. */
+  void resize(int newColumns, int newRows) {
+    columns = newColumns;
+    rows = newRows;
+    emulator.setSize(Size.of(columns, rows));
+    process.setWinSize(new WinSize(columns, rows));
+  }
+
+  /** Shows a text that the program has not printed, as a terminal that rewraps its lines does. */
+  void scribble(String text) {
+    emulator.write("\u001b7\u001b[2;1H" + text + "\u001b8");
+  }
+
+  /** Waits until the lines on the screen meet a condition. */
+  void awaitLines(String what, Predicate<List<String>> condition) throws InterruptedException {
+    await(what, () -> condition.test(text().lines().toList()));
+  }
+
   /** Returns the lines on the screen, without trailing spaces. */
   String text() {
     return text(cell -> true);
@@ -86,13 +109,13 @@ final class Screen implements AutoCloseable {
 
   /** Returns the same with a space for each cell that does not match. */
   private String text(LongPredicate matching) {
-    long[] cells = new long[COLUMNS * ROWS];
+    long[] cells = new long[columns * rows];
     emulator.dump(cells, null);
     StringBuilder text = new StringBuilder();
-    for (int row = 0; row < ROWS; row++) {
+    for (int row = 0; row < rows; row++) {
       StringBuilder line = new StringBuilder();
-      for (int column = 0; column < COLUMNS; column++) {
-        long cell = cells[row * COLUMNS + column];
+      for (int column = 0; column < columns; column++) {
+        long cell = cells[row * columns + column];
         line.appendCodePoint(matching.test(cell) ? ScreenTerminal.cellCodePoint(cell) : ' ');
       }
       text.append(line.toString().stripTrailing()).append('\n');

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a person at a terminal sees, key by key. */
+/** What a person at a terminal of 80 by 24 sees, key by key. */
 @Timeout(600)
 class TerminalIT {
 
@@ -61,7 +61,10 @@ class TerminalIT {
         screen.await("mqctl demo (no leader)>");
         screen.awaitRed("mqctl demo (no leader)>");
         screen.type("start all", "Enter");
-        screen.await("are running.");
+        screen.await("Started n");
+        screen.awaitLines(
+            "a leader, without a key",
+            lines -> screen.text().strip().matches("(?s).*\\(n., t\\d+\\)>"));
         screen.type("wait leader", "Enter");
         screen.await("leads term");
         screen.type("watch", "Enter");
@@ -129,6 +132,17 @@ class TerminalIT {
   }
 
   @Test
+  void tab_on_an_empty_line_shows_all_commands_on_one_screen() throws Exception {
+    try (Tool mqctl = new Tool();
+        Screen screen = open(mqctl)) {
+      screen.await("mqctl>");
+      screen.type("Tab");
+      screen.await("transfer-leader");
+      assertTrue(screen.text().contains("mqctl>"), screen.text());
+    }
+  }
+
+  @Test
   void a_terminal_that_can_do_nothing_is_enough_for_a_session() throws Exception {
     try (Tool mqctl = new Tool();
         Screen screen = open("dumb", mqctl, "repl")) {
@@ -177,6 +191,72 @@ class TerminalIT {
       String frame = mqctl.run("watch --frames 1").done();
       assertTrue(frame.startsWith("demo   n") && frame.contains("EVENTS"), frame);
       assertFalse(frame.contains("\u001b"), "no codes off a terminal");
+    }
+  }
+
+  /** Runs a line of the system's shell, in which $0 is mqctl. */
+  private static Screen sh(Tool mqctl, String line) throws Exception {
+    return new Screen(
+        Map.of(
+            "TERM", "screen-256color", "XDG_STATE_HOME", mqctl.state().toString(), "NO_COLOR", ""),
+        Path.of("/bin/sh"),
+        "-c",
+        line,
+        mqctl.launcher().toString());
+  }
+
+  private static void awaitWholeFrame(Screen screen, String lastColumns) throws Exception {
+    screen.awaitLines(
+        "one headline, " + lastColumns + ", and the keys",
+        lines ->
+            lines.getFirst().contains("nodes up")
+                && lines.stream().filter(line -> line.contains("nodes up")).count() == 1
+                && lines.get(1).isEmpty()
+                && lines.get(2).replaceAll(" +", " ").endsWith(lastColumns)
+                && lines.getLast().endsWith("q quit"));
+  }
+
+  @Test
+  void the_shell_and_watch_fit_the_window_also_after_a_resize() throws Exception {
+    try (Tool mqctl = new Tool()) {
+      mqctl.run("cluster up -n 1 --name demo").done();
+      mqctl.run("topic create orders").done();
+      try (Screen screen = sh(mqctl, "echo prompt; \"$0\" watch; exec \"$0\"")) {
+        awaitWholeFrame(screen, "FAULTS PID");
+        screen.scribble("debris");
+        screen.resize(60, 12);
+        awaitWholeFrame(screen, "QUEUE FAULTS");
+        screen.resize(100, 30);
+        awaitWholeFrame(screen, "APPLIED LAG QUEUE FAULTS PID");
+        screen.resize(80, 24);
+        awaitWholeFrame(screen, "COMMIT LAG QUEUE FAULTS PID");
+        screen.type("q");
+
+        screen.awaitAtEnd(")>");
+        screen.type("mqctl status", "Enter");
+        screen.awaitLines(
+            "a row on one line",
+            lines -> lines.stream().anyMatch(line -> line.matches("n1 +up +leader .*:\\d{4,5}")));
+        screen.awaitAtEnd(")>");
+        screen.resize(100, 30);
+        screen.type("status", "Enter");
+        screen.await("APPLIED  LAST");
+        screen.awaitAtEnd(")>");
+        screen.type("pause n1", "Enter");
+        screen.awaitAtEnd("(no leader)>");
+        screen.type("resume n", "Tab", "Enter");
+        screen.await("Resumed n1.");
+        screen.awaitAtEnd(")>");
+        screen.type("?", "Enter");
+        screen.await("history [N]");
+        endSession(screen);
+      }
+      mqctl.run("", "put", "orders", "\u001b[2Jwiped").done();
+      Path script = Files.writeString(mqctl.state().resolve("a.mq"), "echo \u001b[2Jtoo\n");
+      try (Screen screen = sh(mqctl, "\"$0\" peek orders; \"$0\" run " + script)) {
+        assertEquals(0, screen.awaitExit());
+        screen.await("\\u001b[2Jwiped\n\\u001b[2Jtoo\n");
+      }
     }
   }
 }

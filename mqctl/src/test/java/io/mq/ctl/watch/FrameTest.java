@@ -146,7 +146,8 @@ class FrameTest {
     assertTrue(lines.get(4).startsWith(">  n2"), lines.get(4));
     assertTrue(lines.get(3).startsWith("   n1"), lines.get(3));
     assertEquals("Killed n3.", lines.get(28));
-    assertEquals(Frame.KEYS, lines.get(29));
+    assertEquals(
+        "1-9 select  k kill  r restart  p pause/resume  i isolate  h heal  q quit", lines.get(29));
   }
 
   @Test
@@ -206,5 +207,16 @@ class FrameTest {
     window.add(new NodeEvent(3, "2026-01-01T00:00:03Z", "n1", "commit", "-", null, null, null, 1L));
     window.add(new NodeEvent(1, "2026-01-01T00:00:01Z", "n2", "role", "a", null, null, null, null));
     assertEquals(List.of("a", "b"), window.list().stream().map(NodeEvent::text).toList());
+  }
+
+  @Test
+  void a_small_screen_loses_whole_columns_and_still_says_how_to_quit() {
+    for (int width : List.of(80, 60, 40)) {
+      for (int height : List.of(24, 10, 6)) {
+        String screen = text(snapshot(0, Optional.of(N1), 0), width, height);
+        assertTrue(screen.endsWith("q quit"), screen);
+        assertTrue(screen.lines().skip(1).noneMatch(line -> line.contains("…")), screen);
+      }
+    }
   }
 }

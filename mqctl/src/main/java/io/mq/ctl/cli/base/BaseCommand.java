@@ -1,16 +1,20 @@
 package io.mq.ctl.cli.base;
 
 import io.mq.ctl.cli.output.Printer;
+import io.mq.ctl.cli.output.ReaderWatch;
 import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.Attachment;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.complete.Suggestions;
 import io.mq.ctl.compose.ComposeFile;
 import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.config.ClusterSource;
-import io.mq.ctl.script.Interpreter.CapturedOutput;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.config.ConfigException;
@@ -20,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
@@ -36,6 +41,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   @Spec protected CommandSpec spec;
 
   private Printer printer;
+  private Style style;
   private boolean hasConfirmedFaults;
 
   /** Runs the command. {@link ErrorHandler} reports the exceptions. */
@@ -45,6 +51,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   public final Integer call() throws Exception {
     // A shell runs the same object many times, with different options.
     printer = null;
+    style = null;
     hasConfirmedFaults = false;
     boolean outerConsent = context().consents();
     context().setConsent(outerConsent || root().yes);
@@ -107,20 +114,43 @@ public abstract class BaseCommand implements Callable<Integer> {
   }
 
   protected Style style() {
-    boolean terminal = context().terminals().out() && !(out() instanceof CapturedOutput);
-    return new Style(terminal && !isPlain(), terminal);
+    if (style == null) {
+      style = context().style(out(), root().noColor);
+    }
+    return style;
   }
 
-  private boolean isPlain() {
-    return root().noColor
-        || context().isPlain()
-        || !context().environment().getOrDefault("NO_COLOR", "").isEmpty()
-        || "dumb".equals(context().environment().get("TERM"));
+  /**
+   * Runs work that prints until it is stopped, and stops it when the reader of stdout has ended.
+   *
+   * @return false if it ended for that reason
+   */
+  protected final boolean whileRead(Work work) throws InterruptedException {
+    try (ReaderWatch reader = new ReaderWatch(out())) {
+      try {
+        work.run();
+      } catch (InterruptedException | ClusterException e) {
+        if (!reader.hasInterrupted()) {
+          throw e;
+        }
+      }
+      return !reader.hasInterrupted();
+    }
+  }
+
+  /** Returns whether the reader of stdout has ended, as {@code head} does. */
+  public final boolean isUnread() {
+    return ReaderWatch.hasEnded(out());
+  }
+
+  /** Work that ends when its thread is interrupted. */
+  protected interface Work {
+    void run() throws InterruptedException;
   }
 
   /** Makes this command's global options the defaults of the commands that it runs. */
   protected void passOptionsOn() {
-    context().setDefaults(clusterName(), isQuiet(), isPlain());
+    context().setDefaults(clusterName(), isQuiet(), root().noColor || context().isPlain());
     if (root().noInput) {
       context().setPrompt(Context.UNATTENDED);
     }
@@ -197,6 +227,29 @@ public abstract class BaseCommand implements Callable<Integer> {
     };
   }
 
+  /** Like {@link #progress}, for a command whose result says what became of each node. */
+  protected Progress briefProgress() {
+    Progress all = progress();
+    return new Progress() {
+      @Override
+      public void note(String sentence) {
+        all.note(sentence);
+      }
+
+      @Override
+      public void node(NodeId node, String what) {
+        if (isVerbose()) {
+          all.node(node, what);
+        }
+      }
+
+      @Override
+      public void deleted(String sentence) {
+        all.deleted(sentence);
+      }
+    };
+  }
+
   /** Unsets the default cluster if it no longer exists, and says so. */
   protected void forgetMissingCluster() {
     context()
@@ -211,9 +264,32 @@ public abstract class BaseCommand implements Callable<Integer> {
     if (clusterName().isEmpty()) {
       forgetMissingCluster();
     }
+    clusterName().ifPresent(this::rejectMistypedCluster);
     Cluster cluster = context().clusters().open(context().clusters().home().choose(clusterName()));
     cluster.confirmSignalsWith(this::confirmFaults);
     return cluster;
+  }
+
+  /** Rejects the name of a cluster that does not exist, if it resembles one that does. */
+  protected void rejectMistypedCluster(String name) {
+    if (!context().clusters().home().folder(name).exists()) {
+      List<ClusterFolder> all = context().clusters().home().folders();
+      rejectTypo("cluster", name, all.stream().map(ClusterFolder::name).toList());
+    }
+  }
+
+  private static void rejectTypo(String kind, String word, List<String> known) {
+    List<String> near = Suggestions.of(word, known);
+    if (!near.isEmpty()) {
+      throw ClusterException.usage("there is no " + kind + " " + word + Suggestions.ending(near));
+    }
+  }
+
+  /** Returns those of the nodes whose processes are in this state. */
+  protected static List<NodeId> inState(Cluster cluster, List<NodeId> nodes, RunState wanted) {
+    ClusterState state = cluster.state();
+    Map<NodeId, RunState> states = cluster.host().states(nodes.stream().map(state::node).toList());
+    return nodes.stream().filter(node -> states.get(node) == wanted).toList();
   }
 
   /** Returns the nodes that match the given ids and selectors. */
@@ -241,7 +317,22 @@ public abstract class BaseCommand implements Callable<Integer> {
             () -> SystemStatus.of(cluster.health()),
             () -> cluster.leader().id(),
             RandomGenerator.getDefault())
-        .withNames(name -> Containers.selector(cluster.state(), name));
+        .withNames(name -> nodesNamed(cluster.state(), name));
+  }
+
+  private static String nodesNamed(ClusterState state, String word) {
+    String nodes = Containers.selector(state, word);
+    if (nodes.equals(word)
+        && NodeId.parseFromZero(word).isEmpty()
+        && !NodeSelector.WORDS.contains(word)) {
+      // For 2, N2 and node2. Any two ids are similar, so they are not compared by spelling.
+      String id = word.replaceFirst("(?i)^(n|node)?-?", "n");
+      if (NodeId.parse(id).filter(state.nodeIds()::contains).isPresent()) {
+        throw ClusterException.usage("there is no node " + word + Suggestions.ending(List.of(id)));
+      }
+      rejectTypo("node", word, NodeSelector.WORDS);
+    }
+    return nodes;
   }
 
   /** Reads a cluster file, or a compose file, whose images are then built or pulled. */
@@ -251,6 +342,16 @@ public abstract class BaseCommand implements Callable<Integer> {
 
   protected static String names(List<NodeId> nodes) {
     return nodes.stream().map(NodeId::toString).collect(Collectors.joining(", "));
+  }
+
+  /** Returns a phrase such as "n1 is paused" or "n1, n2 are paused". */
+  protected static String are(List<NodeId> nodes, String what) {
+    return names(nodes) + (nodes.size() == 1 ? " is " : " are ") + what;
+  }
+
+  /** Returns nodes as the arguments of a command. */
+  protected static String arguments(List<NodeId> nodes) {
+    return names(nodes).replace(",", "");
   }
 
   /** Rejects a value outside of a range. */

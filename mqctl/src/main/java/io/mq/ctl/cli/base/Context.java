@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.base;
 
+import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
@@ -7,6 +8,7 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.script.Interpreter.CapturedOutput;
 import io.mq.ctl.shell.Tty;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.ClientSettings;
@@ -119,12 +121,30 @@ public final class Context implements AutoCloseable {
     return plain;
   }
 
+  /** Returns how to print on a writer, which is stdout unless a script captures the output. */
+  public Style style(PrintWriter writer, boolean noColor) {
+    if (!terminals.out() || writer instanceof CapturedOutput) {
+      return new Style(false, false);
+    }
+    boolean colored =
+        !noColor
+            && !plain
+            && environment.getOrDefault("NO_COLOR", "").isEmpty()
+            && !"dumb".equals(environment.get("TERM"));
+    return new Style(colored, true, Terminals.columns());
+  }
+
+  /** Returns whether the commands are those of a script or shell. */
+  boolean isShared() {
+    return shared;
+  }
+
   /** Returns the cluster for commands without {@code --cluster}; empty for the default cluster. */
   public Optional<String> cluster() {
     return cluster;
   }
 
-  void setCluster(Optional<String> name) {
+  public void setCluster(Optional<String> name) {
     cluster = name;
   }
 
@@ -204,6 +224,11 @@ public final class Context implements AutoCloseable {
   /** Sets the terminal that a shell has opened, so that its commands can use it. */
   public void setTty(Tty opened) {
     tty = opened;
+  }
+
+  /** Returns whether a shell has opened the terminal. */
+  public boolean hasShell() {
+    return tty != null;
   }
 
   /** Returns the terminal. The caller closes it, which has no effect on that of a shell. */

@@ -1,7 +1,6 @@
 package io.mq.ctl.cli.base;
 
 import io.mq.ctl.cli.output.Style;
-import io.mq.ctl.complete.Suggestions;
 import io.mq.ctl.script.ScriptException;
 import io.mq.ctl.script.Utf8Lines;
 import io.mq.ctl.support.ClusterException;
@@ -10,16 +9,18 @@ import io.mq.shared.history.HistoryFormatException;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
-import java.util.List;
+import java.nio.file.NotDirectoryException;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports every exception as a message on stderr and an exit code. */
 public final class ErrorHandler implements IExecutionExceptionHandler, IParameterExceptionHandler {
@@ -83,10 +84,18 @@ public final class ErrorHandler implements IExecutionExceptionHandler, IParamete
       case ClusterException e -> e.getMessage();
       case RequestException e -> e.getMessage();
       case ScriptException e -> e.getMessage();
-      case ParameterException e -> parseError(e);
+      case ParameterException e -> UsageErrors.describe(e);
       case ConfigException e -> e.getMessage() + ".";
       case NoSuchFileException e -> e.getMessage() + " does not exist.";
       case InvalidPathException e -> "invalid file name: " + e.getMessage() + ".";
+      // The message of each of these is nothing but the name of the file.
+      case AccessDeniedException e -> "permission denied for " + e.getFile() + ".";
+      case FileAlreadyExistsException e -> e.getFile() + " already exists.";
+      case NotDirectoryException e -> e.getFile() + " is not a folder.";
+      case CharacterCodingException _ -> "a file is not text in UTF-8.";
+      case UncheckedIOException e when e.getMessage().equals(e.getCause().toString()) ->
+          message(e.getCause());
+      case UncheckedIOException e -> e.getMessage() + ": " + message(e.getCause());
       case IOException e -> e.getMessage() + ".";
       default -> "internal error: " + thrown + " (use -v for the stack trace).";
     };
@@ -96,44 +105,9 @@ public final class ErrorHandler implements IExecutionExceptionHandler, IParamete
   public int handleParseException(ParameterException thrown, String[] arguments) {
     CommandLine command = thrown.getCommandLine();
     PrintWriter err = command.getErr();
-    err.println("mqctl: " + parseError(thrown));
+    err.println("mqctl: " + Style.escaped(UsageErrors.describe(thrown)));
     err.println("Try: " + command.getCommandSpec().qualifiedName() + " --help");
     err.flush();
     return ExitCode.USAGE.status();
-  }
-
-  private static String parseError(ParameterException thrown) {
-    if (!(thrown instanceof UnmatchedArgumentException unmatched)
-        || unmatched.getUnmatched().isEmpty()) {
-      return thrown.getMessage();
-    }
-    CommandSpec command = thrown.getCommandLine().getCommandSpec();
-    String word = unmatched.getUnmatched().getFirst();
-    if (word.startsWith("-") && word.length() > 1) {
-      List<String> options =
-          command.options().stream().flatMap(option -> List.of(option.names()).stream()).toList();
-      String name = word.split("=", 2)[0];
-      return command.qualifiedName() + " has no option " + name + suggestion(name, options);
-    }
-    return command.subcommands().isEmpty()
-        ? "unexpected argument \"" + word + "\"; quote arguments that contain spaces."
-        : unknownCommand(command, word);
-  }
-
-  /** Describes a mistyped subcommand. */
-  public static String unknownCommand(CommandSpec parent, String word) {
-    List<String> commands =
-        parent.subcommands().values().stream()
-            .map(CommandLine::getCommandSpec)
-            .filter(subcommand -> !subcommand.usageMessage().hidden())
-            .map(CommandSpec::name)
-            .toList();
-    String group = parent.parent() == null ? "" : parent.name() + " ";
-    return "unknown command \"" + group + word + "\"" + suggestion(word, commands);
-  }
-
-  private static String suggestion(String word, List<String> known) {
-    List<String> near = Suggestions.of(word, known);
-    return near.isEmpty() ? "." : "; did you mean " + String.join(" or ", near) + "?";
   }
 }

@@ -22,14 +22,27 @@ public abstract class NodesCommand extends BaseCommand {
 
   protected abstract ExitCode run(Cluster cluster, List<NodeId> selected) throws Exception;
 
+  /** Returns those of the nodes that the user has named by id, not by a selector such as all. */
+  protected List<NodeId> namedById(List<NodeId> selected) {
+    List<String> words = List.of(String.join(",", nodes).split(",", -1));
+    return selected.stream().filter(node -> words.contains(node.toString())).toList();
+  }
+
+  protected static List<NodeId> without(List<NodeId> nodes, List<NodeId> others) {
+    return nodes.stream().filter(node -> !others.contains(node)).toList();
+  }
+
   /** Prints which nodes were affected. Fails if there are none. */
   protected ExitCode report(String done, List<NodeId> selected, List<NodeId> affected) {
-    List<NodeId> missed = selected.stream().filter(node -> !affected.contains(node)).toList();
+    List<NodeId> missed = without(selected, affected);
     if (!affected.isEmpty()) {
       note(done + " " + names(affected) + ".");
     }
     if (!missed.isEmpty()) {
       warn(names(missed) + (missed.size() == 1 ? " was" : " were") + " not running.");
+    }
+    if (selected.isEmpty()) {
+      note("No node matches " + String.join(" ", nodes) + ".");
     }
     return affected.isEmpty() && !selected.isEmpty() ? ExitCode.FAILED : ExitCode.OK;
   }

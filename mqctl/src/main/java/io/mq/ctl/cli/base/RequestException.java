@@ -1,17 +1,37 @@
 package io.mq.ctl.cli.base;
 
+import io.mq.ctl.complete.Suggestions;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.wire.ErrorCode;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** A request was refused by the cluster, or its outcome is unknown. */
 public final class RequestException extends RuntimeException {
 
   private final Optional<ErrorCode> code;
+  private final Optional<String> unknownTopic;
 
   private RequestException(Optional<ErrorCode> code, String message) {
+    this(code, message, Optional.empty());
+  }
+
+  private RequestException(
+      Optional<ErrorCode> code, String message, Optional<String> unknownTopic) {
     super(message);
     this.code = code;
+    this.unknownTopic = unknownTopic;
+  }
+
+  /** Returns an exception that suggests the topics that a mistyped one resembles, or this one. */
+  public RequestException suggesting(Supplier<List<String>> topics) {
+    List<String> near =
+        unknownTopic.map(topic -> Suggestions.of(topic, topics.get())).orElse(List.of());
+    return near.isEmpty()
+        ? this
+        : new RequestException(
+            code, "there is no topic " + unknownTopic.orElseThrow() + Suggestions.ending(near));
   }
 
   /** Returns why the request was refused; empty if the outcome is unknown. */
@@ -21,14 +41,20 @@ public final class RequestException extends RuntimeException {
 
   /** Like {@link #require(Outcome)}, but names the topic of the request. */
   public static <T> T require(String topic, Outcome<T> outcome) {
-    return outcome instanceof Outcome.Refused<T>(ErrorCode refusal, String detail)
-        ? require(new Outcome.Refused<>(refusal, describe(topic, refusal, detail)))
-        : require(outcome);
+    if (outcome instanceof Outcome.Refused<T>(ErrorCode refusal, String detail)) {
+      throw new RequestException(
+          Optional.of(refusal),
+          sentence(describe(topic, refusal, detail)),
+          Optional.of(topic).filter(_ -> refusal == ErrorCode.TOPIC_UNKNOWN));
+    }
+    return require(outcome);
   }
 
   private static String describe(String topic, ErrorCode refusal, String detail) {
     return switch (refusal) {
-      case TOPIC_UNKNOWN -> "there is no topic " + topic + "; mqctl topic create creates one";
+      case TOPIC_UNKNOWN ->
+          "there is no topic %s; create it with mqctl topic create %s"
+              .formatted(topic, topic.matches("\\w[\\w.-]*") ? topic : "TOPIC");
       case TOPIC_EXISTS -> "topic " + topic + " already exists";
       case TOPIC_FULL -> "topic " + topic + " is full";
       case QUEUE_EMPTY -> "topic " + topic + " is empty";

@@ -16,10 +16,17 @@ import picocli.CommandLine.Command;
 /** {@code mqctl chaos}, a group of commands. */
 @Command(
     name = "chaos",
-    description = "Inject faults under load and check for violations",
+    description = {
+      "Inject faults under load and check for violations",
+      "",
+      "Does my application come back after an outage?   chaos search (begin here)",
+      "Does my server survive crashes and partitions?   chaos search, then chaos run",
+      "Does my program save its files safely?           chaos crash",
+      "Is this recorded history right?                  chaos check"
+    },
     footer = {
-      "  mqctl chaos run -n 5 --faults kill,pause,partition --seed 1..3",
       "  mqctl chaos search -f compose.yaml -- pytest",
+      "  mqctl chaos run -n 5 --faults kill,pause,partition --seed 1..3",
       "  mqctl chaos check history.jsonl"
     })
 public final class ChaosCommand extends CommandGroup {
@@ -36,8 +43,8 @@ public final class ChaosCommand extends CommandGroup {
   public static CommandLine create() {
     return group(
         new ChaosCommand(),
-        new ChaosRunCommand(),
         new ChaosSearchCommand(),
+        new ChaosRunCommand(),
         new ChaosPointsCommand(),
         new ChaosGradeCommand(),
         new ChaosCrashCommand(),

@@ -11,6 +11,7 @@ import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.launch.SeedRunner.Results;
 import io.mq.ctl.report.JunitFile.Case;
 import io.mq.ctl.report.JunitFile.Outcome;
+import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ final class SeedRuns {
   private final Launch launch;
   private final Consumer<RunResult> print;
   private Optional<RunFolder> firstViolation = Optional.empty();
+  private volatile boolean hasPrinted;
 
   SeedRuns(
       BaseCommand command,
@@ -77,6 +79,9 @@ final class SeedRuns {
     String prefix = options.jobs > 1 ? "seed " + seed + ": " : "";
     RunResult result;
     try {
+      if (hasPrinted && command.isUnread()) {
+        throw ClusterException.unknown("stdout was closed; stopped before seed " + seed + ".");
+      }
       result = launch.run(seed, line -> note(prefix + line));
     } catch (Exception e) {
       junit.addError("seed " + seed, e);
@@ -97,6 +102,7 @@ final class SeedRuns {
   private synchronized void report(RunResult result, Duration time) throws IOException {
     RunVerdict verdict = result.verdict();
     print.accept(result);
+    hasPrinted = true;
     if (verdict.status() == Status.VIOLATION && firstViolation.isEmpty()) {
       firstViolation = Optional.of(result.folder());
     }

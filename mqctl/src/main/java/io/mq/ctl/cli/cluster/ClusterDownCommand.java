@@ -44,7 +44,7 @@ final class ClusterDownCommand extends BaseCommand {
                   : ", including its files in " + String.join(", ", elsewhere))
               + "?");
     }
-    List<NodeId> stopped = cluster.down(purge, STOP_MILLIS, progress());
+    List<NodeId> stopped = cluster.down(purge, STOP_MILLIS, briefProgress());
     note(
         (stopped.isEmpty() ? "No node of " + name + " was running" : "Stopped " + names(stopped))
             + (purge ? "; removed cluster " + name + "." : "."));

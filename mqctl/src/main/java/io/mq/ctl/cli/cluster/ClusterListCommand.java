@@ -36,7 +36,7 @@ final class ClusterListCommand extends BaseCommand {
                       folder.path().toString(),
                       Host.of(state).name()));
     }
-    printer().rows(table);
+    printer().rows(table.optional("folder"));
     return ExitCode.OK;
   }
 

@@ -43,6 +43,9 @@ final class ClusterUseCommand extends BaseCommand {
       show(home.selection());
       return ExitCode.OK;
     }
+    if (!name.equals("-")) {
+      rejectMistypedCluster(name);
+    }
     ClusterFolder chosen = name.equals("-") ? home.usePrevious() : home.use(name);
     context().useDefaultCluster();
     note("The default cluster is now " + chosen.name() + ".");

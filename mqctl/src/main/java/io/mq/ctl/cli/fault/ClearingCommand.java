@@ -3,7 +3,9 @@ package io.mq.ctl.cli.fault;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.fault.Faults;
+import io.mq.shared.id.NodeId;
 import java.util.List;
 
 /** Base class of commands that clear faults. */
@@ -11,14 +13,48 @@ abstract class ClearingCommand extends BaseCommand {
 
   final ExitCode clear(List<String> nodes) {
     Cluster cluster = cluster();
+    List<NodeId> selected = select(cluster, nodes);
+    Faults.Outcome result;
     try (Faults faults = new Faults(cluster.state())) {
-      Faults.Outcome result = faults.heal(select(cluster, nodes));
-      result.failed().forEach((node, why) -> warn("cannot reach " + node + ": " + why + "."));
-      if (result.succeeded().isEmpty()) {
-        return ExitCode.UNREACHABLE;
-      }
-      note("Cleared " + count(result.count(), "fault") + ".");
-      return ExitCode.OK;
+      result = faults.heal(selected);
+    }
+    List<NodeId> paused = inState(cluster, selected, RunState.PAUSED);
+    List<NodeId> down = inState(cluster, selected, RunState.DOWN);
+    result
+        .failed()
+        .forEach(
+            (node, why) -> {
+              if (!paused.contains(node) && !down.contains(node)) {
+                warn("cannot reach " + node + ": " + why + ".");
+              }
+            });
+    if (!result.succeeded().isEmpty()) {
+      note(
+          result.count() == 0
+              ? "Found no fault to clear."
+              : "Cleared " + count(result.count(), "fault") + ".");
+    }
+    if (!down.isEmpty()) {
+      remind(are(down, "still down; run mqctl start " + arguments(down) + "."), down, result);
+    }
+    if (!paused.isEmpty()) {
+      // A paused node could not be asked, so it may have faults left.
+      boolean wasMissed = paused.stream().anyMatch(result.failed()::containsKey);
+      String again = wasMissed ? ", then mqctl heal again." : ".";
+      remind(
+          are(paused, "still paused; run mqctl resume " + arguments(paused) + again),
+          paused,
+          result);
+    }
+    return result.succeeded().isEmpty() ? ExitCode.UNREACHABLE : ExitCode.OK;
+  }
+
+  /** Says it even with {@code --quiet} if one of the nodes was not reached. */
+  private void remind(String sentence, List<NodeId> nodes, Faults.Outcome result) {
+    if (nodes.stream().anyMatch(result.failed()::containsKey)) {
+      warn(sentence);
+    } else {
+      note(sentence);
     }
   }
 }

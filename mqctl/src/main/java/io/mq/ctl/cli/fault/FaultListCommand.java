@@ -36,7 +36,7 @@ final class FaultListCommand extends BaseCommand {
     try (Faults faults = new Faults(cluster().currentState())) {
       Faults.Outcome result = faults.list();
       result.succeeded().forEach((node, views) -> views.forEach(view -> add.accept(node, view)));
-      printer().rows(table);
+      printer().rows(byLink ? table : table.optional("lease_ms", "effect"));
       result.failed().forEach((node, why) -> warn("cannot reach " + node + ": " + why + "."));
       return result.succeeded().isEmpty() ? ExitCode.UNREACHABLE : ExitCode.OK;
     }

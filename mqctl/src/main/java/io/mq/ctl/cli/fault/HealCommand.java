@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
     description = {
       "Clear all faults on all reachable nodes",
       "",
-      "Lists the nodes that cannot be reached."
+      "Nodes that are paused or down stay so; use mqctl resume and mqctl start."
     },
     footer = "  mqctl heal")
 public final class HealCommand extends ClearingCommand {

@@ -11,8 +11,13 @@ import picocli.CommandLine.Parameters;
 /** {@code mqctl partition}. */
 @Command(
     name = "partition",
-    description = "Split the cluster into groups that cannot communicate",
+    description = {
+      "Split the cluster into groups that cannot communicate",
+      "",
+      "A single group is cut off from the rest."
+    },
     footer = {
+      "  mqctl partition leader",
       "  mqctl partition \"n1 n2 | n3 n4 n5\"",
       "  mqctl partition \"minority | majority\"",
       "  mqctl partition \"leader | rest\" --lease 30s"
@@ -30,7 +35,11 @@ public final class PartitionCommand extends InjectingCommand {
     Cluster cluster = cluster();
     List<NodeId> all = cluster.currentState().nodeIds();
     String text = String.join(" ", groups);
-    Partition partition = Partition.parse(text, all, selectors(cluster)::resolve);
+    Partition partition =
+        Partition.parse(
+            text.contains("|") ? text : text + " | " + Partition.REST,
+            all,
+            selectors(cluster)::resolve);
     return inject(cluster, partition.plan(lease.millis()), "Cut " + partition.describe());
   }
 }

@@ -3,13 +3,16 @@ package io.mq.ctl.cli.help;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.complete.Completions;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.id.NodeId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,6 +61,17 @@ public final class CompleteCommand extends BaseCommand implements Completions.Na
   @Override
   public List<String> nodes() {
     return named().state().nodeIds().stream().map(NodeId::toString).toList();
+  }
+
+  @Override
+  public Map<String, RunState> states() {
+    Cluster cluster = named();
+    Map<String, RunState> states = new HashMap<>();
+    cluster
+        .host()
+        .states(cluster.state().nodes())
+        .forEach((node, state) -> states.put(node.toString(), state));
+    return states;
   }
 
   @Override

@@ -1,8 +1,9 @@
 package io.mq.ctl.cli.help;
 
 import io.mq.ctl.cli.base.BaseCommand;
-import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.UnknownCommand;
+import io.mq.ctl.script.Keywords;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -22,11 +23,13 @@ public final class HelpCommand extends BaseCommand {
   @Override
   protected ExitCode run() {
     CommandLine command = spec.root().commandLine();
-    for (String word : words) {
+    // The keywords of scripts have no pages of their own.
+    boolean isKeyword = words.size() == 1 && Keywords.ALL.contains(words.getFirst());
+    for (String word : isKeyword ? List.of("run") : words) {
       CommandLine subcommand = command.getSubcommands().get(word);
       if (subcommand == null) {
         throw new ParameterException(
-            command, ErrorHandler.unknownCommand(command.getCommandSpec(), word));
+            command, UnknownCommand.describe(command.getCommandSpec(), List.of(word)));
       }
       command = subcommand;
     }

@@ -36,7 +36,7 @@ public final class CrashLoopCommand extends NodesCommand {
         Threads.sleep(every.millis());
       }
       cluster.kill(selected);
-      cluster.start(selected, START_MILLIS, progress());
+      cluster.start(selected, START_MILLIS, briefProgress());
     }
     note("Crashed " + names(selected) + " " + count(times, "time") + ".");
     return ExitCode.OK;

@@ -3,6 +3,8 @@ package io.mq.ctl.cli.node;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.complete.Completions.ActsOn;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +19,7 @@ import picocli.CommandLine.Command;
       "Several nodes start at the same moment and split the vote."
     },
     footer = {"  mqctl elect n2", "  mqctl elect followers"})
-public final class ElectCommand extends NodesCommand {
+public final class ElectCommand extends NodesCommand implements ActsOn {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
     confirmFaults(cluster);
@@ -29,5 +31,10 @@ public final class ElectCommand extends NodesCommand {
     }
     note(names(started) + " started an election.");
     return ExitCode.OK;
+  }
+
+  @Override
+  public boolean actsOn(RunState state) {
+    return state == RunState.RUNNING;
   }
 }

@@ -3,6 +3,8 @@ package io.mq.ctl.cli.node;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.complete.Completions.ActsOn;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -12,9 +14,14 @@ import picocli.CommandLine.Command;
     name = "kill",
     description = "Kill nodes (SIGKILL), like a crash",
     footer = {"  mqctl kill n2", "  mqctl kill leader n3"})
-public final class KillCommand extends NodesCommand {
+public final class KillCommand extends NodesCommand implements ActsOn {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
     return report("Killed", selected, cluster.kill(selected));
+  }
+
+  @Override
+  public boolean actsOn(RunState state) {
+    return state != RunState.DOWN;
   }
 }

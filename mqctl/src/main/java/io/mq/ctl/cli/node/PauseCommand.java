@@ -3,6 +3,8 @@ package io.mq.ctl.cli.node;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.complete.Completions.ActsOn;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -12,9 +14,23 @@ import picocli.CommandLine.Command;
     name = "pause",
     description = "Suspend nodes (SIGSTOP), as if they hung",
     footer = {"  mqctl pause n2", "  mqctl pause followers"})
-public final class PauseCommand extends NodesCommand {
+public final class PauseCommand extends NodesCommand implements ActsOn {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
-    return report("Paused", selected, cluster.pause(selected));
+    List<NodeId> before = inState(cluster, selected, RunState.PAUSED);
+    List<NodeId> paused = cluster.pause(selected);
+    if (before.isEmpty()) {
+      return report("Paused", selected, paused);
+    }
+    if (before.size() < selected.size()) {
+      var _ = report("Paused", without(selected, before), without(paused, before));
+    }
+    note(are(before, "already paused."));
+    return ExitCode.OK;
+  }
+
+  @Override
+  public boolean actsOn(RunState state) {
+    return state == RunState.RUNNING;
   }
 }

@@ -3,7 +3,9 @@ package io.mq.ctl.cli.node;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.NodeKind;
+import io.mq.ctl.complete.Completions.ActsOn;
 import io.mq.ctl.fault.ProgramDisks;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
@@ -21,7 +23,7 @@ import picocli.CommandLine.Option;
       "After kill, by contrast, the operating system still writes that data."
     },
     footer = {"  mqctl power-loss n2", "  mqctl power-loss all"})
-public final class PowerLossCommand extends NodesCommand {
+public final class PowerLossCommand extends NodesCommand implements ActsOn {
 
   @Option(
       names = "--seed",
@@ -51,5 +53,10 @@ public final class PowerLossCommand extends NodesCommand {
     ExitCode result = report("Cut the power of", selected, List.copyOf(losses.keySet()));
     losses.forEach((node, loss) -> note(loss.describe(node.toString())));
     return result;
+  }
+
+  @Override
+  public boolean actsOn(RunState state) {
+    return state != RunState.DOWN;
   }
 }

@@ -24,8 +24,8 @@ public final class RestartCommand extends NodesCommand {
 
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
-    cluster.stop(selected, STOP_MILLIS, progress());
-    cluster.start(selected, timeout.millis(), progress());
+    cluster.stop(selected, STOP_MILLIS, briefProgress());
+    cluster.start(selected, timeout.millis(), briefProgress());
     note("Restarted " + names(selected) + ".");
     return ExitCode.OK;
   }

@@ -4,6 +4,8 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.complete.Completions.ActsOn;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -14,15 +16,32 @@ import picocli.CommandLine.Option;
     name = "start",
     description = "Start nodes and wait until they respond",
     footer = {"  mqctl start n2", "  mqctl start all"})
-public final class StartCommand extends NodesCommand {
+public final class StartCommand extends NodesCommand implements ActsOn {
 
   @Option(names = "--timeout", paramLabel = "TIME", description = "Timeout (default: 60s)")
   TimeSpan timeout = TimeSpan.parse("60s");
 
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
-    cluster.start(selected, timeout.millis(), progress());
-    note(names(selected) + (selected.size() == 1 ? " is running." : " are running."));
+    List<NodeId> down = inState(cluster, selected, RunState.DOWN);
+    List<NodeId> paused = inState(cluster, selected, RunState.PAUSED);
+    cluster.start(selected, timeout.millis(), briefProgress());
+    List<NodeId> running = without(without(selected, down), paused);
+    if (!down.isEmpty()) {
+      note("Started " + names(down) + ".");
+      running = namedById(running);
+    }
+    if (!running.isEmpty()) {
+      note(are(running, "already running."));
+    }
+    if (!paused.isEmpty()) {
+      note(are(paused, "paused, not down; run mqctl resume " + arguments(paused) + "."));
+    }
     return ExitCode.OK;
+  }
+
+  @Override
+  public boolean actsOn(RunState state) {
+    return state == RunState.DOWN;
   }
 }

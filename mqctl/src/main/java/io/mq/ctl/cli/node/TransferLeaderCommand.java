@@ -5,6 +5,8 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.complete.Completions.ActsOn;
 import io.mq.shared.id.NodeId;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -16,7 +18,7 @@ import picocli.CommandLine.Parameters;
     name = "transfer-leader",
     description = "Transfer leadership to another node",
     footer = {"  mqctl transfer-leader", "  mqctl transfer-leader n3"})
-public final class TransferLeaderCommand extends BaseCommand {
+public final class TransferLeaderCommand extends BaseCommand implements ActsOn {
 
   @Parameters(
       arity = "0..1",
@@ -35,5 +37,10 @@ public final class TransferLeaderCommand extends BaseCommand {
     NodeHealth leader = cluster.transferLeader(target, timeout.millis());
     note(leader.id() + " leads term " + leader.term() + ".");
     return ExitCode.OK;
+  }
+
+  @Override
+  public boolean actsOn(RunState state) {
+    return state == RunState.RUNNING;
   }
 }

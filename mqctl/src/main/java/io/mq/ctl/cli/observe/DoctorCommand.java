@@ -85,6 +85,7 @@ public final class DoctorCommand extends BaseCommand {
   private void print(List<CheckResult> results) {
     int checkWidth = results.stream().mapToInt(each -> each.check().length()).max().orElse(0);
     int levelWidth = Level.PROBLEM.word().length();
+    int indent = levelWidth + checkWidth + 4;
     for (CheckResult each : results) {
       String level = each.level().word();
       out()
@@ -93,9 +94,9 @@ public final class DoctorCommand extends BaseCommand {
                   + " ".repeat(levelWidth - level.length() + 2)
                   + each.check()
                   + " ".repeat(checkWidth - each.check().length() + 2)
-                  + each.found());
+                  + style().wrapped(each.found(), indent));
       if (!each.advice().isEmpty()) {
-        out().println(" ".repeat(levelWidth + checkWidth + 4) + "-> " + each.advice());
+        out().println(" ".repeat(indent) + "-> " + style().wrapped(each.advice(), indent + 3));
       }
     }
   }

@@ -81,7 +81,7 @@ public final class EventsCommand extends BaseCommand {
             }
           });
       // Wait for Ctrl-C, which ends the process or, in a shell, interrupts this thread.
-      new CountDownLatch(1).await();
+      var _ = whileRead(new CountDownLatch(1)::await);
       return ExitCode.OK;
     }
   }
@@ -93,10 +93,9 @@ public final class EventsCommand extends BaseCommand {
   private void print(NodeEvent event) {
     if (isTable()) {
       String time = TIME.format(Instant.parse(event.at()));
-      String line =
-          String.format(
-              Locale.ROOT, "%s  %-3s  %-7s  %s", time, event.node(), event.type(), event.text());
-      out().println(style().text(line));
+      String start =
+          String.format(Locale.ROOT, "%s  %-3s  %-7s  ", time, event.node(), event.type());
+      out().println(start + style().wrapped(style().text(event.text()), start.length()));
       return;
     }
     Map<String, Object> item = Json.fields(event);

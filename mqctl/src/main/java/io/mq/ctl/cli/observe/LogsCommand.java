@@ -33,7 +33,7 @@ public final class LogsCommand extends BaseCommand {
   int lines = 100;
 
   @Override
-  protected ExitCode run() {
+  protected ExitCode run() throws InterruptedException {
     requireLines(lines);
     Cluster cluster = cluster();
     cluster.host().require(Ability.LOGS, "show the log of a node");
@@ -46,19 +46,22 @@ public final class LogsCommand extends BaseCommand {
     }
     tail.forEach(this::print);
     out().flush();
-    log.follow(
-        size,
-        text -> {
-          text.lines().forEach(this::print);
-          out().flush();
-        },
-        () -> Thread.currentThread().isInterrupted());
+    var _ =
+        whileRead(
+            () ->
+                log.follow(
+                    size,
+                    text -> {
+                      text.lines().forEach(this::print);
+                      out().flush();
+                    },
+                    () -> Thread.currentThread().isInterrupted()));
     return ExitCode.OK;
   }
 
   private void print(String line) {
     if (isTable()) {
-      out().println(style().text(line));
+      out().println(style().data(line));
     } else {
       printer().item(Map.of("line", line));
     }

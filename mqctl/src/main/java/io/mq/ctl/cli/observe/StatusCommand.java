@@ -110,7 +110,7 @@ public final class StatusCommand extends BaseCommand {
               : node.node().process().map(ProcessIdentity::pid).orElse(null),
           node.node().clientUrl());
     }
-    return table;
+    return table.optional("last", "applied", "pid", "url");
   }
 
   /** Distinguishes followers with and without a vote, as the leader sees them if there is one. */

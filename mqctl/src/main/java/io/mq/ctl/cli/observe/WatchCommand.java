@@ -66,21 +66,22 @@ public final class WatchCommand extends BaseCommand {
           new WatchScreen(tty, probe, words -> lastLine(runner, words), style().colored()).run();
         }
       } else {
-        for (int printed = 1; printFrame(probe); printed++) {
-          if (frames != null && printed == frames) {
-            break;
-          }
-          Thread.sleep(Math.max(1, every.millis()));
-        }
+        var _ = whileRead(() -> printFrames(probe));
       }
     }
     return ExitCode.OK;
   }
 
+  private void printFrames(Probe probe) throws InterruptedException {
+    for (int printed = 1; printFrame(probe) && (frames == null || printed < frames); printed++) {
+      Thread.sleep(Math.max(1, every.millis()));
+    }
+  }
+
   /** Prints the current state. Returns false if the cluster no longer exists. */
   private boolean printFrame(Probe probe) {
     if (isTable()) {
-      Optional<List<String>> lines = probe.lines(FRAME_LINES);
+      Optional<List<String>> lines = probe.lines(style().columns().getAsInt(), FRAME_LINES);
       lines.ifPresent(
           frame -> {
             frame.forEach(out()::println);
@@ -100,6 +101,6 @@ public final class WatchCommand extends BaseCommand {
     StringWriter printed = new StringWriter();
     PrintWriter out = new PrintWriter(printed);
     runner.run(command, out, out);
-    return printed.toString().lines().reduce("", (_, line) -> line);
+    return printed.toString().lines().reduce("", (_, line) -> line).replaceFirst("^mqctl: ", "");
   }
 }

@@ -58,7 +58,7 @@ public abstract class Printer {
   /** Aligned columns for people. */
   private static final class TablePrinter extends Printer {
 
-    private static final String GAP = "  ";
+    private static final String GAP = Columns.GAP;
 
     TablePrinter(PrintWriter out, Style style) {
       super(out, style);
@@ -66,23 +66,34 @@ public abstract class Printer {
 
     @Override
     public void rows(Table table) {
-      int[] widths = new int[table.columns().size()];
       List<List<String>> lines = new ArrayList<>();
       lines.add(table.columns().stream().map(TablePrinter::heading).toList());
       table.rows().forEach(row -> lines.add(row.stream().map(this::text).toList()));
-      for (List<String> line : lines) {
-        for (int i = 0; i < widths.length; i++) {
-          widths[i] = Math.max(widths[i], line.get(i).length());
-        }
+      int[] widths = Columns.fit(lines, table.optional(), style.columns().getAsInt());
+      print(lines.getFirst(), null, widths);
+      for (int row = 1; row < lines.size(); row++) {
+        print(lines.get(row), table.rows().get(row - 1), widths);
       }
-      for (int row = 0; row < lines.size(); row++) {
+    }
+
+    /** Prints a row, on several lines if a cell is too wide. A heading has no values. */
+    private void print(List<String> cells, List<Object> values, int[] widths) {
+      List<List<String>> parts = new ArrayList<>();
+      int height = 1;
+      for (int i = 0; i < widths.length; i++) {
+        parts.add(widths[i] < 0 ? List.of() : Columns.wrap(cells.get(i), widths[i]));
+        height = Math.max(height, parts.get(i).size());
+      }
+      for (int part = 0; part < height; part++) {
         StringBuilder line = new StringBuilder();
         for (int i = 0; i < widths.length; i++) {
-          String cell = lines.get(row).get(i);
-          boolean number = row > 0 && table.rows().get(row - 1).get(i) instanceof Number;
-          String padding = " ".repeat(widths[i] - cell.length());
-          String colored = row == 0 ? style.heading(cell) : style.state(cell);
-          line.append(i == 0 ? "" : GAP).append(number ? padding + colored : colored + padding);
+          if (widths[i] >= 0) {
+            String cell = part < parts.get(i).size() ? parts.get(i).get(part) : "";
+            boolean number = values != null && values.get(i) instanceof Number;
+            String padding = " ".repeat(widths[i] - cell.length());
+            String colored = values == null ? style.heading(cell) : style.state(cell);
+            line.append(number ? padding + colored : colored + padding).append(GAP);
+          }
         }
         out.println(line.toString().stripTrailing());
       }
@@ -104,7 +115,7 @@ public abstract class Printer {
 
     @Override
     public void texts(String field, List<String> texts) {
-      texts.forEach(text -> out.println(style.text(text)));
+      texts.forEach(text -> out.println(style.data(text)));
     }
 
     private static String heading(String column) {
@@ -112,7 +123,7 @@ public abstract class Printer {
     }
 
     private String text(Object value) {
-      return style.text(cell(value));
+      return style.data(cell(value));
     }
 
     private static String cell(Object value) {
@@ -167,7 +178,7 @@ public abstract class Printer {
     }
 
     private void print(Object value) {
-      out.print(style.text(yaml ? Yaml.write(value) : Json.write(value) + "\n"));
+      out.print(style.data(yaml ? Yaml.write(value) : Json.write(value) + "\n"));
     }
   }
 
@@ -213,7 +224,7 @@ public abstract class Printer {
 
     private void line(Collection<?> values) {
       String line = values.stream().map(TsvPrinter::cell).collect(Collectors.joining("\t"));
-      out.println(style.text(line));
+      out.println(style.data(line));
     }
 
     private static String cell(Object value) {

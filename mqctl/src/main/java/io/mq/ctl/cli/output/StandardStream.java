@@ -9,21 +9,46 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Stdout or stderr in UTF-8, which also takes messages that are no text. */
+/**
+ * Stdout or stderr in UTF-8, which also takes messages that are no text. On a terminal, it escapes
+ * all control characters but the colors of {@link Style}, so that no command can forget to.
+ */
 public final class StandardStream extends PrintWriter {
 
   private final OutputStream bytes;
+  private final boolean isTerminal;
 
-  public StandardStream(FileDescriptor descriptor) {
-    this(new BufferedOutputStream(new FileOutputStream(descriptor)));
+  public StandardStream(FileDescriptor descriptor, boolean isTerminal) {
+    this(new BufferedOutputStream(new FileOutputStream(descriptor)), isTerminal);
   }
 
-  private StandardStream(OutputStream bytes) {
+  StandardStream(OutputStream bytes, boolean isTerminal) {
     super(bytes, false, StandardCharsets.UTF_8);
     this.bytes = bytes;
+    this.isTerminal = isTerminal;
   }
 
-  /** Writes messages as they are, each followed by a line feed. */
+  @Override
+  public void write(String text, int offset, int length) {
+    if (isTerminal) {
+      String shown = Style.shown(text.substring(offset, offset + length));
+      super.write(shown, 0, shown.length());
+    } else {
+      super.write(text, offset, length);
+    }
+  }
+
+  @Override
+  public void write(char[] text, int offset, int length) {
+    write(new String(text, offset, length));
+  }
+
+  @Override
+  public void write(int character) {
+    write(String.valueOf((char) character));
+  }
+
+  /** Writes messages as they are, each followed by a line feed. Not for terminals. */
   public void printLines(List<byte[]> lines) {
     flush();
     try {

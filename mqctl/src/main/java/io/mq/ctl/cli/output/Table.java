@@ -13,6 +13,7 @@ public final class Table {
 
   private final List<String> columns;
   private final List<List<Object>> rows = new ArrayList<>();
+  private List<Integer> optional = List.of();
 
   public Table(String... columns) {
     this.columns = List.of(columns);
@@ -34,7 +35,18 @@ public final class Table {
     for (int i = 0; i < rows.size(); i++) {
       wider.add(Stream.concat(rows.get(i).stream(), Stream.of(values.get(i))).toArray());
     }
+    wider.optional = optional;
     return wider;
+  }
+
+  /** Names the columns that are left out, in this order, if a terminal is too narrow. */
+  public Table optional(String... names) {
+    optional = Stream.of(names).map(columns::indexOf).toList();
+    return this;
+  }
+
+  List<Integer> optional() {
+    return optional;
   }
 
   List<String> columns() {

@@ -1,8 +1,11 @@
 package io.mq.ctl.cli.output;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.IntSupplier;
 
 /** Whether stdin, stdout and stderr are terminals. */
 public record Terminals(boolean in, boolean out, boolean err) {
@@ -29,6 +32,38 @@ public record Terminals(boolean in, boolean out, boolean err) {
           : NONE;
     } catch (IOException e) {
       return NONE;
+    }
+  }
+
+  /**
+   * Returns a function for the width of the terminal on stdout, or no limit if it has none. Asking
+   * takes a process, so the function asks only at its first call.
+   */
+  public static IntSupplier columns() {
+    return new IntSupplier() {
+      private int columns;
+
+      @Override
+      public int getAsInt() {
+        columns = columns == 0 ? askColumns() : columns;
+        return columns;
+      }
+    };
+  }
+
+  private static int askColumns() {
+    try {
+      Process stty =
+          new ProcessBuilder("/bin/sh", "-c", "exec stty size <&1 >&2")
+              .redirectOutput(Redirect.INHERIT)
+              .start();
+      String size =
+          new String(stty.getErrorStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+      return size.matches("[0-9]+ [1-9][0-9]{0,4}")
+          ? Integer.parseInt(size.substring(size.indexOf(' ') + 1))
+          : Integer.MAX_VALUE;
+    } catch (IOException e) {
+      return Integer.MAX_VALUE;
     }
   }
 

@@ -1,5 +1,6 @@
 /**
- * Job: prints results as tables, JSON, YAML or TSV, and knows which streams are terminals.
+ * Job: prints results as tables, JSON, YAML or TSV, fits them to a terminal and keeps control
+ * characters from it, and notices when the reader of stdout has ended.
  *
  * <p>Import rule: the JDK and {@code shared}; no command.
  */

@@ -2,6 +2,7 @@ package io.mq.ctl.cli.queue;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.base.RequestException;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Host;
@@ -10,6 +11,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
+import io.mq.shared.client.Outcome;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -39,7 +41,7 @@ abstract class ClientCommand extends BaseCommand {
     if (node == null) {
       MqSession session = context().session(cluster);
       session.setDeadlineMillis(deadlineMillis);
-      return run(session);
+      return runSuggesting(session);
     }
     String url = cluster.state().node(selectOne(cluster, node)).clientUrl();
     // There is no other node to try before the deadline.
@@ -50,7 +52,19 @@ abstract class ClientCommand extends BaseCommand {
             .withTryTimeoutMillis(deadlineMillis)
             .withDeadlineMillis(deadlineMillis);
     try (MqClient client = new MqClient(List.of(url), settings)) {
-      return run(client.session());
+      return runSuggesting(client.session());
+    }
+  }
+
+  private ExitCode runSuggesting(MqSession session) throws Exception {
+    try {
+      return run(session);
+    } catch (RequestException e) {
+      throw e.suggesting(
+          () ->
+              session.topicNames() instanceof Outcome.Done<List<String>>(List<String> names)
+                  ? names
+                  : List.of());
     }
   }
 }

@@ -65,25 +65,34 @@ public final class ConsumeCommand extends ReceiveCommand {
       description = "Exit after N messages (default: unlimited)")
   int count = Integer.MAX_VALUE;
 
+  private int remaining;
+
   @Override
   ExitCode run(MqSession session) throws InterruptedException {
     requireRange("-n", count, 1, Integer.MAX_VALUE);
     if (lease.millis() < 100 || lease.millis() > MAX_LEASE_MILLIS) {
       throw ClusterException.usage("--lease must be 100ms to 12h; got " + lease + ".");
     }
-    int remaining = count;
+    remaining = count;
+    if (!whileRead(() -> consume(session)) && remaining > 0) {
+      throw unread();
+    }
+    return ExitCode.OK;
+  }
+
+  private void consume(MqSession session) throws InterruptedException {
     try (ShutdownGuard _ = new ShutdownGuard()) {
       while (remaining > 0 && !Thread.currentThread().isInterrupted()) {
         int max = command == null ? Math.min(BATCH, remaining) : 1;
         List<LeasedBytes> messages = receive(session, max);
-        remaining -= messages.size();
         if (Thread.currentThread().isInterrupted()) {
           Threads.finish(() -> giveBack(session, messages));
         } else if (!messages.isEmpty()) {
           boolean[] succeeded = {true};
           Threads.finish(() -> succeeded[0] = process(session, messages));
-          if (!succeeded[0]) {
-            remaining += messages.size();
+          if (succeeded[0]) {
+            remaining -= messages.size();
+          } else {
             Thread.sleep(PAUSE_AFTER_FAILURE_MILLIS);
           }
         }
@@ -92,7 +101,6 @@ public final class ConsumeCommand extends ReceiveCommand {
         throw new InterruptedException();
       }
     }
-    return ExitCode.OK;
   }
 
   /** Waits for messages. Returns none after an error that may pass, such as an election. */

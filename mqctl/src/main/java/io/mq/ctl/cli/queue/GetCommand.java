@@ -45,12 +45,23 @@ public final class GetCommand extends ReceiveCommand {
 
   private final List<LeasedBytes> leased = new ArrayList<>();
   private int remaining;
+  private boolean isComplete;
 
   @Override
   ExitCode run(MqSession session) throws InterruptedException {
     requireRange("-n", count, 1, Integer.MAX_VALUE);
     leased.clear();
     remaining = count;
+    isComplete = false;
+    if (wait.millis() == 0) {
+      receive(session);
+    } else if (!whileRead(() -> receive(session)) && !isComplete) {
+      throw unread();
+    }
+    return ExitCode.OK;
+  }
+
+  private void receive(MqSession session) throws InterruptedException {
     long start = System.nanoTime();
     try (ShutdownGuard _ = new ShutdownGuard()) {
       while (remaining > 0 && !Thread.currentThread().isInterrupted()) {
@@ -70,7 +81,6 @@ public final class GetCommand extends ReceiveCommand {
         throw new InterruptedException();
       }
     }
-    return ExitCode.OK;
   }
 
   private Outcome<List<LeasedBytes>> lease(MqSession session, long waitMillis) {
@@ -85,6 +95,7 @@ public final class GetCommand extends ReceiveCommand {
       if (isTable() || remaining == 0) {
         printAll(session);
       }
+      isComplete = remaining == 0;
       return;
     }
     boolean first = remaining == count;

@@ -30,6 +30,10 @@ abstract class ReceiveCommand extends ClientCommand {
         && code == ErrorCode.QUEUE_EMPTY;
   }
 
+  static ClusterException unread() {
+    return ClusterException.failed("stdout was closed; all other messages stay in the topic.");
+  }
+
   /** Prints messages and removes them from the topic. */
   final void print(MqSession session, List<LeasedBytes> messages) {
     if (isTable() && !style().terminal() && out() instanceof StandardStream stdout) {

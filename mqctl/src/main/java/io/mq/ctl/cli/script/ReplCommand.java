@@ -15,9 +15,6 @@ import io.mq.ctl.shell.TerminalLines;
 import io.mq.ctl.shell.TerminalLines.Prompt;
 import io.mq.ctl.shell.Tty;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl repl}. */
@@ -26,15 +23,20 @@ import picocli.CommandLine.Command;
     description = {
       "Open a shell for mqctl commands",
       "",
-      "On a terminal, Tab completes commands, nodes and topics, Ctrl-C cancels the",
-      "running command, and Ctrl-D or exit leaves the shell. Also reads commands from a",
-      "pipe; the exit code is then that of the last command that failed."
+      "On a terminal, ? shows how to begin, Tab completes commands, nodes and topics,",
+      "Ctrl-C cancels the running command, and Ctrl-D or exit leaves the shell. Also",
+      "reads commands from a pipe; the exit code is then that of the last command that",
+      "failed."
     },
     footer = {"  mqctl repl", "  echo 'put orders hello' | mqctl repl"})
 public final class ReplCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() throws IOException {
+    if (context().hasShell()) {
+      note("This is the shell already.");
+      return ExitCode.OK;
+    }
     passOptionsOn();
     Commands commands = commands(context());
     if (context().terminals().in()) {
@@ -52,6 +54,7 @@ public final class ReplCommand extends BaseCommand {
           new TerminalLines.Settings(
               new Completions(commands.model(), live),
               () -> prompt(live.snapshot()),
+              live::awaitRefresh,
               context().clusters().home().historyFile(),
               style().colored());
       try (Tty tty = Tty.open();
@@ -59,14 +62,15 @@ public final class ReplCommand extends BaseCommand {
         live.onChange(lines::redraw);
         context().setTty(tty);
         context().setPrompt(lines::ask);
-        run(new Refreshing(commands, live), lines);
+        note("Type ? for help, and exit to leave.");
+        run(commands, lines);
       }
     }
   }
 
   private int run(CommandRunner runner, LineReader lines) throws IOException {
-    try (Interpreter interpreter = new Interpreter(runner, out(), err())) {
-      return new Shell(interpreter, err()).run(lines);
+    try (Interpreter interpreter = new Interpreter(runner, out(), err(), style()::narration)) {
+      return new Shell(interpreter, out(), err()).run(lines);
     }
   }
 
@@ -82,21 +86,5 @@ public final class ReplCommand extends BaseCommand {
         .leader()
         .map(leader -> new Prompt(name + " (" + leader.node() + ", t" + leader.term() + ")", false))
         .orElseGet(() -> new Prompt(name + " (no leader)", true));
-  }
-
-  /** Refreshes the prompt after each command. */
-  private record Refreshing(CommandRunner commands, LiveValues live) implements CommandRunner {
-
-    @Override
-    public int run(List<String> words, PrintWriter out, PrintWriter err) {
-      int status = commands.run(words, out, err);
-      live.refresh();
-      return status;
-    }
-
-    @Override
-    public Optional<CommandRunner> forBackground() {
-      return commands.forBackground();
-    }
   }
 }

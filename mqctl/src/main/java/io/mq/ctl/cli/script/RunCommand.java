@@ -2,13 +2,17 @@ package io.mq.ctl.cli.script;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ScriptCluster;
+import io.mq.ctl.cli.output.Style;
+import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.script.Interpreter;
 import io.mq.ctl.script.LineReader;
 import io.mq.ctl.script.LineReader.Line;
 import io.mq.ctl.script.Recording;
 import io.mq.ctl.script.Script;
+import io.mq.ctl.script.ScriptException;
 import io.mq.ctl.script.TextLines;
 import io.mq.ctl.support.ClusterException;
 import java.io.BufferedReader;
@@ -17,10 +21,15 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.PatternSyntaxException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -29,7 +38,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "run",
     description = {
-      "Run a script of commands",
+      "Run scripts of commands",
       "",
       "Stops at the first command that fails and prints its line, what was expected and",
       "what happened. Besides commands, a script may contain:",
@@ -45,10 +54,12 @@ import picocli.CommandLine.Parameters;
       "  background COMMAND                  continues while the command runs",
       "  wait background                     waits for all background commands",
       "",
+      "Several scripts run in turn, even if one fails. A table then says which passed.",
       "To record a script: asciinema rec -c 'mqctl run FILE' talk.cast"
     },
     footer = {
       "  mqctl run examples/demos/failover.mq",
+      "  mqctl run examples/demos/*.mq",
       "  mqctl run --step examples/demos/partition.mq     waits before each command",
       "  mqctl run -                                      reads from stdin"
     })
@@ -56,8 +67,8 @@ public final class RunCommand extends BaseCommand {
 
   private static final String STDIN = "-";
 
-  @Parameters(paramLabel = "SCRIPT", description = "File, or - for stdin")
-  String script;
+  @Parameters(arity = "1..*", paramLabel = "SCRIPT", description = "Files, or - for stdin")
+  List<String> names;
 
   @Option(
       names = "--step",
@@ -69,12 +80,27 @@ public final class RunCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() throws Exception {
-    if (step && script.equals(STDIN)) {
+    List<String> scripts = new ArrayList<>();
+    for (String name : names) {
+      scripts.addAll(expand(name));
+    }
+    if (step && scripts.contains(STDIN)) {
       throw ClusterException.usage("--step reads from stdin; pass the script as a file.");
     }
+    if (scripts.size() > 1 && (record != null || scripts.contains(STDIN))) {
+      throw ClusterException.usage(
+          "stdin and --record take a single script; got " + scripts.size() + ".");
+    }
     passOptionsOn();
+    BufferedReader keys =
+        new BufferedReader(new InputStreamReader(context().in(), StandardCharsets.UTF_8));
+    if (scripts.size() > 1) {
+      return runAll(scripts, keys);
+    }
+    String script = scripts.getFirst();
     if (record == null) {
-      return run(out(), err());
+      var _ = run(script, keys, out(), err());
+      return ExitCode.OK;
     }
     if (Files.exists(record)
         && Files.exists(Path.of(script))
@@ -83,17 +109,74 @@ public final class RunCommand extends BaseCommand {
     }
     note("--record is deprecated; use asciinema rec -c 'mqctl run FILE'.");
     try (Recording recording = new Recording(record, script, context().environment())) {
-      return run(recording.tee(out()), recording.tee(err()));
+      var _ =
+          run(script, keys, recording.tee(out(), Style::shown), recording.tee(err(), Style::shown));
+      return ExitCode.OK;
     }
   }
 
-  private ExitCode run(PrintWriter out, PrintWriter err) throws IOException {
-    BufferedReader in =
-        new BufferedReader(new InputStreamReader(context().in(), StandardCharsets.UTF_8));
+  /** Returns the scripts that a name stands for. Our own shell leaves a star to this command. */
+  private static List<String> expand(String name) throws IOException {
+    Path path = Path.of(name);
+    if (name.equals(STDIN) || Files.exists(requireFile(path))) {
+      return List.of(name);
+    }
+    List<String> found = new ArrayList<>();
+    Path folder = path.resolveSibling("");
+    if (name.contains("*") && Files.isDirectory(folder)) {
+      try (DirectoryStream<Path> files =
+          Files.newDirectoryStream(folder, path.getFileName().toString())) {
+        files.forEach(file -> found.add(file.toString()));
+      } catch (PatternSyntaxException e) {
+        throw new NoSuchFileException(name);
+      }
+    }
+    found.removeIf(file -> Path.of(file).getFileName().toString().startsWith("."));
+    if (found.isEmpty()) {
+      throw new NoSuchFileException(name);
+    }
+    return found.stream().sorted().toList();
+  }
+
+  private ExitCode runAll(List<String> scripts, BufferedReader keys) throws InterruptedException {
+    Optional<String> cluster = context().cluster();
+    Table table = new Table("script", "result");
+    int passed = 0;
+    boolean hasFailed = false;
+    boolean isStopped = false;
+    for (String script : scripts) {
+      String result = "not run";
+      if (!isStopped) {
+        note("== " + script);
+        context().setCluster(cluster); // The previous script may have selected another one.
+        try {
+          isStopped = !run(script, keys, out(), err());
+          result = isStopped ? "stopped" : "passed";
+          passed += isStopped ? 0 : 1;
+        } catch (ScriptException | ClusterException | IOException e) {
+          if (Thread.currentThread().isInterrupted()) {
+            throw new InterruptedException();
+          }
+          ErrorHandler.print(e, err());
+          result = "failed";
+          hasFailed = true;
+          isStopped = out().checkError();
+        }
+      }
+      table.add(script, result);
+    }
+    printer().rows(table);
+    note(passed + " of " + count(scripts.size(), "script") + " passed.");
+    return hasFailed ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  /** Returns false if the user has ended the script early. */
+  private boolean run(String script, BufferedReader keys, PrintWriter out, PrintWriter err)
+      throws IOException {
     InputStream file =
         script.equals(STDIN) ? context().in() : Files.newInputStream(requireFile(Path.of(script)));
     Optional<PrintWriter> echo = isQuiet() && !step ? Optional.empty() : Optional.of(err);
-    Script.Pause pause = line -> !step || waitForEnter(in, err, line);
+    Script.Pause pause = line -> !step || waitForEnter(keys, err, line);
     // Scripts run without confirmation.
     Function<String, Optional<String>> outerPrompt = context().setPrompt(Context.UNATTENDED);
     Optional<ScriptCluster> outerCluster = context().scriptCluster();
@@ -102,18 +185,17 @@ public final class RunCommand extends BaseCommand {
         Interpreter interpreter =
             new Interpreter(commands(context()), out, err, style()::narration)) {
       context().setScriptCluster(Optional.of(cluster));
-      interpreter.set("here", folder());
-      new Script(interpreter, echo, pause).run(lines);
+      interpreter.set("here", folder(script));
+      return new Script(interpreter, echo, pause).run(lines);
     } finally {
       context().setScriptCluster(outerCluster);
       context().setPrompt(outerPrompt);
       out.flush();
       err.flush();
     }
-    return ExitCode.OK;
   }
 
-  private String folder() {
+  private static String folder(String script) {
     Path file = script.equals(STDIN) ? Path.of("stdin") : Path.of(script);
     return file.toAbsolutePath().getParent().toString();
   }

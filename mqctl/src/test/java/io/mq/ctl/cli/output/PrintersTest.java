@@ -3,8 +3,10 @@ package io.mq.ctl.cli.output;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -98,5 +100,50 @@ class PrintersTest {
           shown.chars().noneMatch(c -> Character.isISOControl(c) && c != '\n' && c != '\t'), shown);
       assertTrue(shown.toLowerCase(Locale.ROOT).matches("(?s).*(\\\\u00|\\\\x)9b31m.*"), shown);
     }
+  }
+
+  private static String onTerminal(int columns, Table table) {
+    StringWriter text = new StringWriter();
+    Printer.Format.TABLE
+        .printer(new PrintWriter(text), new Style(false, true, () -> columns))
+        .rows(table);
+    return text.toString();
+  }
+
+  @Test
+  void a_narrow_terminal_loses_optional_columns_and_then_wraps_at_spaces() {
+    Table table = new Table("node", "pid", "said").add("n1", 12345, "back in 3 s").optional("pid");
+    assertEquals("NODE  PID    SAID\nn1    12345  back in 3 s\n", onTerminal(24, table));
+    assertEquals("NODE  SAID\nn1    back in 3 s\n", onTerminal(23, table));
+    assertEquals("NODE  SAID\nn1    back in\n      3 s\n", onTerminal(13, table));
+    assertEquals("NODE  SAID\nn1    back\n      in 3\n      s\n", onTerminal(1, table));
+  }
+
+  private static String streamed(boolean isTerminal, Consumer<PrintWriter> print) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (PrintWriter out = new StandardStream(bytes, isTerminal)) {
+      print.accept(out);
+    }
+    return bytes.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void a_terminal_gets_our_colors_but_no_control_character_of_others() {
+    String shown =
+        streamed(
+            true,
+            out -> {
+              out.print(new Style(true, true).state("leader") + "\u001b[32m");
+              out.write("\r\u009b".toCharArray());
+              out.printf("%c\t%n", 7);
+            });
+    assertEquals("\u001b[32mleader\u001b[0m\\u001b[32m\\u000d\\u009b\\u0007\t\n", shown);
+  }
+
+  @Test
+  void a_pipe_gets_data_unchanged_and_reports_escaped() {
+    String text = "a\u001b[2J";
+    assertEquals(text, streamed(false, out -> out.print(Style.PLAIN.data(text))));
+    assertEquals("a\\u001b[2J", streamed(false, out -> out.print(Style.PLAIN.text(text))));
   }
 }

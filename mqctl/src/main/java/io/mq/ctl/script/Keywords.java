@@ -1,26 +1,15 @@
-package io.mq.ctl.shell;
+package io.mq.ctl.script;
 
 import java.util.List;
 
 /**
- * The keywords of {@link io.mq.ctl.script.Interpreter}. Completion and highlighting skip them to
- * find the command of a line.
+ * The keywords of {@link Interpreter}. Completion and highlighting skip them to find the command of
+ * a line.
  */
-final class Keywords {
+public final class Keywords {
 
-  static final List<String> ALL =
-      List.of(
-          "echo",
-          "say",
-          "sleep",
-          "let",
-          "repeat",
-          "expect",
-          "within",
-          "timeout",
-          "background",
-          "exit",
-          "quit");
+  public static final List<String> ALL =
+      List.of("echo", "say", "sleep", "let", "repeat", "expect", "within", "timeout", "background");
 
   private static final int NO_COMMAND = Integer.MAX_VALUE;
 
@@ -30,7 +19,7 @@ final class Keywords {
    * Returns the index of the first word of the command. It is larger than the number of words if
    * the line cannot contain a command.
    */
-  static int commandIndex(List<String> words) {
+  public static int commandIndex(List<String> words) {
     int index = 0;
     while (index < words.size()) {
       int skip = wordsToSkip(words.subList(index, words.size()));
@@ -44,9 +33,9 @@ final class Keywords {
 
   private static int wordsToSkip(List<String> words) {
     return switch (words.getFirst()) {
-      case "echo", "say", "sleep", "exit", "quit" -> NO_COMMAND;
+      case "echo", "say", "sleep" -> NO_COMMAND;
       case "let", "repeat", "within", "timeout" -> 2;
-      case "background" -> 1;
+      case "background", "mqctl" -> 1;
       case "wait" -> words.size() > 1 && words.get(1).equals("background") ? NO_COMMAND : 0;
       case "expect" -> {
         String kind = words.size() > 1 ? words.get(1) : "";

@@ -1,0 +1,72 @@
+package io.mq.ctl.cli.output;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Fits a table into a terminal. Leaves out optional columns first, and then wraps the widest cells
+ * at their spaces. Never cuts a word, because the user may want to copy it.
+ */
+final class Columns {
+
+  static final String GAP = "  ";
+
+  private static final int HIDDEN = -1;
+
+  private Columns() {}
+
+  /** Returns the width of each column, or a negative number for one that is left out. */
+  static int[] fit(List<List<String>> lines, List<Integer> optional, int screen) {
+    int[] widths = new int[lines.getFirst().size()];
+    int[] least = new int[widths.length];
+    for (List<String> line : lines) {
+      for (int i = 0; i < widths.length; i++) {
+        widths[i] = Math.max(widths[i], line.get(i).length());
+        for (String word : line.get(i).split(" ", -1)) {
+          least[i] = Math.max(least[i], word.length());
+        }
+      }
+    }
+    for (int column : optional) {
+      if (total(widths) > screen) {
+        widths[column] = HIDDEN;
+      }
+    }
+    for (int excess = total(widths) - screen; excess > 0; excess--) {
+      int widest =
+          IntStream.range(0, widths.length)
+              .filter(i -> widths[i] > least[i])
+              .reduce((a, b) -> widths[b] >= widths[a] ? b : a)
+              .orElse(HIDDEN);
+      if (widest == HIDDEN) {
+        break;
+      }
+      widths[widest]--;
+    }
+    return widths;
+  }
+
+  private static int total(int[] widths) {
+    return Arrays.stream(widths).filter(width -> width >= 0).map(w -> w + GAP.length()).sum()
+        - GAP.length();
+  }
+
+  /** Breaks a text at spaces into lines of at most this width, unless a word is wider. */
+  static List<String> wrap(String text, int width) {
+    List<String> lines = new ArrayList<>();
+    int start = 0;
+    while (text.length() - start > width) {
+      int space = text.lastIndexOf(' ', start + width);
+      space = space >= start ? space : text.indexOf(' ', start);
+      if (space < 0) {
+        break;
+      }
+      lines.add(text.substring(start, space));
+      start = space + 1;
+    }
+    lines.add(text.substring(start));
+    return lines;
+  }
+}

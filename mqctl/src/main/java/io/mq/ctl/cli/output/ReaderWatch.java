@@ -1,0 +1,99 @@
+package io.mq.ctl.cli.output;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+
+import java.io.PrintWriter;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+
+/**
+ * Interrupts the thread that created it when the reader of stdout has ended, as {@code head} does.
+ * A command that waits for news would otherwise learn that only from its next write.
+ */
+public final class ReaderWatch implements AutoCloseable {
+
+  private static final long PERIOD_MILLIS = 200;
+
+  private final Thread command = Thread.currentThread();
+  private final PrintWriter out;
+  private final Thread thread;
+  private boolean closed;
+  private boolean hasInterrupted;
+
+  public ReaderWatch(PrintWriter out) {
+    this.out = out;
+    this.thread = Thread.ofPlatform().daemon().name("reader-watch").unstarted(this::watch);
+    thread.start();
+  }
+
+  /** Returns whether the reader of stdout has ended. Writes nothing. */
+  public static boolean hasEnded(PrintWriter out) {
+    return out.checkError() || (out instanceof StandardStream && Poll.isStdoutClosed());
+  }
+
+  private void watch() {
+    try {
+      do {
+        Thread.sleep(PERIOD_MILLIS);
+      } while (!hasEnded(out));
+      interruptCommand();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // Closed.
+    }
+  }
+
+  private synchronized void interruptCommand() {
+    if (!closed) {
+      hasInterrupted = true;
+      command.interrupt();
+    }
+  }
+
+  /** Returns whether the reader has ended, and the command was interrupted for that. */
+  public synchronized boolean hasInterrupted() {
+    return hasInterrupted;
+  }
+
+  /** Stops watching, and clears the interrupt that this object has caused. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    thread.interrupt();
+    if (hasInterrupted) {
+      var _ = Thread.interrupted();
+    }
+  }
+
+  /** poll(2), which is linked only when a command has run for a while. */
+  private static final class Poll {
+
+    private static final int STDOUT = 1;
+    private static final int POLLERR_OR_POLLHUP = 0x8 | 0x10;
+    private static final long POLLFD_BYTES = 8;
+    private static final long REVENTS_OFFSET = 6;
+
+    @SuppressWarnings("restricted")
+    private static final MethodHandle POLL =
+        Linker.nativeLinker()
+            .downcallHandle(
+                Linker.nativeLinker().defaultLookup().findOrThrow("poll"),
+                FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
+
+    static boolean isStdoutClosed() {
+      try (Arena arena = Arena.ofConfined()) {
+        MemorySegment pollfd = arena.allocate(POLLFD_BYTES, Integer.BYTES);
+        pollfd.set(JAVA_INT, 0, STDOUT);
+        int ready = (int) POLL.invokeExact(pollfd, 1L, 0);
+        return ready > 0 && (pollfd.get(JAVA_SHORT, REVENTS_OFFSET) & POLLERR_OR_POLLHUP) != 0;
+      } catch (Throwable e) {
+        throw new IllegalStateException("cannot poll stdout", e);
+      }
+    }
+  }
+}
