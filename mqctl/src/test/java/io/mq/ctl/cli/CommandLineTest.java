@@ -208,8 +208,10 @@ class CommandLineTest {
 
     assertEquals(2, mqctl("help", "cluster", "dwn"));
     assertEquals(
-        "mqctl: unknown command \"cluster dwn\"; did you mean cluster down?\n"
-            + "Try: mqctl cluster --help\n",
+        """
+        mqctl: unknown command "cluster dwn"; did you mean cluster down?
+        Try: mqctl cluster --help
+        """,
         err.toString());
   }
 

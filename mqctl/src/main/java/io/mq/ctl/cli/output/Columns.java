@@ -3,6 +3,7 @@ package io.mq.ctl.cli.output;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -14,6 +15,7 @@ final class Columns {
   static final String GAP = "  ";
 
   private static final int HIDDEN = -1;
+  private static final Pattern UNIT = Pattern.compile("(?<=\\d) (?=(ms|s|[KMG]iB)\\b)");
 
   private Columns() {}
 
@@ -24,7 +26,7 @@ final class Columns {
     for (List<String> line : lines) {
       for (int i = 0; i < widths.length; i++) {
         widths[i] = Math.max(widths[i], line.get(i).length());
-        for (String word : line.get(i).split(" ", -1)) {
+        for (String word : words(line.get(i)).split(" ", -1)) {
           least[i] = Math.max(least[i], word.length());
         }
       }
@@ -56,10 +58,11 @@ final class Columns {
   /** Breaks a text at spaces into lines of at most this width, unless a word is wider. */
   static List<String> wrap(String text, int width) {
     List<String> lines = new ArrayList<>();
+    String words = text.length() > width ? words(text) : text;
     int start = 0;
     while (text.length() - start > width) {
-      int space = text.lastIndexOf(' ', start + width);
-      space = space >= start ? space : text.indexOf(' ', start);
+      int space = words.lastIndexOf(' ', start + width);
+      space = space >= start ? space : words.indexOf(' ', start);
       if (space < 0) {
         break;
       }
@@ -68,5 +71,10 @@ final class Columns {
     }
     lines.add(text.substring(start));
     return lines;
+  }
+
+  /** Returns a text of the same length in which a number and its unit are one word. */
+  private static String words(String text) {
+    return UNIT.matcher(text).replaceAll("_");
   }
 }

@@ -116,7 +116,7 @@ class PrintersTest {
     assertEquals("NODE  PID    SAID\nn1    12345  back in 3 s\n", onTerminal(24, table));
     assertEquals("NODE  SAID\nn1    back in 3 s\n", onTerminal(23, table));
     assertEquals("NODE  SAID\nn1    back in\n      3 s\n", onTerminal(13, table));
-    assertEquals("NODE  SAID\nn1    back\n      in 3\n      s\n", onTerminal(1, table));
+    assertEquals("NODE  SAID\nn1    back\n      in\n      3 s\n", onTerminal(1, table));
   }
 
   private static String streamed(boolean isTerminal, Consumer<PrintWriter> print) {
