@@ -28,9 +28,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /** The command {@code mqnode}. */
@@ -85,7 +90,7 @@ public final class MqNode implements Callable<Integer> {
     System.exit(
         command == null
             ? commandLine(System::getenv).execute(arguments)
-            : command
+            : namingWhatIsMissing(command)
                 .setExpandAtFiles(false)
                 .execute(Arrays.copyOfRange(arguments, 1, arguments.length)));
   }
@@ -113,7 +118,26 @@ public final class MqNode implements Callable<Integer> {
   /** Returns the command; {@code beforeStop} may delay the stop after a signal. */
   static CommandLine commandLine(
       UnaryOperator<String> environment, NodeParts parts, Consumer<Node> beforeStop) {
-    return withShortErrors(new CommandLine(new MqNode(environment, parts, beforeStop).spec));
+    return namingWhatIsMissing(
+        withShortErrors(new CommandLine(new MqNode(environment, parts, beforeStop).spec)));
+  }
+
+  /** Replaces picocli's words for missing arguments. */
+  private static CommandLine namingWhatIsMissing(CommandLine line) {
+    IParameterExceptionHandler report = line.getParameterExceptionHandler();
+    return line.setParameterExceptionHandler(
+        (e, arguments) -> {
+          if (e instanceof MissingParameterException lack
+              && lack.getMissing().stream().allMatch(ArgSpec::isPositional)) {
+            String labels =
+                lack.getMissing().stream()
+                    .map(ArgSpec::paramLabel)
+                    .collect(Collectors.joining(" and "));
+            return report.handleParseException(
+                new ParameterException(e.getCommandLine(), "expected " + labels), arguments);
+          }
+          return report.handleParseException(e, arguments);
+        });
   }
 
   /** Reports wrong usage in one line, which mqctl can pass on. */

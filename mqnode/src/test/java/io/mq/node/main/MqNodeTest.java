@@ -31,6 +31,12 @@ final class MqNodeTest {
     assertTrue(err.toString().contains("Usage: mqnode"), err.toString());
   }
 
+  @Test
+  void missing_arguments_are_named() {
+    assertEquals(ExitCode.USAGE, run());
+    assertTrue(err.toString().startsWith("expected CONFIG.json and INDEX"), err.toString());
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
