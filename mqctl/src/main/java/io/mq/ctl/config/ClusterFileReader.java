@@ -117,6 +117,7 @@ public final class ClusterFileReader {
     requireKnownNodes(root, file);
     requireInData(root, Fields.FILES, file.description().get(Fields.SANDBOX));
     requireInData(root, Fields.COPIES, false);
+    requireInData(root, Fields.INPUTS, false);
     return file;
   }
 

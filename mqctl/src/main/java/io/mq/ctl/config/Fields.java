@@ -70,6 +70,8 @@ public final class Fields {
       field("files", PROGRAM, Syntaxes.TEXTS, Map.of());
   public static final Field<Map<String, String>> COPIES =
       field("copies", PROGRAM, Syntaxes.SOURCES, Map.of());
+  public static final Field<Map<String, String>> INPUTS =
+      field("inputs", PROGRAM, Syntaxes.SOURCES, Map.of());
   public static final Field<Map<String, String>> NEEDS =
       field("needs", PROGRAM, Syntaxes.TEXTS, Map.of());
   public static final Field<DiskSettings.Mode> DISK_FAULTS =

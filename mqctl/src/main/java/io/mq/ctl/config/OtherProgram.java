@@ -7,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -125,11 +127,16 @@ public record OtherProgram(Description description) {
     return files;
   }
 
+  /** Returns the originals of all copies by their names, each folder before what is in it. */
+  public SortedMap<String, String> copies() {
+    SortedMap<String, String> copies = new TreeMap<>(description.get(Fields.COPIES));
+    copies.putAll(description.get(Fields.INPUTS));
+    return copies;
+  }
+
   /** Returns the names of all files that a node finds in its data folder at its first start. */
   public List<String> givenFiles() {
-    return Stream.concat(
-            filesInData().keySet().stream(), description.get(Fields.COPIES).keySet().stream())
-        .toList();
+    return Stream.concat(filesInData().keySet().stream(), copies().keySet().stream()).toList();
   }
 
   /** Returns the files that exist only in a node's sandbox, by their absolute path. */
@@ -178,7 +185,7 @@ public record OtherProgram(Description description) {
       texts.add("{port}"); // It stands in the configuration that mqctl writes.
     }
     texts.addAll(files().values());
-    texts.addAll(description.get(Fields.COPIES).values());
+    texts.addAll(copies().values());
     system()
         .ifPresent(
             other -> {

@@ -1,5 +1,6 @@
 package io.mq.ctl.config;
 
+import io.mq.ctl.config.CopyNames.Placement;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,11 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,9 +26,9 @@ import java.util.stream.Stream;
  * name. Nodes run in their data folders, where they would not find {@code node.py}; but {@code
  * --dir data} must never lead to the user's own data.
  *
- * <p>So only code is used where it lies. Another file may be a configuration as well as a store,
- * and each node gets a copy, which is right for the one and harmless for the other. A folder, or a
- * file that is named like a store, is left alone.
+ * <p>So only code is used where it lies. Of all else, each node gets a copy, which is right for
+ * what it reads and harmless for what it writes. Only what is plainly the store of nodes that keep
+ * data is left alone, because they must not start with the user's records.
  */
 final class RelativeWords {
 
@@ -51,24 +55,36 @@ final class RelativeWords {
                   "(\\S*/)?(erl( .*)? -pa|(ruby|perl) -I)")
               .collect(Collectors.joining("|", "(?s)(.* )?(", ")")));
 
-  /** A node that starts with the user's records would answer with values that no client wrote. */
+  /** The usual names of a program's own files and folders. */
   private static final Pattern STORE =
       Pattern.compile(
-          "(?i).*\\.(db|sqlite3?|[lmr]db|aof|wal|log|dat|data|journal|snap|state|pid|lock|out)");
+          "(?i).*\\.(db|sqlite3?|[lmr]db|aof|wal|log|dat|data|journal|snap|state|out)"
+              + "|(.*[._-])?(data|db|store|storage|state|wal|logs?|te?mp|run|var)([._-]?[0-9]+)?");
 
-  /** mqctl writes a file of this name to each data folder. */
-  private static final String RESERVED = "config.json";
+  /** The options that name a store, whatever it is called. */
+  private static final Pattern BEFORE_STORE =
+      Pattern.compile(
+          "(?i)--?(.*[._-])?((data|db|wal|log|state|journal)[._-]?(dir|directory|path)"
+              + "|stor(e|age).*)");
+
+  /** The options that may name one, and do so if it is called like one. */
+  private static final Pattern BEFORE_ANY =
+      Pattern.compile("(?i)-[bdf]|--?(dir|path|file|data|db|database|wal|log|state|journal)");
+
+  /** No program reads these as input, and an old one may keep it from starting. */
+  private static final Pattern LEFTOVER = Pattern.compile("(?i).*\\.(pid|lock)");
 
   private final Path folder;
   private final Description original;
   private final Consumer<String> warnings;
-  private final Map<String, String> copies;
+  private final CopyNames copies;
+  private final Set<Path> stores = new HashSet<>();
 
   private RelativeWords(Description original, Path folder, Consumer<String> warnings) {
     this.original = original;
     this.folder = folder.toAbsolutePath().normalize();
     this.warnings = warnings;
-    copies = new LinkedHashMap<>(original.get(Fields.COPIES));
+    copies = new CopyNames(original, this.folder);
   }
 
   /** Resolves the words of all commands, for a file in {@code folder}. */
@@ -91,14 +107,15 @@ final class RelativeWords {
     Map<NodeId, NodeExtras> nodes = new TreeMap<>(original.get(Fields.PER_NODE));
     nodes.replaceAll(
         (_, node) -> new NodeExtras(node.names(), resolve(Fields.COMMAND, node.command())));
-    return result
-        .with(Fields.PER_NODE, Collections.unmodifiableMap(nodes))
-        .withOptional(
-            Fields.MEMBERS,
-            original
-                .find(Fields.MEMBERS)
-                .map(members -> members.map(words -> resolve(Fields.MEMBERS, words))))
-        .with(Fields.COPIES, Collections.unmodifiableMap(copies));
+    result =
+        result
+            .with(Fields.PER_NODE, Collections.unmodifiableMap(nodes))
+            .withOptional(
+                Fields.MEMBERS,
+                original
+                    .find(Fields.MEMBERS)
+                    .map(members -> members.map(words -> resolve(Fields.MEMBERS, words))));
+    return copies.addTo(result);
   }
 
   private List<String> resolve(Field<?> field, List<String> command) {
@@ -120,44 +137,102 @@ final class RelativeWords {
         || isCode(file)) {
       return file.toString();
     }
-    boolean isInput = Files.isRegularFile(file) && !STORE.matcher(word).matches();
-    if (field.equals(Fields.CLIENT) && isInput) {
-      return file.toString(); // A client has no data folder, and no fault is meant for its files.
+    boolean isSettings = Files.isRegularFile(file) && !isNamedLikeStore(file);
+    if (field.equals(Fields.CLIENT) && isSettings) {
+      return file.toString(); // No fault is meant for the files of a client.
     }
-    if (field.equals(Fields.COMMAND) && isExplained(word)) {
+    boolean isOfNode = field.equals(Fields.COMMAND);
+    if (isOfNode && isExplained(word)) {
       return word;
     }
-    if (isInput) {
-      warnings.accept(
-          "%s: each node gets a copy of %s; write {folder}/%s to use the file itself."
-              .formatted(field, file, word));
-      return "{data}/" + copy(file);
+    if (isStore(file, before.getLast())) {
+      stores.add(file);
+      warn(
+          field,
+          "\"%s\" does not mean %s; write {folder}/%1$s for that, or {data}/%1$s for a node's own",
+          word,
+          file);
+      return word;
     }
-    warnings.accept(
-        "%s: \"%s\" does not mean %s; write {folder}/%2$s for that, or {data}/%2$s for a node's own."
-            .formatted(field, word, file));
+    try {
+      if (file.getParent() == null || FileTree.of(file, List.of()).isEmpty()) {
+        return inPlace(field, word, file);
+      }
+      String name = isSettings ? copyWithNeighbours(file) : copyAsInput(file);
+      warn(field, "\"%s\" means a copy of %s; write {folder}/%1$s to use the original", word, file);
+      // A word such as "test" may name a folder by chance, so it stays if it leads to the copy.
+      boolean leadsThere = isOfNode && original.find(Fields.CWD).isEmpty() && name.equals(word);
+      return leadsThere && Files.isDirectory(file) && !word.contains("/") ? word : "{data}/" + name;
+    } catch (IOException e) {
+      warn(field, "\"%s\" stays as it is, because %s cannot be read", word, file);
+      return word;
+    }
+  }
+
+  private void warn(Field<?> field, String format, String word, Path file) {
+    warnings.accept(field + ": " + format.formatted(word, file) + ".");
+  }
+
+  /** In a sandbox, a node's changes to the project go to an overlay. */
+  private String inPlace(Field<?> field, String word, Path file) {
+    if (field.equals(Fields.COMMAND) && original.get(Fields.SANDBOX)) {
+      return file.toString();
+    }
+    warn(
+        field,
+        "\"%s\" stays as it is, because %s is too large to copy; write {folder}/%1$s to use it",
+        word,
+        file);
     return word;
+  }
+
+  private boolean keepsData() {
+    return original.get(Fields.KEEPS_DATA)
+        || original.get(Fields.DISK_FAULTS) != DiskSettings.Mode.OFF;
+  }
+
+  private boolean isNamedLikeStore(Path file) {
+    return folder.startsWith(file) || STORE.matcher(file.getFileName().toString()).matches();
+  }
+
+  private boolean isStore(Path file, String wordBefore) {
+    boolean mayBeOne = !wordBefore.startsWith("-") || BEFORE_ANY.matcher(wordBefore).matches();
+    boolean looksLikeOne =
+        BEFORE_STORE.matcher(wordBefore).matches() || (mayBeOne && isNamedLikeStore(file));
+    return stores.contains(file)
+        || LEFTOVER.matcher(file.toString()).matches()
+        || !(Files.isRegularFile(file) || Files.isDirectory(file))
+        || (keepsData() && looksLikeOne);
   }
 
   /** Returns true if the cluster file itself says where a node finds this name. */
   private boolean isExplained(String word) {
-    return original.get(Fields.FILES).containsKey(word)
-        || original.get(Fields.COPIES).containsKey(word)
+    return Stream.of(Fields.FILES, Fields.COPIES, Fields.INPUTS)
+            .flatMap(field -> original.get(field).keySet().stream())
+            .anyMatch(name -> (name + "/").startsWith(word + "/"))
         || original
             .find(Fields.CWD)
             .filter(cwd -> folder.resolve(cwd).normalize().equals(folder))
             .isPresent();
   }
 
-  /** Returns the name that the copy of a file has in each data folder. */
-  private String copy(Path file) {
-    String name = (file.startsWith(folder) ? folder.relativize(file) : file.getFileName()) + "";
-    while (name.equals(RESERVED)
-        || original.get(Fields.FILES).containsKey(name)
-        || !copies.computeIfAbsent(name, _ -> file.toString()).equals(file.toString())) {
-      name = "copy-" + name;
-    }
-    return name;
+  /** Returns the name that the copy has in each data folder. */
+  private String copyAsInput(Path file) {
+    Placement placement = copies.place(List.of(file));
+    copies.add(placement, file, true);
+    return placement.nameOf(file);
+  }
+
+  /** A node may rewrite its settings, so they do not count as an input. */
+  private String copyWithNeighbours(Path file) throws IOException {
+    Predicate<Path> isWanted = other -> !isStore(other, "");
+    Set<Path> group = new LinkedHashSet<>(List.of(file));
+    group.addAll(Neighbours.namedBy(file, folder, isWanted));
+    Placement placement = copies.place(group);
+    group.addAll(
+        Neighbours.beside(file, folder, isWanted.and(other -> copies.isFree(placement, other))));
+    group.forEach(each -> copies.add(placement, each, isNamedLikeStore(each)));
+    return placement.nameOf(file);
   }
 
   /** Ignores the permission to execute, which all files have on some file systems. */

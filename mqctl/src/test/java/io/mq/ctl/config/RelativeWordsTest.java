@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ class RelativeWordsTest {
     "./node --dir data, PROJECT/node --dir data, 1",
     "./node data, PROJECT/node data, 1",
     "beanstalkd -b ., beanstalkd -b ., 1",
+    "server --data-dir shop, server --data-dir shop, 1",
     "server --db orders.db, server --db orders.db, 1",
     "server --dir {folder}/data, server --dir PROJECT/data, 0",
     "env A=b start, env A=b PROJECT/start, 0",
@@ -57,12 +59,65 @@ class RelativeWordsTest {
     "/usr/bin/python3 -u shop, /usr/bin/python3 -u PROJECT/shop, 0",
     "go run . data, go run PROJECT data, 1",
     "server app.conf, server {data}/app.conf, 1",
-    "server config.json, server {data}/copy-config.json, 1"
+    "server config.json, server {data}/copy-1/config.json, 1"
   })
   void only_code_is_used_where_it_lies(String command, String meaning, int warned)
       throws Exception {
-    assertEquals(meaning, line(read("command: " + command).get(Fields.COMMAND)));
+    Description read = read("keeps_data: true\ncommand: " + command);
+
+    assertEquals(meaning, line(read.get(Fields.COMMAND)));
     assertEquals(warned, warnings.size(), warnings.toString());
+    assertEquals(Map.of(), read.get(Fields.INPUTS), "no node starts with the user's records");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "server --directory shop, '', server --directory shop, shop",
+    "server --directory shop, 'cwd: /', server --directory {data}/shop, shop",
+    "server --directory ./shop/, '', server --directory {data}/shop, shop",
+    "server --db orders.db, '', server --db {data}/orders.db, orders.db",
+    "server --seed orders.db, 'keeps_data: true', server --seed {data}/orders.db, orders.db",
+    "server --directory data, 'keeps_data: true', server --directory data, data"
+  })
+  void what_a_node_may_only_read_is_copied_as_an_input(
+      String command, String field, String meaning, String input) throws Exception {
+    Description read = read(field + "\ncommand: " + command);
+
+    assertEquals(meaning, line(read.get(Fields.COMMAND)));
+    assertEquals(Map.of(input, project.resolve(input).toString()), read.get(Fields.INPUTS));
+  }
+
+  @Test
+  void the_project_itself_is_copied_under_its_name() throws Exception {
+    assertEquals(
+        "server --directory {data}/" + project.getFileName(),
+        line(read("command: server --directory .").get(Fields.COMMAND)));
+  }
+
+  @Test
+  void a_configuration_brings_what_it_names_and_what_lies_beside_it() throws Exception {
+    Files.writeString(project.resolve("shop/main.ini"), "include ../app.conf\n# not ../node");
+    Files.writeString(project.resolve("shop/unnamed"), "");
+    Files.writeString(project.resolve("shop/old.wal"), "");
+    Files.writeString(project.resolve("app.conf"), "dir data\nload classes/*.x");
+    Files.writeString(project.resolve("classes/a.x"), "");
+
+    Description read = read("keeps_data: true\ncommand: server shop/main.ini");
+
+    assertEquals(
+        Set.of("shop/main.ini", "shop/unnamed", "app.conf", "classes/a.x"),
+        read.get(Fields.COPIES).keySet());
+    assertEquals(Map.of(), read.get(Fields.INPUTS));
+  }
+
+  @Test
+  void files_stay_together_if_one_of_their_names_is_taken() throws Exception {
+    Files.writeString(project.resolve("app.conf"), "include 'config.json'");
+
+    Description read = read("command: server app.conf");
+
+    assertEquals("server {data}/copy-1/app.conf", line(read.get(Fields.COMMAND)));
+    assertEquals(Set.of("copy-1/app.conf", "copy-1/config.json"), read.get(Fields.COPIES).keySet());
   }
 
   @Test
@@ -71,16 +126,17 @@ class RelativeWordsTest {
         read(
             """
             sandbox: true
+            keeps_data: true
             command: server
             per_node: {n1: {command: ./node data}}
-            client: client app.conf data
+            client: client app.conf data shop
             setup: init app.conf data
             members: {add: ./start data, remove: ./start orders.db}
             """);
 
     assertEquals(
         "PROJECT/node data", line(read.get(Fields.PER_NODE).values().iterator().next().command()));
-    assertEquals("client PROJECT/app.conf data", line(read.get(Fields.CLIENT)));
+    assertEquals("client PROJECT/app.conf data {data}/shop", line(read.get(Fields.CLIENT)));
     assertEquals("init {data}/app.conf data", line(read.get(Fields.SETUP)));
     assertEquals("PROJECT/start orders.db", line(read.get(Fields.MEMBERS).remove()));
     assertEquals(Map.of("app.conf", project + "/app.conf"), read.get(Fields.COPIES));

@@ -94,6 +94,49 @@ class UsersFilesIT {
   }
 
   @Test
+  void nodes_read_the_project_as_it_is_at_their_start_and_change_only_copies() throws Exception {
+    Path linked = write("elsewhere/linked", "real");
+    Path page = write("public/page", "first");
+    Files.createSymbolicLink(page.resolveSibling("link"), linked);
+    write("conf/app.ini", "");
+    write("conf/more.ini", "included");
+    write("server.sh", "cat $1/page ${2%/*}/more.ini $1/link >seen; exec sleep 600");
+    String nodes =
+        "nodes: 1\ncommand: sh server.sh public conf/app.ini\nready: grep -q real {data}/seen";
+    Path data = mqctl.folder("default").resolve("n1/data");
+
+    mqctl.run("cluster up -f " + write("cluster.yaml", nodes)).done();
+    assertEquals("firstincludedreal", Files.readString(data.resolve("seen")));
+
+    write("public/page", "second");
+    write("conf/more.ini", "edited");
+    Files.writeString(data.resolve("conf/more.ini"), "own");
+    Files.delete(data.resolve("seen"));
+    mqctl.run("restart n1").done();
+    assertEquals("secondownreal", Files.readString(data.resolve("seen")));
+
+    Files.writeString(data.resolve("public/link"), "changed");
+    assertEquals("real", Files.readString(linked));
+  }
+
+  @Test
+  void a_run_records_that_a_node_began_with_the_users_data() throws IOException {
+    Path orders = write("data/orders", "real");
+    write("server.sh", "echo test >>$1/orders; exec sleep 600");
+    write(
+        "cluster.yaml",
+        "nodes: 1\ncommand: sh server.sh data\nready: grep -q test {data}/data/orders");
+
+    mqctl.run(
+        "chaos run --faults none --duration 1s --runs %1$s/runs -f %1$s/cluster.yaml -- true"
+            .formatted(project));
+
+    String evidence = Files.readString(new RunFolder(project.resolve("runs/latest")).evidence());
+    assertTrue(evidence.contains("n1 changed its copy of " + orders.getParent()), evidence);
+    assertEquals("real", Files.readString(orders));
+  }
+
+  @Test
   void nothing_runs_unannounced_in_another_folder(@TempDir Path elsewhere) throws Exception {
     mqctl.run("cluster up -f " + write("cluster.yaml", IDLE + "sandbox: true")).done();
     String fromElsewhere = "cd " + elsewhere + " && exec " + mqctl.launcher();

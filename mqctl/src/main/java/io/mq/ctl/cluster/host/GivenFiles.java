@@ -1,7 +1,6 @@
 package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.state.ClusterFolder;
-import io.mq.ctl.config.Fields;
 import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
@@ -10,7 +9,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Puts the {@code files} and {@code copies} of a cluster file into a node's data folder. */
+/** Puts the {@code files} of a cluster file into a node's data folder. */
 final class GivenFiles {
 
   private GivenFiles() {}
@@ -24,22 +23,13 @@ final class GivenFiles {
               data.resolve(file.getKey()), OtherProgram.fill(file.getValue(), placeholders));
         }
       }
-      for (Map.Entry<String, String> copy : program.description().get(Fields.COPIES).entrySet()) {
-        if (isMissing(data, copy.getKey())) {
-          Path source = Path.of(copy.getValue());
-          if (!Files.isRegularFile(source)) {
-            throw ClusterException.failed(source + " of copies is missing, or is not a file.");
-          }
-          FileCopy.once(source, data.resolve(copy.getKey()));
-        }
-      }
     } catch (IOException e) {
       throw ClusterException.failed("cannot write the files of " + data + ": " + e + ".");
     }
   }
 
   /** Rejects a missing file that a symbolic link would lead out of the data folder. */
-  private static boolean isMissing(Path data, String name) throws IOException {
+  static boolean isMissing(Path data, String name) throws IOException {
     Path file = data.resolve(name);
     Path known = file;
     while (!Files.exists(known, LinkOption.NOFOLLOW_LINKS)) {

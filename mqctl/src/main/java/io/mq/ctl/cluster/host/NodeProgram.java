@@ -278,6 +278,7 @@ public interface NodeProgram {
       Path data = folder.dataFolder(node.id());
       Map<String, String> values = values(folder, state, node);
       GivenFiles.write(program, data, values);
+      new Copies(folder, state, data).write();
       NodeUser.of(program).ifPresent(user -> user.own(data, program.givenFiles()));
       if (state.isSandboxed()) {
         new SandboxFiles(folder, state).writeNode(node, values);

@@ -109,6 +109,7 @@ public final class SidecarProcess {
     ProgramState program = state.program().orElseThrow();
     Optional<OtherSystem> system = program.program().system();
     Optional<String> noNetworkFaults = system.flatMap(OtherSystem::noNetworkFaults);
+    Copies.writeForClient(folder, state);
     return new SidecarConfig(
         state.adminToken(),
         program.controlPort(),
@@ -124,7 +125,7 @@ public final class SidecarProcess {
         noNetworkFaults.isPresent() || state.isSandboxed()
             ? List.of()
             : program.proxies().stream().map(this::link).toList(),
-        Inside.onClients(folder, state, system.map(OtherSystem::client).orElse(List.of())),
+        Inside.onClients(folder, state, Copies.clientCommand(folder, state)),
         noNetworkFaults
             .or(() -> system.filter(_ -> !Sockets.areVisible()).map(_ -> NEEDS_LINUX))
             .orElse(null));

@@ -378,7 +378,7 @@ public final class DataFolder {
   }
 
   /** Deletes a file or directory if it exists. Follows no symbolic link. */
-  static void deleteTree(Path root) throws IOException {
+  public static void deleteTree(Path root) throws IOException {
     if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
       if (!Files.isReadable(root) || !Files.isWritable(root) || !Files.isExecutable(root)) {
         // Programs protect folders of their own, as Go does with its modules.

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The user who runs the nodes of a server that refuses to run as root, or that drops root. */
 public record NodeUser(UserPrincipal principal) {
@@ -114,6 +115,13 @@ public record NodeUser(UserPrincipal principal) {
     names.add("config.json");
     try {
       Path root = data.toRealPath();
+      for (String name : files) {
+        if (Files.isDirectory(root.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+          try (Stream<Path> below = Files.walk(root.resolve(name))) {
+            below.map(Path::toString).forEach(names::add);
+          }
+        }
+      }
       for (String name : names) {
         for (Path file = root.resolve(name).normalize();
             file.startsWith(root);

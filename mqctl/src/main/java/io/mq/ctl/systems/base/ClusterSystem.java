@@ -14,6 +14,7 @@ import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.cluster.host.Copies;
 import io.mq.ctl.cluster.host.DetachedServer;
 import io.mq.ctl.cluster.host.ExitFile;
 import io.mq.ctl.cluster.host.FolderProcesses;
@@ -266,7 +267,8 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final Optional<String> distortion() {
-    return Inside.unsharedFile(cluster.folder(), cluster.state());
+    return Inside.unsharedFile(cluster.folder(), cluster.state())
+        .or(() -> Copies.changedInput(cluster.folder(), cluster.state()));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.ProgramMembership;
 import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.cluster.host.Copies;
 import io.mq.ctl.config.OtherSystem;
 import io.mq.ctl.sidecar.ClientProgram;
 import io.mq.ctl.sidecar.SidecarConfig;
@@ -53,7 +54,8 @@ public final class AnySystem extends ClusterSystem {
             .map(cluster().state()::node)
             .map(each -> new SidecarConfig.Node(each.id(), each.clientUrl()))
             .toList();
-    ClientProgram program = startClient(name, system.client(), addresses);
+    List<String> command = Copies.clientCommand(cluster().folder(), cluster().state());
+    ClientProgram program = startClient(name, command, addresses);
     return system.leaderOnly()
         ? new LeaderClient(
             node,
