@@ -82,6 +82,7 @@ class ImportRulesTest {
         "io.mq.ctl.crash.record",
         others.or(resideInAnyPackage("io.mq.ctl.crash.model", "io.mq.ctl.[disk|linux|trace]")));
     usesOnly("io.mq.ctl.sandbox..", others.or(resideInAPackage("io.mq.ctl.[linux|point|sidecar]")));
+    usesOnly("io.mq.ctl.sandbox.view", others.or(resideInAPackage("io.mq.ctl.linux")));
     usesOnly("io.mq.ctl.sidecar", others.or(resideInAPackage("io.mq.ctl.[clock|disk|point]")));
     usesOnly("io.mq.ctl.proxy", others.or(resideInAPackage("io.mq.ctl.sidecar")));
   }

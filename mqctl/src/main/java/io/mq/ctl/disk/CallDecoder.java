@@ -97,6 +97,38 @@ public final class CallDecoder {
     };
   }
 
+  /** Returns the paths that a call is about to change or to link, its source first. */
+  public static List<Path> pathsOf(Held held) throws IOException {
+    return new CallDecoder(held, null, null).paths();
+  }
+
+  private List<Path> paths() throws IOException {
+    return switch (held.call().orElse(null)) {
+      case OPEN -> opened(AT_FDCWD, arg(0), arg(1));
+      case CREAT -> opened(AT_FDCWD, arg(0), Linux.O_CREAT);
+      case OPENAT -> opened(arg(0), arg(1), arg(2));
+      case OPENAT2 -> opened(arg(0), arg(1), caller.read(arg(2), Long.BYTES).getLong());
+      case TRUNCATE, CHMOD -> List.of(caller.path(AT_FDCWD, arg(0), true));
+      case FCHMODAT, FCHMODAT2 -> List.of(caller.path(arg(0), arg(1), true));
+      case MKDIR, RMDIR, UNLINK -> List.of(path(0));
+      case MKDIRAT, UNLINKAT -> List.of(pathAt(0));
+      case SYMLINK -> List.of(path(1));
+      case SYMLINKAT -> List.of(pathAt(1));
+      case LINK, RENAME -> List.of(path(0), path(1));
+      case LINKAT, RENAMEAT, RENAMEAT2 -> List.of(pathAt(0), pathAt(2));
+      case null, default -> List.of();
+    };
+  }
+
+  /** Leaves out pipes and devices, whose opening changes nothing and may wait. */
+  private List<Path> opened(long directory, long name, long flags) throws IOException {
+    if ((flags & Linux.O_PATH) != 0 || (flags & (Linux.O_ACCMODE | Linux.O_CREAT)) == 0) {
+      return List.of();
+    }
+    Path path = caller.path(directory, name, (flags & Linux.O_EXCL) == 0);
+    return Files.isRegularFile(path) || !Files.exists(path) ? List.of(path) : List.of();
+  }
+
   private long arg(int index) {
     return held.argument(index);
   }

@@ -28,8 +28,12 @@ public final class Linux {
   public static final int EIO = 5;
   public static final int ENOMEM = 12;
   public static final int EACCES = 13;
+  public static final int EBUSY = 16;
+  public static final int EXDEV = 18;
   public static final int ENOSPC = 28;
+  public static final int EROFS = 30;
   public static final int ENOSYS = 38;
+  public static final int EOVERFLOW = 75;
   public static final int SIGKILL = 9;
   public static final int SIGCONT = 18;
   public static final int O_ACCMODE = 3;

@@ -66,6 +66,7 @@ public final class CrashPage {
     if (result.coverage().states().total() > 0) {
       add("p", "soft", "The test " + result.coverage().text() + ". " + CrashText.scope(result));
     }
+    CrashText.untested(result).ifPresent(sentence -> add("p", "", sentence));
     result.doubts().stream()
         .filter(doubt -> !doubt.equals(result.reason()))
         .forEach(doubt -> add("p", "", "Also, " + doubt + "."));

@@ -1,11 +1,13 @@
 package io.mq.ctl.sandbox;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static io.mq.ctl.linux.MountCalls.MS_BIND;
+import static io.mq.ctl.linux.MountCalls.MS_NOSUID;
+import static io.mq.ctl.linux.MountCalls.MS_PRIVATE;
+import static io.mq.ctl.linux.MountCalls.MS_REC;
+import static io.mq.ctl.linux.MountCalls.MS_UNBINDABLE;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.mq.ctl.linux.Linux;
-import io.mq.ctl.linux.RawPaths;
+import io.mq.ctl.linux.MountCalls;
 import io.mq.ctl.sandbox.Layout.Entry;
 import io.mq.ctl.sandbox.Layout.Link;
 import io.mq.ctl.sandbox.Layout.Memory;
@@ -14,11 +16,9 @@ import io.mq.ctl.sandbox.Layout.Shared;
 import io.mq.ctl.sandbox.Layout.Text;
 import io.mq.ctl.sandbox.Layout.Writes;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -31,23 +31,12 @@ import java.util.stream.Stream;
  */
 final class Mounts {
 
-  private static final long MS_NOSUID = 2;
-  private static final long MS_BIND = 0x1000;
-  private static final long MS_REC = 0x4000;
-  private static final long MS_UNBINDABLE = 0x20000;
-  private static final long MS_PRIVATE = 0x40000;
-  private static final long MNT_DETACH = 2;
-  private static final long AT_FDCWD = -100;
-  private static final long AT_RECURSIVE = 0x8000;
-  private static final long MOUNT_ATTR_RDONLY = 1;
-  private static final long SYS_MOUNT_SETATTR = 442;
   private static final int FOLDER_MODE = 0755;
   private static final int TMP_MODE = 01777;
   private static final Path ROOT = Path.of("/");
   private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
 
   private final SortedMap<Path, Entry> layout;
-  private final Arena arena;
 
   /** Holds the machine's own files, each at its path. */
   private final Path store;
@@ -61,9 +50,8 @@ final class Mounts {
   /** The paths whose changes go to the store. */
   private final Set<Path> overlaid = new HashSet<>();
 
-  private Mounts(SortedMap<Path, Entry> layout, Path folder, Arena arena) throws IOException {
+  private Mounts(SortedMap<Path, Entry> layout, Path folder) throws IOException {
     this.layout = layout;
-    this.arena = arena;
     store = Files.createDirectories(folder.resolve(Entrance.ROOT));
     stage = Files.createDirectories(folder.resolve("mnt"));
     work = folder.resolve("overlays");
@@ -71,9 +59,7 @@ final class Mounts {
 
   /** Builds the tree of the machine that has this folder, and makes it the thread's root. */
   static void enter(SortedMap<Path, Entry> layout, Path folder) throws IOException {
-    try (Arena arena = Arena.ofConfined()) {
-      new Mounts(layout, folder, arena).build(folder);
-    }
+    new Mounts(layout, folder).build(folder);
   }
 
   private void build(Path folder) throws IOException {
@@ -94,12 +80,7 @@ final class Mounts {
         .write(folder);
     showOwnInterfaces();
     mount(stage, stage, MS_PRIVATE);
-    // With "." for both, the old root ends up on top of the new one, and needs no folder.
-    long here = arena.allocateFrom(".").address();
-    Linux.require("chdir", name(stage));
-    Linux.require("pivot_root", here, here);
-    Linux.require("umount2", here, MNT_DETACH);
-    Linux.require("chdir", name(ROOT));
+    MountCalls.pivotRoot(stage);
   }
 
   /**
@@ -138,29 +119,12 @@ final class Mounts {
     if (!overlaid.contains(above(path))) {
       Path own =
           Files.createDirectories(work.resolve(Integer.toString(layout.headMap(path).size())));
-      if (!mountOverlay(in(stage, path), path, in(store, path), own)) {
+      if (MountCalls.overlay(in(stage, path), path, in(store, path), own, 0, "userxattr") != 0) {
         return false;
       }
     }
     overlaid.add(path);
     return true;
-  }
-
-  /** Names the folders by descriptors, because commas and colons have a meaning in the options. */
-  private boolean mountOverlay(Path target, Path lower, Path upper, Path own) {
-    List<Integer> folders =
-        Stream.of(lower, upper, own)
-            .map(folder -> Linux.call("open", name(folder), Linux.O_PATH | Linux.O_CLOEXEC))
-            .toList();
-    // Without volatile, a killed node would live on until Linux has synced the whole disk.
-    String options =
-        "lowerdir=/proc/self/fd/%d,upperdir=/proc/self/fd/%d,workdir=/proc/self/fd/%d,userxattr,volatile"
-            .formatted(folders.get(0), folders.get(1), folders.get(2));
-    long type = arena.allocateFrom("overlay").address();
-    int result =
-        Linux.call("mount", type, name(target), type, 0, arena.allocateFrom(options).address());
-    folders.stream().filter(folder -> folder >= 0).forEach(folder -> Linux.call("close", folder));
-    return result == 0;
   }
 
   private void add(Path path, Entry entry) throws IOException {
@@ -203,17 +167,13 @@ final class Mounts {
     if (needsOverlay(shared) && overlay(path)) {
       return;
     }
-    int result = Linux.call("mount", name(shared.source()), name(target), 0, MS_BIND | MS_REC, 0);
+    int result = MountCalls.mount(shared.source(), target, MS_BIND | MS_REC);
     if (result < 0 && shared.source().equals(path) && !Files.exists(path)) {
       return; // It was deleted since the layout was made, or is closed to this user.
     }
     require("mount " + path, result);
     if (shared.writes() != Writes.THROUGH) {
-      long change = arena.allocateFrom(JAVA_LONG, MOUNT_ATTR_RDONLY, 0, 0, 0).address();
-      result =
-          Linux.call(
-              "syscall", SYS_MOUNT_SETATTR, AT_FDCWD, name(target), AT_RECURSIVE, change, 32);
-      require("make " + path + " read-only", result);
+      require("make " + path + " read-only", MountCalls.makeReadOnly(target));
     }
   }
 
@@ -244,7 +204,7 @@ final class Mounts {
   }
 
   private void setMode(Path folder, int mode) throws IOException {
-    Linux.require("chmod", name(folder), mode);
+    Files.setAttribute(folder, "unix:mode", mode);
   }
 
   private static Path in(Path base, Path path) {
@@ -252,21 +212,16 @@ final class Mounts {
   }
 
   private int mount(String type, Path target) {
-    long name = arena.allocateFrom(type).address();
-    return Linux.call("mount", name, name(target), name, MS_NOSUID, 0);
+    return MountCalls.mount(type, target, MS_NOSUID, "");
   }
 
   private void mount(Path source, Path target, long flags) throws IOException {
-    require("mount " + target, Linux.call("mount", name(source), name(target), 0, flags, 0));
+    require("mount " + target, MountCalls.mount(source, target, flags));
   }
 
   private static void require(String action, int result) throws IOException {
     if (result < 0) {
       throw new IOException("cannot " + action + " in the sandbox: errno " + -result);
     }
-  }
-
-  private long name(Path path) {
-    return arena.allocateFrom(JAVA_BYTE, RawPaths.bytes(path)).address();
   }
 }

@@ -98,7 +98,7 @@ public enum Syscall {
    * Returns the seccomp filter. It also reports all calls of other ABIs, such as those of 32-bit
    * programs, so that their syncs cannot go unnoticed.
    *
-   * @param withModes whether to report changes of permissions too
+   * @param withModes whether to report changes of permissions too, and each open for writing
    */
   public static long[] filter(Architecture architecture, boolean withModes) {
     List<Long> code = new ArrayList<>();
@@ -118,7 +118,7 @@ public enum Syscall {
   }
 
   private List<Long> decision(boolean withModes) {
-    int openFlags = Linux.O_TRUNC | Linux.O_CREAT;
+    int openFlags = Linux.O_TRUNC | Linux.O_CREAT | (withModes ? Linux.O_ACCMODE : 0);
     return switch (this) {
       case OPEN -> traceIfAnyBit(1, openFlags);
       case OPENAT -> traceIfAnyBit(2, openFlags);

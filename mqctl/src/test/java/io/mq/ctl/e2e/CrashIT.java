@@ -12,7 +12,9 @@ import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -217,7 +219,10 @@ class CrashIT {
   void a_check_that_contradicts_itself_convicts_nothing() {
     String once = "test -s \"$MQ_DATA/f\" -o ! -e \"$MQ_DATA/f\" || ! mkdir " + folder + "/seen";
 
-    assertSays(5, "passed it when it ran alone", crash("echo new > f", once, "--jobs", "1"));
+    assertSays(
+        5,
+        "passed it when it ran alone",
+        crash("echo new > f", once, "--jobs", "1", "--writable", folder.toString()));
   }
 
   @Test
@@ -235,7 +240,10 @@ class CrashIT {
         """
             .formatted(folder, OLD_OR_NEW);
 
-    assertSays(0, "^OK.*one runs at a time", crash(SAFE_SAVE, check, "--jobs", "2"));
+    assertSays(
+        0,
+        "^OK.*one runs at a time",
+        crash(SAFE_SAVE, check, "--jobs", "2", "--writable", folder.toString()));
   }
 
   @Test
@@ -260,13 +268,127 @@ class CrashIT {
   }
 
   @Test
-  void an_ordinary_user_gets_verdicts_and_a_killed_mqctl_leaves_nothing() throws Exception {
-    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+  void what_any_program_changes_outside_is_discarded_and_that_of_the_command_is_named()
+      throws IOException {
+    Path report = Files.writeString(folder.resolve("report"), "new\n");
+    Path other = Files.writeString(folder.resolve("other"), "old\n");
+    Path log = Files.createFile(folder.resolve("log"));
+    String script = "mv ../report f && echo new > ../other && echo ran >> ../log";
+    String check = "cd %s && grep -qx old other && rm other && %s".formatted(folder, OLD_OR_NEW);
+
+    Ended ended = crash(script, check, "--setup", "rm " + report, "--writable", log.toString());
+
+    assertSays(0, "^OK[^\n]*; not tested: .*Not tested: [^\n]*log, .*other, .*report", ended);
+    assertSays(0, "the setup changed [^\n]*report", ended);
+    assertEquals("new\nold\n", Files.readString(report) + Files.readString(other));
+    assertEquals(List.of("ran"), Files.readAllLines(log));
+  }
+
+  @Test
+  void a_file_that_is_renamed_in_from_next_door_is_judged_like_any_other() {
+    String save = "mkdir ../new$$ && cd ../new$$ && echo new > t && %s mv t \"$MQ_DATA/f\"";
+
+    assertSays(
+        0, "^OK checked \\d+ states of 5 calls", crash(save.formatted("sync t &&"), OLD_OR_NEW));
+    assertSays(4, "Fix: sync the file `../new\\d+/t`", crash(save.formatted(""), OLD_OR_NEW));
+  }
+
+  @Test
+  void a_journal_outside_convicts_nothing_and_is_tested_as_a_second_folder() throws IOException {
+    Path journal = Files.createDirectory(folder.resolve("journal"));
+    String script = "cp f ../journal && %s echo new > f && sync f && rm ../journal/f";
+    String check = "test -s " + journal + "/f || " + OLD_OR_NEW;
+
+    assertSays(
+        5,
+        "passed it with the command's changes to [^\n]*journal/f",
+        crash(script.formatted(""), check));
+    assertSays(
+        4,
+        "Fix: sync the file `journal/f`",
+        crash(script.formatted(""), check, "--data", journal.toString()));
+    String areBoth = "test -e " + journal + "/f -a -e \"$MQ_DATA/f\"";
+    mqctl
+        .run("", "chaos", "rebuild", folder + "/runs/latest", "1", "--", "sh", "-c", areBoth)
+        .done();
+    assertEquals(List.of(), names(journal));
+  }
+
+  @Test
+  void the_command_and_the_check_see_the_times_of_the_files() throws IOException {
+    Files.setLastModifiedTime(data.resolve("f"), FileTime.from(Instant.ofEpochSecond(1_000)));
+    String isOld = "test $(stat -c %Y \"$MQ_DATA/f\") = 1000";
+    String isNewer = "cd \"$MQ_DATA\" && { test ! -e g || test g -nt f; }";
+
+    assertSays(0, "^OK", crash(isOld + " && echo > g", isOld + " && " + isNewer));
+  }
+
+  @Test
+  void a_move_that_the_test_cannot_follow_is_stopped_and_named() throws IOException {
+    Path report = Files.writeString(folder.resolve("report"), "new\n");
+
+    assertSays(
+        5,
+        "^UNDECIDED [^\n]*\"rename [^\n]*report",
+        crash("mv ../report f", OLD_OR_NEW, "--writable", folder.toString()));
+    assertTrue(Files.exists(report));
+    assertSays(5, "renames or removes", crash("mv \"$PWD\" ../gone", OLD_OR_NEW));
+    assertSays(2, "never changed", crash("true", "true", "--writable", data + "/f"));
+  }
+
+  @Test
+  void nothing_runs_where_linux_allows_no_namespaces() throws IOException {
+    Path unshare = Files.writeString(folder.resolve("unshare"), "echo not permitted >&2; exit 1");
+    Files.setPosixFilePermissions(unshare, PosixFilePermissions.fromString("rwxr-xr-x"));
+    mqctl.close();
+    mqctl =
+        new Tool(
+            Map.of("TMPDIR", temporary.toString(), "PATH", folder + ":" + System.getenv("PATH")));
+
+    assertSays(
+        1,
+        "cannot keep the test from changing your files \\(not permitted\\)",
+        crash("rm f", "true"));
+  }
+
+  /** Without root, an overlay can rename no folder of the machine, and none lies on all of it. */
+  @Test
+  void an_ordinary_user_renames_and_links_as_without_the_test() throws Exception {
     String script =
         """
-        mkdir data tmp && cd data
+        mkdir -p data tree/sub && echo old | tee data/f tree/sub/x mine >/dev/null
+        export FAR=/var/tmp
+        [ "$(stat -c %m $FAR)" = "$(stat -c %m .)" ] || FAR=.
+        "$MQ/mqctl/bin/mqctl" chaos crash --data data --check 'test -s data/f' -- sh -ec '
+          mv tree data; ln mine data/link; test mine -ef data/link
+          echo new >$FAR/mq-staged-$$; mv $FAR/mq-staged-$$ data/f' || test $? = 4
+        grep -q 'rename ../tree to tree' runs/latest/calls.txt
+        test "$(echo $(cat tree/sub/x; stat -c %h mine; ls data))" = 'old 1 f'
+        """;
+
+    assertSays(0, "Fix: sync the file `[^\n]*mq-staged-", withoutRoot(script));
+  }
+
+  private Ended withoutRoot(String script) throws Exception {
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Path launcher = Tool.root().resolve("mqctl/src/test/resources/io/mq/ctl/e2e/without-root.sh");
+    Path output = folder.resolve("output");
+    Process run =
+        new ProcessBuilder(launcher.toString(), Tool.root().toString(), script)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    return new Ended(run.waitFor(), Files.readString(output), "");
+  }
+
+  @Test
+  void an_ordinary_user_gets_verdicts_and_a_killed_mqctl_leaves_nothing() throws Exception {
+    String script =
+        """
+        mkdir data tmp && : > pid && cd data
         export TMPDIR=$HOME/tmp
-        set -- "$MQ/mqctl/bin/mqctl" chaos crash --data . --setup 'echo old > f' \\
+        set -- "$MQ/mqctl/bin/mqctl" chaos crash --data . --setup 'echo old > f' --writable ../pid \\
           --check 'grep -qxE "old|new" f && grep -q "CapEff:.0*$" /proc/self/status' --
         "$@" sh -c 'echo new > t && mv t f' || test $? = 4
         "$@" sh -c '%s'
@@ -275,18 +397,10 @@ class CrashIT {
         kill -9 $!
         """
             .formatted(SAFE_SAVE);
-    Path launcher = Tool.root().resolve("mqctl/src/test/resources/io/mq/ctl/e2e/without-root.sh");
-    Path output = folder.resolve("output");
     Path home = folder.resolve("home");
 
-    Process run =
-        new ProcessBuilder(launcher.toString(), Tool.root().toString(), script)
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
+    Ended ended = withoutRoot(script);
 
-    Ended ended = new Ended(run.waitFor(), Files.readString(output), "");
     assertSays(0, "VIOLATION after a power loss.*\nOK checked", ended);
     waitFor("the clean-up").until(() -> names(home.resolve("tmp")).isEmpty());
     long pid = Long.parseLong(Files.readString(home.resolve("pid")).strip());

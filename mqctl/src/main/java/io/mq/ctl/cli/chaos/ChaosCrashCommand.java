@@ -12,6 +12,7 @@ import io.mq.ctl.crash.run.CrashResult.Found;
 import io.mq.ctl.crash.run.CrashResult.Verdict;
 import io.mq.ctl.crash.run.CrashRun;
 import io.mq.ctl.crash.run.CrashText;
+import io.mq.ctl.crash.run.Places;
 import io.mq.ctl.crash.run.SavedStates;
 import io.mq.ctl.disk.FileSystemKind;
 import io.mq.ctl.report.CrashPage;
@@ -47,8 +48,8 @@ import picocli.CommandLine.Parameters;
       "Runs the command once and records its calls. Then runs the check on each state",
       "that a kill, a power loss, a full disk or a failed sync can leave in DIR, with",
       "what the command had printed until then in the file $MQ_SAID. All of them see a",
-      "copy at DIR; your folder is never changed. Needs no cluster and no root. Exit",
-      "code 4 for a violation, 5 if undecided."
+      "copy at DIR, and what they write elsewhere is discarded. Needs no cluster and",
+      "no root. Exit code 4 for a violation, 5 if undecided."
     },
     footer = {
       "  mqctl chaos crash --data db --check ./verify -- ./load db",
@@ -56,6 +57,7 @@ import picocli.CommandLine.Parameters;
     })
 final class ChaosCrashCommand extends BaseCommand {
 
+  private static final int MAX_PLACES = 32;
   private static final int MAX_JOBS = 64;
   private static final int MAX_DEFAULT_JOBS = 8;
   private static final Duration MAX_TIME = Duration.ofHours(24);
@@ -84,8 +86,14 @@ final class ChaosCrashCommand extends BaseCommand {
       names = "--data",
       required = true,
       paramLabel = "DIR",
-      description = "Folder in which the command keeps its files")
-  Path data;
+      description = "Folder in which the command keeps its files (repeatable)")
+  List<Path> data;
+
+  @Option(
+      names = "--writable",
+      paramLabel = "PATH",
+      description = "File or folder in which writes are real and stay (repeatable)")
+  List<Path> writable = new ArrayList<>();
 
   @Option(
       names = "--setup",
@@ -141,7 +149,7 @@ final class ChaosCrashCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() throws Exception {
-    if (junit.path != null && Files.isDirectory(data)) {
+    if (junit.path != null && data.stream().allMatch(Files::isDirectory)) {
       requireOutside("--junit", junit.path);
     }
     return junit.around("chaos crash", this::test);
@@ -164,10 +172,7 @@ final class ChaosCrashCommand extends BaseCommand {
   }
 
   private CrashPlan plan() throws IOException {
-    if (!Files.isDirectory(data)) {
-      throw ClusterException.usage(
-          "--data must be a folder that exists; got %s. It may be empty.".formatted(data));
-    }
+    Places places = places();
     if (check.isBlank()) {
       throw ClusterException.usage("--check is empty; give a command that fails on a bad state.");
     }
@@ -175,7 +180,7 @@ final class ChaosCrashCommand extends BaseCommand {
     int workers = Objects.requireNonNullElse(jobs, cores);
     requireRange("--jobs", workers, 1, MAX_JOBS);
     return new CrashPlan(
-        data.toRealPath(),
+        places,
         Optional.ofNullable(setup),
         command,
         check,
@@ -186,6 +191,31 @@ final class ChaosCrashCommand extends BaseCommand {
         duration("--time", time),
         workers,
         context().environment());
+  }
+
+  private Places places() throws IOException {
+    if (data.size() > MAX_PLACES || writable.size() > MAX_PLACES) {
+      throw ClusterException.usage(
+          "--data and --writable can each be given %d times; name a folder that holds several."
+              .formatted(MAX_PLACES));
+    }
+    List<Path> folders = new ArrayList<>();
+    for (Path folder : data) {
+      if (!Files.isDirectory(folder)) {
+        throw ClusterException.usage(
+            "--data must be a folder that exists; got %s. It may be empty.".formatted(folder));
+      }
+      folders.add(folder.toRealPath());
+    }
+    List<Path> places = new ArrayList<>();
+    for (Path place : writable) {
+      if (!Files.exists(place) || place.toRealPath().getNameCount() == 0) {
+        throw ClusterException.usage(
+            "--writable must be a file or folder that exists, other than /; got " + place + ".");
+      }
+      places.add(requireOutside("--writable", place).toRealPath());
+    }
+    return new Places(folders, places);
   }
 
   private static Duration duration(String option, TimeSpan span) {
@@ -203,17 +233,18 @@ final class ChaosCrashCommand extends BaseCommand {
       }
       return requireOutside("--runs", runs);
     }
-    if (!isInData(Path.of("runs")) && canWriteIn(Path.of("runs"))) {
+    if (folderHolding(Path.of("runs")).isEmpty() && canWriteIn(Path.of("runs"))) {
       return Path.of("runs");
     }
     return requireOutside("--runs", context().clusters().home().clusters().resolveSibling("runs"));
   }
 
   private Path requireOutside(String option, Path path) throws IOException {
-    if (isInData(path)) {
+    Optional<Path> folder = folderHolding(path);
+    if (folder.isPresent()) {
       throw ClusterException.usage(
           "%s lies in %s, which is never changed; choose another place with %s."
-              .formatted(path, data, option));
+              .formatted(path, folder.get(), option));
     }
     return path;
   }
@@ -231,11 +262,16 @@ final class ChaosCrashCommand extends BaseCommand {
     return existing;
   }
 
-  private boolean isInData(Path path) throws IOException {
+  private Optional<Path> folderHolding(Path path) throws IOException {
     Path absolute = path.toAbsolutePath();
     Path existing = existingPart(path);
     Path real = existing.toRealPath().resolve(existing.relativize(absolute)).normalize();
-    return real.startsWith(data.toRealPath());
+    for (Path folder : data) {
+      if (real.startsWith(folder.toRealPath())) {
+        return Optional.of(folder);
+      }
+    }
+    return Optional.empty();
   }
 
   private void print(CrashResult result, Path folder) {
@@ -270,6 +306,7 @@ final class ChaosCrashCommand extends BaseCommand {
       }
       lines.add(CrashText.scope(result));
     }
+    CrashText.untested(result).ifPresent(lines::add);
     lines.add("Report: " + folder.resolve("report.html"));
     return lines;
   }

@@ -118,12 +118,15 @@ final class Fix {
       case Call.Write write -> List.of(Call.Sync.fsync(write.inode(), write.path()));
       case Call.Resize resize -> List.of(Call.Sync.fsync(resize.inode(), resize.path()));
       case Call.Chmod chmod -> List.of(Call.Sync.fsync(chmod.inode(), chmod.path()));
-      case Call.Names names ->
-          names.changes().reversed().stream()
-              .map(Call.Name::directory)
-              .distinct()
-              .map(directory -> Call.Sync.fsync(directory, pathOf(directory, index)))
-              .toList();
+      case Call.Names names -> {
+        List<Integer> all =
+            names.changes().reversed().stream().map(Call.Name::directory).distinct().toList();
+        // No state shows a directory outside, from which a file was moved in.
+        List<Integer> inside =
+            all.stream().filter(each -> !replay.disk(index).running.paths(each).isEmpty()).toList();
+        yield (inside.isEmpty() ? all : inside)
+            .stream().map(each -> Call.Sync.fsync(each, pathOf(each, index))).toList();
+      }
       case Call.Sync _, Call.Print _, Call.Failed _ -> List.of();
     };
   }

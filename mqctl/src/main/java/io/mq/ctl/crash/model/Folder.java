@@ -5,6 +5,7 @@ import io.mq.ctl.crash.model.Inode.Directory.Child;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An immutable tree of files, which is safe to share between threads. Inodes have small numbers
@@ -29,13 +30,15 @@ public final class Folder {
   private record Node(Inode inode, List<Link> links) {}
 
   private final Trie<Node> nodes;
+  private final Trie<Times> times;
 
-  private Folder(Trie<Node> nodes) {
+  private Folder(Trie<Node> nodes, Trie<Times> times) {
     this.nodes = nodes;
+    this.times = times;
   }
 
   public static Folder empty() {
-    return new Folder(null).with(ROOT, new Directory(0755));
+    return new Folder(null, null).with(ROOT, new Directory(0755));
   }
 
   /** Returns a hash of all paths and what they hold, whatever the numbers of the inodes. */
@@ -47,6 +50,15 @@ public final class Folder {
   public Inode inode(int number) {
     Node node = Trie.get(nodes, number);
     return node == null ? null : node.inode();
+  }
+
+  /** Returns the times of an inode, if they are known. */
+  public Optional<Times> times(int number) {
+    return Optional.ofNullable(Trie.get(times, number));
+  }
+
+  public Folder withTimes(int number, Times known) {
+    return new Folder(nodes, Trie.put(times, number, known));
   }
 
   /** Returns the contents of a regular file. */
@@ -85,7 +97,7 @@ public final class Folder {
   public Folder with(int number, Inode inode) {
     Node old = Trie.get(nodes, number);
     List<Link> links = old == null ? List.of() : old.links();
-    Folder result = new Folder(Trie.put(nodes, number, new Node(inode, links)));
+    Folder result = new Folder(Trie.put(nodes, number, new Node(inode, links)), times);
     for (Link link : links) {
       result = result.withChild(link, new Child(link.name(), number, inode));
     }
@@ -198,6 +210,6 @@ public final class Folder {
     if (isPresent) {
       links.add(link);
     }
-    return new Folder(Trie.put(nodes, number, new Node(node.inode(), List.copyOf(links))));
+    return new Folder(Trie.put(nodes, number, new Node(node.inode(), List.copyOf(links))), times);
   }
 }

@@ -45,8 +45,11 @@ final class CallFollower {
   /** The folder is thrown away, so its syncs succeed without running. */
   private static final Answer SKIP = new Answer.Fail(0);
 
+  /** The decoder needs a folder only for {@code syncfs}, which is decoded here. */
+  private static final Path ROOT = Path.of("/");
+
   private final LiveFolder folder;
-  private final Path root;
+  private final Surroundings surroundings;
   private final PinnedFile output;
   private final Object outputKey;
   private final Optional<Failure> failure;
@@ -59,10 +62,11 @@ final class CallFollower {
   /** The file whose write was made short. The disk stays full for its next write. */
   private Node full;
 
-  CallFollower(LiveFolder folder, Path root, PinnedFile output, Optional<Failure> failure)
+  CallFollower(
+      LiveFolder folder, Surroundings surroundings, PinnedFile output, Optional<Failure> failure)
       throws IOException {
     this.folder = folder;
-    this.root = root;
+    this.surroundings = surroundings;
     this.output = output;
     this.failure = failure;
     outputKey = Caller.target(output.path()).orElseThrow().key();
@@ -96,13 +100,80 @@ final class CallFollower {
     }
   }
 
-  /** Returns the step for a call; empty if it concerns neither the folder nor the output. */
+  /** Returns the step for a call; empty if it changes no file. */
   Optional<Step> stepOf(Held held) throws IOException {
+    Syscall call = held.call().orElse(null);
+    if (call == Syscall.SYNCFS) {
+      return syncFileSystem(held);
+    }
+    boolean isLink = call == Syscall.LINK || call == Syscall.LINKAT;
+    List<Surroundings.Name> names = Surroundings.namesOf(CallDecoder.pathsOf(held), isLink);
+    List<Path> paths = names.stream().map(Surroundings.Name::path).toList();
+    if (paths.isEmpty()) {
+      return stepInFolder(held);
+    }
+    String verb = verb(call);
+    Optional<Path> tested = paths.stream().filter(surroundings::holdsTested).findFirst();
+    if (tested.isPresent() && !verb.contains("chmod")) {
+      return Optional.of(() -> then(result -> requireInPlace(tested.get(), result)));
+    }
+    if (verb.equals("rename")) {
+      surroundings.noteRename(paths.getFirst(), paths.getLast());
+    }
+    Optional<Step> step = stepInFolder(held);
+    return paths.stream().allMatch(surroundings::isTested)
+        ? step
+        : Optional.of(() -> watch(step, verb, names));
+  }
+
+  /** The model has no name for a tested folder, and so no state without it. */
+  private void requireInPlace(Path folder, OptionalLong result) throws IOException {
+    // If only the test's mounts are in the way, the call would have worked.
+    long outcome = result.orElse(0);
+    if (outcome >= 0
+        || outcome == -Linux.EXDEV
+        || (outcome == -Linux.EBUSY && !surroundings.isMountPoint(folder))) {
+      throw new IOException(
+          "the command renames or removes %s itself; name the folder above it with --data"
+              .formatted(folder));
+    }
+  }
+
+  /** Runs a call with a name outside, whose result may show that the test stands in its way. */
+  private Answer watch(Optional<Step> step, String verb, List<Surroundings.Name> names)
+      throws IOException {
+    Answer answer = step.isPresent() ? step.get().begin() : then(_ -> {});
+    Completion inFolder = completion;
+    completion =
+        result -> {
+          surroundings.noteResult(verb, names, result.orElse(0));
+          inFolder.complete(result);
+        };
+    return answer;
+  }
+
+  /** Asks this machine which file system is meant, because the command sees only overlays. */
+  private Optional<Step> syncFileSystem(Held held) throws IOException {
+    Caller caller = new Caller(held.thread());
+    Path path = Files.readSymbolicLink(caller.descriptor(held.argument(0)));
+    if (!path.isAbsolute()
+        || (caller.openFile(held.argument(0)).flags() & Linux.O_PATH) != 0
+        || !surroundings.testedDevices().contains(surroundings.deviceOf(path))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        () -> {
+          folder.syncedFileSystem();
+          return SKIP;
+        });
+  }
+
+  private Optional<Step> stepInFolder(Held held) throws IOException {
     Optional<Target> chmod = CallDecoder.targetOfChmod(held);
     if (chmod.isPresent()) {
       return folder.find(chmod.get()).map(node -> () -> then(_ -> folder.followMode(node)));
     }
-    List<FileCall> calls = CallDecoder.decode(held, root, this::fileOf);
+    List<FileCall> calls = CallDecoder.decode(held, ROOT, this::fileOf);
     if (calls.isEmpty()) {
       return Optional.empty();
     }
@@ -110,11 +181,12 @@ final class CallFollower {
     return switch (calls.getFirst()) {
       case FileCall.Write write when write.file().key().equals(outputKey) ->
           Optional.of(() -> print(write));
-      case FileCall.Write write -> folder.find(write.file()).map(file -> () -> write(file, write));
+      case FileCall.Write write ->
+          folder.findChanged(write.file()).map(file -> () -> write(file, write));
       case FileCall.Resize resize ->
-          folder.find(resize.file()).map(file -> () -> resize(file, resize, held));
+          folder.findChanged(resize.file()).map(file -> () -> resize(file, resize, held));
       case FileCall.Shift(Target target) ->
-          folder.find(target).map(file -> () -> then(_ -> compare(file)));
+          folder.findChanged(target).map(file -> () -> then(_ -> compare(file)));
       case FileCall.Sync _ when call == Syscall.MSYNC -> Optional.of(() -> syncMappings(calls));
       case FileCall.Sync sync -> folder.find(sync.file()).map(node -> () -> sync(node, call));
       case FileCall.SyncAll() -> Optional.of(this::syncAll);
@@ -122,7 +194,7 @@ final class CallFollower {
       case FileCall.RemoveDirectory(Path path) -> changeNames("rmdir", List.of(path));
       case FileCall.AsynchronousIo(String name) -> Optional.of(() -> refuse(name, held));
       case FileCall.MapShared map -> {
-        folder.find(map.file()).ifPresent(file -> noteMapping(file, map.isWritable()));
+        folder.findChanged(map.file()).ifPresent(file -> noteMapping(file, map.isWritable()));
         yield Optional.empty();
       }
       case FileCall.ChangeMappings(boolean makesWritable) -> {
@@ -270,8 +342,7 @@ final class CallFollower {
 
   private Answer beginChange(String verb, List<Name> names) throws IOException {
     for (Name each : names) {
-      // Keeps an inode open that may lose its last name.
-      folder.lookUp(each.directory(), each.name());
+      folder.prepareChange(each.directory(), each.name());
     }
     String text =
         names.stream()
@@ -287,7 +358,7 @@ final class CallFollower {
             }
           }
           if (!changes.isEmpty()) {
-            folder.add(new Call.Names(text, changes));
+            folder.changed(text, changes);
           }
         });
   }

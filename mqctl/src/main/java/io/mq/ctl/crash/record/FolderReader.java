@@ -3,6 +3,7 @@ package io.mq.ctl.crash.record;
 import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Inode;
+import io.mq.ctl.crash.model.Times;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -35,22 +36,31 @@ public final class FolderReader {
    * @param similar a folder whose memory is shared for the files that are the same
    * @throws IOException with a sentence, if it is unreadable or beyond the limits
    */
-  FolderReader(Path root, Folder similar) throws IOException {
+  FolderReader(Roots roots, Folder similar) throws IOException {
     for (Folder.Entry entry : similar.entries()) {
       if (entry.inode() instanceof Inode.File file) {
         shared.put(file.bytes(), file.bytes());
       }
     }
-    try {
-      add(root, 0);
-    } catch (AccessDeniedException e) {
-      throw new IOException(root.relativize(Path.of(e.getFile())) + " cannot be read", e);
+    for (Roots.Root root : roots.all()) {
+      try {
+        if (root.name().isEmpty()) {
+          add(root.place(), 0);
+        } else {
+          numbers.put(roots, Folder.ROOT); // No real directory stands for it.
+          int added = add(root.place(), 0);
+          folder = folder.link(Folder.ROOT, root.name(), added);
+        }
+      } catch (AccessDeniedException e) {
+        Path name = Path.of(root.name()).resolve(root.place().relativize(Path.of(e.getFile())));
+        throw new IOException(name + " cannot be read", e);
+      }
     }
   }
 
-  /** Returns what a folder holds. */
-  public static Folder read(Path root) throws IOException {
-    return new FolderReader(root, Folder.empty()).folder();
+  /** Returns what the folders hold. */
+  public static Folder read(Roots roots) throws IOException {
+    return new FolderReader(roots, Folder.empty()).folder();
   }
 
   Folder folder() {
@@ -91,7 +101,12 @@ public final class FolderReader {
         }
       }
     }
+    folder = folder.withTimes(number, times(folder.inode(number), real));
     return number;
+  }
+
+  static Times times(Inode inode, BasicFileAttributes real) {
+    return Times.of(inode, real.lastAccessTime(), real.lastModifiedTime());
   }
 
   static BasicFileAttributes attributes(Path path) throws IOException {
@@ -124,7 +139,7 @@ public final class FolderReader {
     throw new IOException("the name " + text + " is not valid in the encoding of the locale");
   }
 
-  private static Bytes contents(Path file) throws IOException {
+  static Bytes contents(Path file) throws IOException {
     Bytes contents = Bytes.EMPTY;
     try (InputStream in = Files.newInputStream(file)) {
       for (byte[] chunk = in.readNBytes(CHUNK_BYTES);

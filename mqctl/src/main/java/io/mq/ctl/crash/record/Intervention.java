@@ -1,6 +1,7 @@
 package io.mq.ctl.crash.record;
 
 import io.mq.ctl.crash.model.Failure;
+import java.util.Optional;
 
 /** What is done to a command while it is recorded. */
 public sealed interface Intervention {
@@ -10,6 +11,10 @@ public sealed interface Intervention {
   /** One call fails. */
   record Fail(Failure failure) implements Intervention {}
 
-  /** All processes get SIGKILL once the log has this many calls, before the next one runs. */
-  record Kill(int calls) implements Intervention {}
+  /**
+   * All processes get SIGKILL once the log has this many calls, before the next one runs.
+   *
+   * @param failure a call that fails before that
+   */
+  record Kill(int calls, Optional<Failure> failure) implements Intervention {}
 }

@@ -9,6 +9,7 @@ final class Limits {
   static final int FOLDER_ENTRIES = 50_000;
   static final int FOLDER_DEPTH = 100;
   static final int CALLS = 100_000;
+  static final int OUTSIDE_FILES = 1_000_000;
   static final long WRITTEN_BYTES = 512L << 20;
   static final long OUTPUT_BYTES = 4L << 20;
 

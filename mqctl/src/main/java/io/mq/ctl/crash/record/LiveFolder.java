@@ -8,16 +8,20 @@ import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Inode;
+import io.mq.ctl.crash.model.Times;
 import io.mq.ctl.disk.PinnedFile;
 import io.mq.ctl.trace.Caller;
 import io.mq.ctl.trace.Caller.Mapping;
 import io.mq.ctl.trace.Caller.Target;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -41,6 +45,7 @@ final class LiveFolder implements AutoCloseable {
     final BitSet allocated = new BitSet();
 
     private String lastPath = "(unnamed file)";
+    private FileTime lastWrite;
 
     private Node(int number, PinnedFile pin) {
       this.number = number;
@@ -48,8 +53,9 @@ final class LiveFolder implements AutoCloseable {
     }
   }
 
-  private final Path root;
-  private final Path shownAt;
+  private final Roots roots;
+  private final Surroundings surroundings;
+  private final Optional<SeparateJournals> journals;
   private final Map<Object, Integer> numbers;
   private final Map<Integer, Node> nodes = new HashMap<>();
   private final List<Call> calls = new ArrayList<>();
@@ -59,11 +65,17 @@ final class LiveFolder implements AutoCloseable {
   private int nextNumber;
   private long written;
   private long printed;
+  private long adoptedBytes;
+  private int adoptedEntries;
 
-  LiveFolder(Path root, Path shownAt, Folder similar) throws IOException {
-    this.root = root;
-    this.shownAt = shownAt;
-    FolderReader reader = new FolderReader(root, similar);
+  LiveFolder(Roots roots, Surroundings surroundings, Folder similar) throws IOException {
+    this.roots = roots;
+    this.surroundings = surroundings;
+    journals =
+        surroundings.testedDevices().size() > 1
+            ? Optional.of(new SeparateJournals(this::deviceOf))
+            : Optional.empty();
+    FolderReader reader = new FolderReader(roots, similar);
     numbers = reader.numbers();
     nextNumber = numbers.size();
     initial = reader.folder();
@@ -72,6 +84,20 @@ final class LiveFolder implements AutoCloseable {
 
   CallLog log() {
     return new CallLog(initial, calls);
+  }
+
+  private String deviceOf(int inode) {
+    return surroundings.deviceOf(roots.base().resolve(path(nodes.get(inode))).normalize());
+  }
+
+  boolean journalsOverlap() {
+    return journals.filter(SeparateJournals::overlap).isPresent();
+  }
+
+  /** Logs a sync of the file system that holds a tested folder. */
+  void syncedFileSystem() throws IOException {
+    journals.ifPresent(SeparateJournals::noteSyncOfOne);
+    add(Call.Sync.all());
   }
 
   int callCount() {
@@ -86,6 +112,7 @@ final class LiveFolder implements AutoCloseable {
   void add(Call call) throws IOException {
     Limits.require(calls.size() + 1L, Limits.CALLS, "the command made", "calls");
     calls.add(call);
+    journals.ifPresent(each -> each.note(call));
     now = now.after(call);
     Failure.Errno errno = Failure.errnoOf(call);
     if (errno != null) {
@@ -93,20 +120,35 @@ final class LiveFolder implements AutoCloseable {
     }
   }
 
-  /** Returns the inode of a file or directory, if it belongs to the folder. */
+  /** Returns the inode of a file or directory, if it is tested or followed. */
   Optional<Node> find(Target file) throws IOException {
-    if (!isKnown(file.key())) {
-      // A file that was opened with O_TMPFILE has had no name yet.
-      boolean isInside =
-          Files.isSymbolicLink(file.path())
-              && Files.readSymbolicLink(file.path()).startsWith(shownAt)
-              && Files.isRegularFile(file.path());
-      if (!isInside) {
-        return Optional.empty();
-      }
-      register(file.key(), new Inode.File(Bytes.EMPTY, FolderReader.mode(file.path())));
+    return find(file, false);
+  }
+
+  /** Returns the inode of a file that is about to change, if it is tested or followed. */
+  Optional<Node> findChanged(Target file) throws IOException {
+    return find(file, true);
+  }
+
+  private Optional<Node> find(Target file, boolean willChange) throws IOException {
+    if (isKnown(file.key())) {
+      return Optional.of(pin(numbers.get(file.key()), file.path()));
     }
-    return Optional.of(pin(numbers.get(file.key()), file.path()));
+    Path path = Surroundings.pathOf(file.path());
+    BasicFileAttributes real = Files.readAttributes(file.path(), BasicFileAttributes.class);
+    // A file that was opened with O_TMPFILE has had no name yet.
+    boolean isInside = surroundings.isTested(path) && real.isRegularFile();
+    if (!isInside && !surroundings.follows(path)) {
+      if (willChange) {
+        surroundings.noteWrite(file.key(), path);
+      }
+      return Optional.empty();
+    }
+    Node node = pin(adopt(file.path(), real), file.path());
+    if (!path.toString().endsWith(" (deleted)")) {
+      node.lastPath = path.equals(roots.base()) ? "." : roots.base().relativize(path).toString();
+    }
+    return Optional.of(node);
   }
 
   /** Returns the inode behind a mapping. Its device tells nothing on Btrfs and overlayfs. */
@@ -132,6 +174,14 @@ final class LiveFolder implements AutoCloseable {
   /** Returns what a name really stands for now, and takes note of an inode that is new. */
   int lookUp(Node directory, String name) throws IOException {
     Path path = directory.pin.path().resolve(name);
+    int number = identify(path);
+    if (number != Folder.NONE && !(now.inode(number) instanceof Inode.Symlink)) {
+      pin(number, path).lastPath = path(directory, name);
+    }
+    return number;
+  }
+
+  private int identify(Path path) throws IOException {
     BasicFileAttributes real;
     try {
       real = FolderReader.attributes(path);
@@ -141,20 +191,60 @@ final class LiveFolder implements AutoCloseable {
     if (real.isOther()) {
       return Folder.NONE;
     }
-    if (real.isSymbolicLink()) {
-      // A link cannot be kept open, so its real number may have been another link's.
-      Inode link = FolderReader.withoutContents(path, real);
-      Integer known = numbers.get(real.fileKey());
-      return known != null && now.inode(known).equals(link)
-          ? known
-          : register(real.fileKey(), link);
+    Integer known = numbers.get(real.fileKey());
+    // A link cannot be kept open, so its real number may have been another link's.
+    boolean isSame =
+        real.isSymbolicLink()
+            ? known != null && now.inode(known).equals(FolderReader.withoutContents(path, real))
+            : isKnown(real.fileKey());
+    return isSame ? known : adopt(path, real);
+  }
+
+  /** Looks a name up before it changes. The log learns the entries outside only when it must. */
+  void prepareChange(Node directory, String name) throws IOException {
+    // Keeps an inode open that may lose its last name.
+    int number = lookUp(directory, name);
+    if (!isInTree(directory.number)) {
+      linkFromStart(directory.number, name, number);
     }
-    if (!isKnown(real.fileKey())) {
-      register(real.fileKey(), FolderReader.withoutContents(path, real));
+  }
+
+  private boolean isInTree(int number) {
+    return !now.paths(number).isEmpty();
+  }
+
+  private void linkFromStart(int directory, String name, int number) {
+    if (number != Folder.NONE && now.lookUp(directory, name) == Folder.NONE) {
+      initial = initial.link(directory, name, number);
+      now = now.link(directory, name, number);
     }
-    Node node = pin(numbers.get(real.fileKey()), path);
-    node.lastPath = path(directory, name);
-    return node.number;
+  }
+
+  /** Logs a change of names. A directory that comes from outside brings all that is in it. */
+  void changed(String text, List<Call.Name> changes) throws IOException {
+    for (Call.Name change : changes) {
+      if (change.inode() != Folder.NONE
+          && now.inode(change.inode()) instanceof Inode.Directory
+          && isInTree(change.directory())
+          && !isInTree(change.inode())) {
+        adoptEntries(change.inode(), nodes.get(change.inode()).pin.path(), 1);
+      }
+    }
+    add(new Call.Names(text, changes));
+  }
+
+  private void adoptEntries(int directory, Path path, int depth) throws IOException {
+    Limits.require(depth, Limits.FOLDER_DEPTH, "a folder that was moved in has", "levels");
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
+      for (Path entry : entries) {
+        Limits.require(++adoptedEntries, Limits.FOLDER_ENTRIES, "the command moved in", "entries");
+        int number = identify(entry);
+        linkFromStart(directory, FolderReader.text(entry.getFileName()), number);
+        if (number != Folder.NONE && now.inode(number) instanceof Inode.Directory) {
+          adoptEntries(number, entry, depth + 1);
+        }
+      }
+    }
   }
 
   /** Returns what a name stands for according to the log. */
@@ -167,10 +257,19 @@ final class LiveFolder implements AutoCloseable {
     return numbers.containsKey(key) && !(now.inode(numbers.get(key)) instanceof Inode.Symlink);
   }
 
-  private int register(Object key, Inode inode) {
+  /** Gives a number to an inode that is new or comes from outside. It counts as synced. */
+  private int adopt(Path path, BasicFileAttributes real) throws IOException {
+    Inode inode = FolderReader.withoutContents(path, real);
+    if (inode instanceof Inode.File file && real.size() > 0) {
+      adoptedBytes += real.size();
+      Limits.require(adoptedBytes, Limits.FOLDER_BYTES, "the command moved in", "bytes");
+      Limits.requireMemory(adoptedBytes);
+      surroundings.noteAdopted(real.fileKey());
+      inode = new Inode.File(FolderReader.contents(path), file.mode());
+    }
     int number = nextNumber++;
-    numbers.put(key, number);
-    initial = initial.with(number, inode);
+    numbers.put(real.fileKey(), number);
+    initial = initial.with(number, inode).withTimes(number, FolderReader.times(inode, real));
     now = now.with(number, inode);
     return number;
   }
@@ -196,7 +295,8 @@ final class LiveFolder implements AutoCloseable {
   }
 
   String path(Node directory, String name) {
-    return directory.number == Folder.ROOT ? name : path(directory) + "/" + name;
+    String parent = path(directory);
+    return parent.equals(".") ? name : parent + "/" + name;
   }
 
   /** Returns how many bytes of a write need no new block. */
@@ -224,6 +324,7 @@ final class LiveFolder implements AutoCloseable {
 
   private void addWrite(Node file, long offset, byte[] bytes, boolean isStore) throws IOException {
     int room = room(file, offset, bytes.length);
+    file.lastWrite = FileTime.from(Instant.now());
     add(new Call.Write(file.number, path(file), offset, bytes, room, isStore));
     file.allocated.set((int) (offset / PAGE), pages(offset + bytes.length));
   }
@@ -240,6 +341,7 @@ final class LiveFolder implements AutoCloseable {
     long before = now.bytes(file.number).size();
     if (size != before) {
       requireRoom(size, 0);
+      file.lastWrite = FileTime.from(Instant.now());
       add(new Call.Resize(file.number, path(file), size));
       file.allocated.clear(pages(size), Math.max(pages(size), pages(before)));
     }
@@ -270,13 +372,25 @@ final class LiveFolder implements AutoCloseable {
 
   /** Throws unless the replayed log gives the real folder. No process may be left. */
   void requireExact() throws IOException {
-    List<Folder.Change> changes = new FolderReader(root, now).folder().changesFrom(now);
+    List<Folder.Change> changes = new FolderReader(roots, now).folder().changesFrom(now);
     for (Folder.Change change : changes) {
       if (change.before() == null
           || change.after() == null
           || change.before().inode().hash() != change.after().inode().hash()) {
         throw new IOException(change.path() + " was changed in a way that mqctl cannot see");
       }
+    }
+  }
+
+  /** Notes when the inodes that calls have touched were modified. No process may be left. */
+  void noteTimes() throws IOException {
+    for (Node node : nodes.values()) {
+      FileTime modified = Files.getLastModifiedTime(node.pin.path());
+      FileTime lastWrite = node.lastWrite == null ? modified : node.lastWrite;
+      Times times = initial.times(node.number).orElseThrow();
+      initial =
+          initial.withTimes(
+              node.number, times.endingWith(now.inode(node.number), lastWrite, modified));
     }
   }
 

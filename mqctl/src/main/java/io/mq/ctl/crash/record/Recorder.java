@@ -13,7 +13,7 @@ import io.mq.ctl.trace.Tracer.Held;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -34,43 +34,46 @@ public final class Recorder implements Tracer.Handler {
       EnumSet.of(Syscall.OPEN, Syscall.CREAT, Syscall.OPENAT, Syscall.OPENAT2);
 
   private final LiveFolder folder;
+  private final Surroundings surroundings;
   private final CallFollower follower;
   private final int killAt;
   private volatile boolean isKillDue;
   private volatile String gap;
 
-  private Recorder(LiveFolder folder, Path root, PinnedFile output, Intervention intervention)
+  private Recorder(
+      LiveFolder folder, Surroundings surroundings, PinnedFile output, Intervention intervention)
       throws IOException {
     this.folder = folder;
+    this.surroundings = surroundings;
     Optional<Failure> failure =
-        intervention instanceof Intervention.Fail fail
-            ? Optional.of(fail.failure())
-            : Optional.empty();
-    follower = new CallFollower(folder, root, output, failure);
-    killAt = intervention instanceof Intervention.Kill(int calls) ? calls : Integer.MAX_VALUE;
+        switch (intervention) {
+          case Intervention.None() -> Optional.empty();
+          case Intervention.Fail fail -> Optional.of(fail.failure());
+          case Intervention.Kill kill -> kill.failure();
+        };
+    follower = new CallFollower(folder, surroundings, output, failure);
+    killAt = intervention instanceof Intervention.Kill kill ? kill.calls() : Integer.MAX_VALUE;
   }
 
   /**
    * Records a command.
    *
    * @param command with its output and its errors redirected to two files that exist
-   * @param root the real folder
-   * @param shownAt where the command sees it
    * @param similar what the folder is expected to hold, which saves memory
    * @param deadline by {@link System#nanoTime}
    * @throws IOException if the folder cannot be read, or the command cannot be traced
    */
   public static Recording record(
       ProcessBuilder command,
-      Path root,
-      Path shownAt,
+      Setting setting,
       Folder similar,
       Intervention intervention,
       long deadline)
       throws IOException, InterruptedException {
-    try (LiveFolder folder = new LiveFolder(root, shownAt, similar);
+    Surroundings surroundings = new Surroundings(setting);
+    try (LiveFolder folder = new LiveFolder(setting.roots(), surroundings, similar);
         PinnedFile output = new PinnedFile(command.redirectOutput().file().toPath())) {
-      return new Recorder(folder, root, output, intervention).run(command, deadline);
+      return new Recorder(folder, surroundings, output, intervention).run(command, deadline);
     }
   }
 
@@ -117,13 +120,27 @@ public final class Recorder implements Tracer.Handler {
       if (gap == null) {
         follower.followStores();
         folder.requireExact();
+        folder.noteTimes();
       }
     } catch (IOException e) {
       gap = e.getMessage();
     }
+    Outside outside = surroundings.result();
+    if (gap == null && !outside.missedSources().isEmpty()) {
+      gap =
+          "the command moved in a file from %s, where its writes were not followed; name that folder with --data"
+              .formatted(Collections.min(outside.missedSources()));
+    }
     boolean isHit = isKillDue || follower.hasFailed();
     return new Recording(
-        folder.log(), end, exitCode, isHit, Optional.ofNullable(gap), follower.refused());
+        folder.log(),
+        end,
+        exitCode,
+        isHit,
+        Optional.ofNullable(gap),
+        follower.refused(),
+        folder.journalsOverlap(),
+        outside);
   }
 
   @Override

@@ -11,9 +11,17 @@ import java.util.Optional;
  * @param isHit whether the intervention took place
  * @param gap why the log is incomplete, so that no state may be made from it
  * @param refused the ways to write that the command asked for and was denied, such as io_uring
+ * @param journalsOverlap whether it changed folders on two file systems with no sync in between
  */
 public record Recording(
-    CallLog log, End end, int exitCode, boolean isHit, Optional<String> gap, List<String> refused) {
+    CallLog log,
+    End end,
+    int exitCode,
+    boolean isHit,
+    Optional<String> gap,
+    List<String> refused,
+    boolean journalsOverlap,
+    Outside outside) {
 
   public enum End {
     EXITED,

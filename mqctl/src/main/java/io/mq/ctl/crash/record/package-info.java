@@ -1,5 +1,5 @@
 /**
- * Job: runs one command under the tracer, and logs what it does to one folder.
+ * Job: runs one command under the tracer, and logs what it does to the tested folders.
  *
  * <p>The {@code Recorder} lets one call on the folder run at a time, so that the log has one order.
  * It reads written bytes back from the file, and finds stores to mappings by comparing pages before

@@ -35,7 +35,7 @@ final class Answers {
     Question question = new Question(state.folder().identity(), digest(output, state.said()));
     Answer answer = known.get(question);
     if (answer == null) {
-      answer = ask(worker, state.folder(), Arrays.copyOf(output, state.said()), deadline);
+      answer = ask(worker.checker(), state.folder(), Arrays.copyOf(output, state.said()), deadline);
       if (answer.isKnown()) {
         known.put(question, answer);
       }
@@ -54,15 +54,14 @@ final class Answers {
   }
 
   /** Runs the check, even if it has seen the state before. */
-  Answer ask(Worker worker, Folder folder, byte[] said, long deadline)
+  Answer ask(Checker checker, Folder folder, byte[] said, long deadline)
       throws IOException, InterruptedException {
     long left = deadline - System.nanoTime();
     if (left <= 0) {
       return Answer.UNKNOWN;
     }
     try {
-      return worker
-          .checker()
+      return checker
           .check(folder, said, Duration.ofNanos(Math.min(left, limit.toNanos())))
           .map(Answer::failed)
           .orElse(Answer.PASSED);

@@ -13,6 +13,11 @@ interface Checker extends AutoCloseable {
     private static final long serialVersionUID = 1;
   }
 
+  /** Prepares the scene for a new process of the check. */
+  interface Start {
+    void prepare() throws IOException;
+  }
+
   /**
    * Returns what is wrong with a state, if anything.
    *

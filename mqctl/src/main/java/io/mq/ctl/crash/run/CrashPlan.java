@@ -1,7 +1,6 @@
 package io.mq.ctl.crash.run;
 
 import io.mq.ctl.disk.FileSystemKind;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,6 @@ import java.util.Set;
 /**
  * What to test.
  *
- * @param data the user's folder, as a real path
  * @param setup a line for the shell, as is {@code check}
  * @param checkStays whether one process of the check answers for many states
  * @param checkTimeout empty to derive it from how long the check takes without a crash
@@ -19,7 +17,7 @@ import java.util.Set;
  * @param jobs how many checks and commands run at once
  */
 public record CrashPlan(
-    Path data,
+    Places places,
     Optional<String> setup,
     List<String> command,
     String check,

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param log the run in which nothing failed
  * @param findings the violations, and then the notes
  * @param doubts what keeps the verdict from being OK
+ * @param untested what the command changed outside the tested folders
  */
 public record CrashResult(
     CrashPlan plan,
@@ -21,6 +22,7 @@ public record CrashResult(
     List<Found> findings,
     List<String> doubts,
     List<String> warnings,
+    Untested untested,
     Duration time) {
 
   public enum Verdict {
@@ -113,7 +115,7 @@ public record CrashResult(
   public String reason() {
     return switch (verdict()) {
       case VIOLATION -> findings.getFirst().title();
-      case OK -> coverage.text();
+      case OK -> coverage.text() + (untested.isEmpty() ? "" : "; not tested: " + untested.text(1));
       case UNDECIDED ->
           doubts.isEmpty()
               ? "%s when the time ran out; raise --time from %s"

@@ -7,6 +7,7 @@ import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.record.Intervention;
 import io.mq.ctl.crash.record.Recording;
+import io.mq.ctl.crash.record.Roots;
 import io.mq.ctl.crash.run.CrashResult.Coverage;
 import io.mq.ctl.crash.run.CrashResult.Found;
 import io.mq.ctl.support.ClusterException;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -32,6 +34,9 @@ public final class CrashRun {
 
   private static final Duration MIN_HANG = Duration.ofSeconds(10);
 
+  /** Each run that the test's mounts stop, or that moves in unseen files, is repeated. */
+  private static final int MAX_ATTEMPTS = 50;
+
   private final CrashPlan plan;
   private final Progress progress;
   private final List<Worker> workers = new ArrayList<>();
@@ -39,6 +44,9 @@ public final class CrashRun {
   private final List<String> warnings = new ArrayList<>();
   private final long began = System.nanoTime();
   private final long deadline;
+  private long commandNanos;
+  private Untested ofSetup = Untested.NONE;
+  private Untested ofCommand = Untested.NONE;
 
   private CrashRun(CrashPlan plan, Progress progress) {
     this.plan = plan;
@@ -54,27 +62,29 @@ public final class CrashRun {
   public static CrashResult run(CrashPlan plan, Progress progress)
       throws IOException, InterruptedException {
     CrashRun test = new CrashRun(plan, progress);
-    try (Stage stage = Stage.open(plan.data(), plan.environment())) {
+    try (Stage stage = Stage.open(plan.places(), plan.environment())) {
       try {
         for (int number = 1; number <= plan.jobs(); number++) {
           test.workers.add(new Worker(plan, stage, number));
         }
-        return test.run();
+        return test.run(stage);
       } finally {
         test.workers.forEach(Worker::close);
       }
     }
   }
 
-  private CrashResult run() throws IOException, InterruptedException {
+  private CrashResult run(Stage stage) throws IOException, InterruptedException {
     Worker first = workers.getFirst();
-    Folder start = Worker.read(plan.data(), plan.data().toString());
+    Folder start = Worker.read(stage.roots(), plan.places().text());
     if (plan.setup().isPresent()) {
       start = first.setUp(start, plan.setup().get(), deadline);
+      ofSetup = first.changedOutside(Set.of());
     }
-    long recordingBegan = System.nanoTime();
-    Recording recording = first.record(start, new Intervention.None(), deadline);
-    long commandNanos = System.nanoTime() - recordingBegan;
+    if (!ofSetup.isEmpty()) {
+      warnings.add(discarded("setup", ofSetup) + ", which was discarded");
+    }
+    Recording recording = record(stage, start);
     CallLog log = recording.log();
     if (!isUsable(recording)) {
       return result(log, Coverage.none(log), List.of());
@@ -99,12 +109,37 @@ public final class CrashRun {
     workers.stream().skip(1).forEach(Worker::close);
     long explainNanos = Math.max(deadline - System.nanoTime(), plan.time().toNanos() / 4);
     Explainer explainer =
-        new Explainer(plan, first, answers.get(), start, System.nanoTime() + explainNanos);
+        new Explainer(
+            plan,
+            first,
+            answers.get(),
+            start,
+            recording.outside().isTouched(),
+            System.nanoTime() + explainNanos);
     List<Found> findings = explainer.explain(search.rejected());
     doubts.addAll(explainer.doubts());
     doubts.addAll(search.doubts());
+    if (recording.journalsOverlap()) {
+      doubts.add(
+          "the command changes folders on two file systems with no sync of the first in between,"
+              + " and not all that they can lose independently was tried; put them on one");
+    }
     warnings.addAll(search.warnings());
     return result(log, search.coverage(), findings);
+  }
+
+  /** Runs the command without a fault, until the stage suits what it does outside the folders. */
+  private Recording record(Stage stage, Folder start) throws IOException, InterruptedException {
+    Worker first = workers.getFirst();
+    Recording recording;
+    int attempts = 0;
+    do {
+      long recordingBegan = System.nanoTime();
+      recording = first.record(start, new Intervention.None(), deadline);
+      commandNanos = System.nanoTime() - recordingBegan;
+    } while (++attempts < MAX_ATTEMPTS && stage.adapt(recording.outside()));
+    ofCommand = first.changedOutside(recording.outside().writtenThrough());
+    return recording;
   }
 
   /** Returns false, after noting the doubt, if no state can be made from a recording. */
@@ -125,24 +160,35 @@ public final class CrashRun {
     } else if (recording.exitCode() != 0 && recording.refused().isEmpty()) {
       throw ClusterException.usage(
           "the command must succeed without a crash, but it "
-              + Job.exit(recording.exitCode(), workers.getFirst().lastWords()));
+              + Job.exit(recording.exitCode(), workers.getFirst().lastWords())
+              + hint("setup", ofSetup));
     } else if (recording.log().calls().stream()
         .allMatch(call -> call instanceof Call.Print || call instanceof Call.Sync)) {
-      doubts.add("the command changed nothing in " + plan.data());
+      doubts.add("the command changed nothing in " + plan.places().text());
     } else {
       return recording.exitCode() == 0;
     }
     return false;
   }
 
+  private static String discarded(String who, Untested files) {
+    return "the %s changed %s outside the tested folders".formatted(who, files.text(3));
+  }
+
+  /** Tells a user whose programs pass files to each other outside the folders why they fail. */
+  private static String hint(String who, Untested files) {
+    return files.isEmpty()
+        ? ""
+        : "; %s, and later runs see that only with --data or --writable"
+            .formatted(discarded(who, files));
+  }
+
   private void warnOfLinks(Folder folder) {
+    Roots roots = plan.places().roots();
     for (Folder.Entry entry : folder.entries()) {
       if (entry.inode() instanceof Inode.Symlink(String target)
-          && !plan.data()
-              .resolve(entry.path())
-              .resolveSibling(target)
-              .normalize()
-              .startsWith(plan.data())) {
+          && !roots.contains(
+              roots.base().resolve(entry.path()).resolveSibling(target).normalize())) {
         warnings.add(
             entry.path() + " leads out of the folder; what is written there is not tested");
         return;
@@ -164,7 +210,10 @@ public final class CrashRun {
       return Optional.empty();
     } else if (reason.isPresent()) {
       throw ClusterException.usage(
-          "the check must pass without a crash, but it failed: " + reason.get());
+          "the check must pass without a crash, but it failed: "
+              + reason.get()
+              + hint("setup", ofSetup)
+              + hint("command", ofCommand));
     }
     Duration patience = Duration.ofNanos(HANG_FACTOR * (System.nanoTime() - checkBegan));
     return Optional.of(
@@ -181,7 +230,7 @@ public final class CrashRun {
     AtomicBoolean collides = new AtomicBoolean();
     onAllWorkers(
         worker -> {
-          if (answers.ask(worker, last, log.output(), deadline).reason().isPresent()) {
+          if (answers.ask(worker.checker(), last, log.output(), deadline).reason().isPresent()) {
             collides.set(true);
           }
         });
@@ -217,7 +266,8 @@ public final class CrashRun {
       throws IOException, InterruptedException {
     // A check may well wait for a file that never comes, which must not use up the time.
     long until = System.nanoTime() + answers.limit().toNanos() / 4;
-    Answer answer = answers.ask(worker, Folder.empty(), log.output(), Math.min(until, deadline));
+    Answer answer =
+        answers.ask(worker.checker(), Folder.empty(), log.output(), Math.min(until, deadline));
     if (answer.equals(Answer.PASSED)) {
       warnings.add("the check passes even on an empty folder, so it may notice no loss of data");
     }
@@ -230,6 +280,6 @@ public final class CrashRun {
   private CrashResult result(CallLog log, Coverage coverage, List<Found> findings) {
     Duration time = Duration.ofNanos(System.nanoTime() - began);
     return new CrashResult(
-        plan, log, coverage, findings, List.copyOf(doubts), List.copyOf(warnings), time);
+        plan, log, coverage, findings, List.copyOf(doubts), List.copyOf(warnings), ofCommand, time);
   }
 }

@@ -7,14 +7,17 @@ import io.mq.ctl.crash.run.CrashResult.Found;
 import io.mq.ctl.crash.run.CrashResult.RealKill;
 import io.mq.ctl.disk.FileSystemKind;
 import io.mq.shared.json.Json;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A result in lines for people, and in fields for programs. Calls are numbered from 1. */
 public final class CrashText {
 
   private static final int MAX_COLUMN = 70;
+  private static final int MAX_UNTESTED = 10;
 
   private CrashText() {}
 
@@ -54,6 +57,20 @@ public final class CrashText {
             posix.total() == 0 ? "" : ", and " + posix.of("state") + " that only POSIX allows");
   }
 
+  /** Names what the command changed outside the tested folders, if anything. */
+  public static Optional<String> untested(CrashResult result) {
+    return Optional.of(result.untested())
+        .filter(files -> !files.isEmpty())
+        .map(
+            files ->
+                "Not tested: the command also changed %s. To test a file, name its folder with --data."
+                    .formatted(files.text(MAX_UNTESTED)));
+  }
+
+  private static List<String> texts(List<Path> paths) {
+    return paths.stream().map(Path::toString).toList();
+  }
+
   /** Returns the fields of {@code verdict.json}. */
   public static Map<String, Object> fields(CrashResult result) {
     CrashPlan plan = result.plan();
@@ -61,21 +78,42 @@ public final class CrashText {
     List<Map<String, Object>> findings = new ArrayList<>();
     result.findings().forEach(found -> findings.add(fields(findings.size() + 1, found)));
     return Json.object(
-        "verdict", result.verdict().name(),
-        "reason", result.reason(),
-        "data", plan.data().toString(),
-        "command", plan.command(),
-        "check", plan.check(),
-        "check_stays", plan.checkStays(),
-        "calls", coverage.calls(),
-        "states", Json.fields(coverage.states()),
-        "posix_states", Json.fields(coverage.posixStates()),
-        "failed_calls", Json.fields(coverage.failedCalls()),
-        "states_after_failed_calls", coverage.statesAfterFailedCalls(),
-        "findings", findings,
-        "doubts", result.doubts(),
-        "warnings", result.warnings(),
-        "millis", result.time().toMillis());
+        "verdict",
+        result.verdict().name(),
+        "reason",
+        result.reason(),
+        "data",
+        plan.places().data().getFirst().toString(),
+        "folders",
+        texts(plan.places().data()),
+        "writable",
+        texts(plan.places().writable()),
+        "command",
+        plan.command(),
+        "check",
+        plan.check(),
+        "check_stays",
+        plan.checkStays(),
+        "calls",
+        coverage.calls(),
+        "states",
+        Json.fields(coverage.states()),
+        "posix_states",
+        Json.fields(coverage.posixStates()),
+        "failed_calls",
+        Json.fields(coverage.failedCalls()),
+        "states_after_failed_calls",
+        coverage.statesAfterFailedCalls(),
+        "findings",
+        findings,
+        "not_tested",
+        texts(result.untested().files()),
+        "doubts",
+        result.doubts(),
+        "warnings",
+        result.warnings(),
+        "millis",
+        result.time().toMillis());
   }
 
   private static Map<String, Object> fields(int number, Found found) {

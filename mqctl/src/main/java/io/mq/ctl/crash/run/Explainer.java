@@ -3,6 +3,7 @@ package io.mq.ctl.crash.run;
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.CrashState;
+import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Finding;
 import io.mq.ctl.crash.model.Findings;
 import io.mq.ctl.crash.model.Findings.Answer;
@@ -18,10 +19,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Turns rejected states into findings, and verifies each while nothing else runs. */
 final class Explainer {
@@ -30,19 +34,28 @@ final class Explainer {
   private final Worker worker;
   private final Answers answers;
   private final Folder start;
+  private final boolean writesOutside;
   private final long deadline;
-  private final List<String> doubts = new ArrayList<>();
+  private final IdentityHashMap<CallLog, Optional<Failure>> failures = new IdentityHashMap<>();
+  private final Set<String> doubts = new LinkedHashSet<>();
 
-  Explainer(CrashPlan plan, Worker worker, Answers answers, Folder start, long deadline) {
+  Explainer(
+      CrashPlan plan,
+      Worker worker,
+      Answers answers,
+      Folder start,
+      boolean writesOutside,
+      long deadline) {
     this.plan = plan;
     this.worker = worker;
     this.answers = answers;
     this.start = start;
+    this.writesOutside = writesOutside;
     this.deadline = deadline;
   }
 
   List<String> doubts() {
-    return doubts;
+    return List.copyOf(doubts);
   }
 
   /** Returns one finding for each cause: violations first, and notes last. */
@@ -51,6 +64,7 @@ final class Explainer {
     long modelDeadline = deadline - (deadline - System.nanoTime()) / 3;
     Map<String, Found> byCause = new LinkedHashMap<>();
     for (Rejected run : runs) {
+      failures.put(run.log(), run.failure());
       byte[] output = run.log().output();
       for (Finding finding :
           Findings.of(run.log(), run.states(), state -> answer(state, output, modelDeadline))) {
@@ -90,16 +104,55 @@ final class Explainer {
       }
       worker.checker().close();
       long until = kept.isEmpty() ? System.nanoTime() + 2 * answers.limit().toNanos() : deadline;
-      Answer again = answers.ask(worker, found.finding().state().folder(), found.said(), until);
+      Answer again =
+          answers.ask(worker.checker(), found.finding().state().folder(), found.said(), until);
       if (again.isKnown() && again.reason().isEmpty()) {
         doubts.add(
             "the check rejected a state (%s), but passed it when it ran alone; try --jobs 1"
                 .formatted(found.finding().reason()));
-      } else if (again.isKnown() || doubts.isEmpty()) {
+      } else if ((again.isKnown() || doubts.isEmpty())
+          && failsWithFilesOutside(found, kept.isEmpty())) {
         kept.add(isOfPlainKill(found) ? found.withRealKill(kill(found)) : found);
       }
     }
     return kept;
+  }
+
+  /**
+   * A check does not see what the command wrote outside, such as a journal from which it would
+   * recover. So the command runs again up to the crash, and the check gets the state beside those
+   * files. Returns false, after noting the doubt, unless it still fails.
+   */
+  private boolean failsWithFilesOutside(Found found, boolean isFirst)
+      throws IOException, InterruptedException {
+    if (!writesOutside || (!isFirst && System.nanoTime() - deadline >= 0)) {
+      return true;
+    }
+    long until = isFirst ? System.nanoTime() + plan.time().toNanos() : deadline;
+    CrashState state = found.finding().state();
+    Recording run =
+        worker.record(
+            start, new Intervention.Kill(state.point(), failures.get(found.log())), until);
+    Untested outside = worker.changedOutside(Set.of());
+    Answer answer = Answer.UNKNOWN;
+    if (run.end() != Recording.End.TIMED_OUT && outside.isEmpty()) {
+      return true;
+    } else if (run.end() != Recording.End.TIMED_OUT) {
+      try (Checker checker = worker.checkerAfterCommand()) {
+        long limit = System.nanoTime() + 2 * answers.limit().toNanos();
+        answer = answers.ask(checker, state.folder(), found.said(), limit);
+      }
+    }
+    if (!answer.isKnown() && !isFirst) {
+      return true; // The verdict rests on the first finding.
+    } else if (!answer.isKnown()) {
+      doubts.add("the time ran out before a finding was verified; raise --time");
+    } else if (answer.reason().isEmpty()) {
+      doubts.add(
+          "the check rejected a state (%s), but passed it with the command's changes to %s; name their folder with --data"
+              .formatted(found.finding().reason(), outside.text(3)));
+    }
+    return answer.reason().isPresent();
   }
 
   private static boolean isOfPlainKill(Found found) {
@@ -112,7 +165,7 @@ final class Explainer {
     if (System.nanoTime() - deadline >= 0) {
       return Optional.empty();
     }
-    Intervention kill = new Intervention.Kill(found.finding().state().point());
+    Intervention kill = new Intervention.Kill(found.finding().state().point(), Optional.empty());
     Recording run = worker.record(start, kill, deadline);
     if (!run.isHit() || run.gap().isPresent()) {
       return Optional.empty();
@@ -120,7 +173,7 @@ final class Explainer {
     // Without a gap, the log has been compared with the real folder.
     CallLog log = run.log();
     long until = System.nanoTime() + 2 * answers.limit().toNanos();
-    Answer answer = answers.ask(worker, log.last(), log.output(), until);
+    Answer answer = answers.ask(worker.checker(), log.last(), log.output(), until);
     String after = log.calls().isEmpty() ? "the start" : log.calls().getLast().text();
     return Optional.of(new RealKill(log.calls().size(), after, answer.reason()));
   }

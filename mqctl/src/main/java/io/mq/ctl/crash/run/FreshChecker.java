@@ -11,32 +11,29 @@ import java.util.Optional;
 /** Starts the check for each state. It exits with 0, or its last line is the reason. */
 final class FreshChecker implements Checker {
 
-  private final Stage stage;
+  private final Scene scene;
+  private final Start start;
   private final String line;
   private final Path home;
-  private final StateFolder folder;
 
-  FreshChecker(Stage stage, Path home, String line) throws IOException {
-    this.stage = stage;
+  FreshChecker(Scene scene, Start start, Path home, String line) {
+    this.scene = scene;
+    this.start = start;
     this.home = home;
     this.line = line;
-    folder = new StateFolder(home.resolve("state"));
   }
 
   @Override
   public Optional<String> check(Folder state, byte[] said, Duration limit)
       throws IOException, InterruptedException, Timeout {
-    folder.show(state);
+    start.prepare();
+    scene.show(state);
     File output = home.resolve("check.out").toFile();
     // Truncating a file with data makes ext4 write it out, which takes longer than many checks.
     Files.deleteIfExists(output.toPath());
-    Files.deleteIfExists(home.resolve("said"));
     ProcessBuilder builder =
-        stage
-            .process(folder.path(), Stage.shell(line))
-            .redirectErrorStream(true)
-            .redirectOutput(output);
-    builder.environment().put("MQ_SAID", Files.write(home.resolve("said"), said).toString());
+        scene.process(Stage.shell(line)).redirectErrorStream(true).redirectOutput(output);
+    builder.environment().put("MQ_SAID", scene.tell(said).toString());
     int code;
     try (Job job = new Job(builder)) {
       Job.End end = job.await(output, System.nanoTime() + limit.toNanos());

@@ -2,9 +2,11 @@ package io.mq.ctl.crash.run;
 
 import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.Folder;
+import io.mq.ctl.crash.record.Roots;
 import io.mq.ctl.crash.run.CrashResult.Found;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -24,11 +26,15 @@ public record SavedStates(Path path) {
     for (int number = 1; number <= Math.min(result.findings().size(), MAX_STATES); number++) {
       Found found = result.findings().get(number - 1);
       Path folder = Files.createDirectories(finding(number));
-      new StateFolder(folder.resolve("data")).show(found.finding().state().folder());
+      write(found.finding().state().folder(), result.plan().places(), folder.resolve("data"));
       Files.write(folder.resolve("said"), found.said());
       Files.writeString(folder.resolve("calls.txt"), calls(found.log()));
     }
     Files.writeString(verdict(), Json.writePretty(CrashText.fields(result)) + "\n");
+  }
+
+  private static void write(Folder state, Places places, Path folder) throws IOException {
+    new StateFolder(places.roots(), false).showIn(state, Files.createDirectory(folder));
   }
 
   private static String calls(CallLog log) {
@@ -53,15 +59,24 @@ public record SavedStates(Path path) {
     return finding(number).resolve("said");
   }
 
-  private Folder state(int number) {
+  /** Returns the tested folders. The user's own programs may write anywhere else. */
+  private Places places() throws IOException {
     if (!Files.isRegularFile(path.resolve("calls.txt")) || !Files.isRegularFile(verdict())) {
       throw ClusterException.usage(path + " is not the folder of a run of mqctl chaos crash.");
     }
+    JsonObject saved = Json.parse(Files.readString(verdict()));
+    List<String> folders =
+        saved.has("folders") ? saved.texts("folders") : List.of(saved.text("data"));
+    return new Places(folders.stream().map(Path::of).toList(), List.of(Path.of("/")));
+  }
+
+  private Folder state(int number) throws IOException {
+    Roots roots = places().roots();
     Path data = finding(number).resolve("data");
     if (!Files.isDirectory(data, LinkOption.NOFOLLOW_LINKS)) {
       throw ClusterException.usage("%s has no state of a finding %d.".formatted(path, number));
     }
-    return Worker.read(data, data.toString());
+    return Worker.read(roots.under(data), data.toString());
   }
 
   /** Writes the state of a finding into a new folder. */
@@ -71,27 +86,29 @@ public record SavedStates(Path path) {
       throw ClusterException.usage(into + " exists already; name a new folder.");
     }
     Files.createDirectories(into.toAbsolutePath().getParent());
-    new StateFolder(into).show(state);
+    write(state, places(), into);
   }
 
   /**
-   * Runs a command on this terminal, with a copy of a finding's state in place of the folder that
-   * was tested. Returns its exit code.
+   * Runs a command on this terminal, with a copy of a finding's state in place of the folders that
+   * were tested. Returns its exit code.
    */
   public int enter(int number, List<String> command, Map<String, String> environment)
       throws IOException, InterruptedException {
     Folder state = state(number);
-    Path data = Path.of(Json.parse(Files.readString(verdict())).text("data"));
-    if (!Files.isDirectory(data)) {
-      throw ClusterException.usage(
-          "the folder %s no longer exists; create it, or use --into.".formatted(data));
+    Places places = places();
+    for (Path data : places.data()) {
+      if (!Files.isDirectory(data) || !data.toRealPath().equals(data)) {
+        throw ClusterException.usage(
+            "the folder %s no longer exists; create it, or use --into.".formatted(data));
+      }
     }
-    try (Stage stage = Stage.open(data.toRealPath(), environment)) {
-      Path home = stage.subfolder("rebuilt");
-      StateFolder folder = new StateFolder(home.resolve("data"));
-      folder.show(state);
-      ProcessBuilder builder = stage.process(folder.path(), command).inheritIO();
-      Path said = Files.copy(said(number), home.resolve("said"));
+    try (Stage stage = Stage.open(places, environment);
+        Scene scene = new Scene(stage, Scene.Use.CHECK)) {
+      scene.renew();
+      scene.show(state);
+      ProcessBuilder builder = scene.process(command).inheritIO();
+      Path said = scene.tell(Files.readAllBytes(said(number)));
       builder.environment().put("MQ_SAID", said.toString());
       return builder.start().waitFor();
     }

@@ -38,7 +38,7 @@ final class Search {
   private static final int BYTES_OF_CALL = 200;
 
   /** A log, and those of its states that the check has rejected, with the reasons. */
-  record Rejected(CallLog log, Map<CrashState, String> states) {}
+  record Rejected(CallLog log, Optional<Failure> failure, Map<CrashState, String> states) {}
 
   private final CrashPlan plan;
   private final Answers answers;
@@ -81,7 +81,7 @@ final class Search {
     this.commandNanos = commandNanos;
     this.deadline = deadline;
     output = log.output();
-    rejected.add(new Rejected(log, new LinkedHashMap<>()));
+    rejected.add(new Rejected(log, Optional.empty(), new LinkedHashMap<>()));
     for (CrashState state : CrashStates.of(log, plan.fileSystems(), true)) {
       (state.isOnlyPosix() && !plan.isPosixBinding() ? notes : states).add(state);
     }
@@ -154,7 +154,7 @@ final class Search {
     if (run.gap().isPresent()) {
       doubt("in a run with a failed call, " + run.gap().get());
     } else if (run.isHit() && (hasTime || !isStuck)) {
-      checkAfterFailure(worker, run.log(), isStuck);
+      checkAfterFailure(worker, failure, run.log(), isStuck);
     } else if (!isStuck) {
       miss();
     }
@@ -172,7 +172,7 @@ final class Search {
     missedFailures++;
   }
 
-  private void checkAfterFailure(Worker worker, CallLog log, boolean isStuck)
+  private void checkAfterFailure(Worker worker, Failure failure, CallLog log, boolean isStuck)
       throws IOException, InterruptedException {
     byte[] said = log.output();
     Answer answer = Answer.PASSED;
@@ -184,7 +184,7 @@ final class Search {
       }
       checked++;
       if (answer.reason().isPresent()) {
-        reject(new Rejected(log, Map.of(state, answer.reason().get())));
+        reject(new Rejected(log, Optional.of(failure), Map.of(state, answer.reason().get())));
         break;
       }
     }

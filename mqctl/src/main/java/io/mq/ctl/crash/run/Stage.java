@@ -1,8 +1,16 @@
 package io.mq.ctl.crash.run;
 
+import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.FolderProcesses;
 import io.mq.ctl.cluster.host.TemporaryFolder;
+import io.mq.ctl.crash.record.Outside;
+import io.mq.ctl.crash.record.Roots;
+import io.mq.ctl.crash.record.Setting;
+import io.mq.ctl.linux.MountTable;
 import io.mq.ctl.sandbox.UserNamespace;
+import io.mq.ctl.sandbox.view.View;
+import io.mq.ctl.sandbox.view.ViewSpec;
+import io.mq.ctl.sandbox.view.Views;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.trace.Requirements;
 import java.io.File;
@@ -10,43 +18,52 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/** The temporary folder of a test, and the way to show a part of it in place of the user's. */
+/**
+ * The temporary folder of a test, and what its processes see of this machine. It is thread-safe
+ * after the last call of {@link #adapt}.
+ */
 final class Stage implements AutoCloseable {
 
-  /** The working directory is entered again, because it may lie in the folder that was covered. */
-  private static final String COVER =
-      """
-      mount -n --bind "$1" "$2" || exit 125
-      cd -P "$3" 2>/dev/null || cd -P "$2" || exit 125
-      shift 3
-      exec "$@"
-      """;
+  /** The working directory may lie in a tested folder, and be missing from a state. */
+  private static final String ENTER =
+      "cd -P \"$1\" 2>/dev/null || cd -P \"$2\" || exit 125; shift 2; exec \"$@\"";
 
-  /** A user who is not root needs capabilities to mount, which the command must not inherit. */
-  private static final List<String> DROP_CAPABILITIES =
-      List.of("setpriv", "--ambient-caps=-all", "--inh-caps=-all", "--");
+  /** These name folders in which programs write without being told to. */
+  private static final List<String> VARIABLES =
+      List.of("HOME", "TMPDIR", "XDG_RUNTIME_DIR", "XDG_CACHE_HOME", "XDG_STATE_HOME");
 
-  private final Path data;
+  private final Places places;
   private final Map<String, String> environment;
   private final TemporaryFolder folder;
-  private boolean needsUserNamespace = !UserNamespace.isRoot();
+  private final MountTable mounts;
+  private final Views views;
+  private final Set<Path> sources = new HashSet<>();
+  private ViewSpec spec;
 
-  private Stage(Path data, Map<String, String> environment, TemporaryFolder folder) {
-    this.data = data;
+  private Stage(Places places, Map<String, String> environment, TemporaryFolder folder)
+      throws IOException {
+    this.places = places;
     this.environment = environment;
     this.folder = folder;
+    mounts = MountTable.read();
+    List<Path> own = Stream.concat(roots().folders().stream(), Stream.of(scratch())).toList();
+    spec = new ViewSpec(own, Map.of(), places.writable(), usualFolders(), Set.of(), Set.of());
+    views = startViews();
   }
 
   /**
    * Creates the temporary folder.
    *
-   * @throws ClusterException if this machine cannot cover the user's folder
+   * @throws ClusterException if this machine cannot keep the user's files from being changed
    */
-  static Stage open(Path data, Map<String, String> environment) throws IOException {
+  static Stage open(Places places, Map<String, String> environment) throws IOException {
     Requirements.missingFor("crash tests")
         .ifPresent(
             missing -> {
@@ -54,33 +71,97 @@ final class Stage implements AutoCloseable {
             });
     String variable = environment.getOrDefault("TMPDIR", "");
     Path parent = Path.of(variable.isEmpty() ? System.getProperty("java.io.tmpdir") : variable);
-    if (!Files.isDirectory(parent) || parent.toRealPath().startsWith(data)) {
+    if (!Files.isDirectory(parent) || places.roots().contains(parent.toRealPath())) {
       throw ClusterException.usage(
           "the temporary folder %s must exist, and lie outside %s; set TMPDIR to one that does."
-              .formatted(parent, data));
+              .formatted(parent, places.text()));
     }
-    Stage stage =
-        new Stage(data, environment, TemporaryFolder.create(parent.toRealPath(), "mq-crash-"));
-    Optional<String> failure = stage.tryToCover();
-    if (failure.isPresent() && !stage.needsUserNamespace) {
-      stage.needsUserNamespace = true;
-      failure = stage.tryToCover();
+    TemporaryFolder folder = TemporaryFolder.create(parent.toRealPath(), "mq-crash-");
+    try {
+      return new Stage(places, environment, folder);
+    } catch (IOException e) {
+      folder.close();
+      throw refusal(e);
     }
-    if (failure.isPresent()) {
-      stage.close();
-      throw ClusterException.failed(
-          "cannot cover %s in a mount namespace (%s); mqctl doctor says how to allow namespaces."
-              .formatted(data, failure.get()));
-    }
-    return stage;
   }
 
-  private Optional<String> tryToCover() {
-    return UserNamespace.failure(covering(folder.path(), List.of("true")));
+  private static ClusterException refusal(IOException cause) {
+    return ClusterException.failed(
+        ("cannot keep the test from changing your files (%s); it needs mount namespaces and"
+                + " overlays, and mqctl doctor says how to allow namespaces.")
+            .formatted(cause.getMessage()));
   }
 
-  Path data() {
-    return data;
+  private Set<Path> usualFolders() throws IOException {
+    List<String> names = new ArrayList<>(List.of("/tmp", "/var/tmp", "/dev/shm"));
+    names.add(System.getProperty("user.dir"));
+    VARIABLES.forEach(variable -> names.add(environment.getOrDefault(variable, "")));
+    Set<Path> folders = new HashSet<>();
+    for (String name : names) {
+      if (name.startsWith("/") && new File(name).isDirectory()) {
+        folders.add(Path.of(name).toRealPath());
+      }
+    }
+    return folders;
+  }
+
+  /** Root needs a user namespace too if it lacks the right to mount, as in a container. */
+  private Views startViews() throws IOException {
+    List<String> unshare = List.of("--mount", "--propagation=private");
+    if (UserNamespace.isRoot()) {
+      try {
+        return startViews(new UserNamespace(List.of("unshare")).command(unshare), "root");
+      } catch (IOException e) {
+        // The next attempt says why, if it fails too.
+      }
+    }
+    return startViews(UserNamespace.ofCurrentUser().command(unshare), "user");
+  }
+
+  private Views startViews(List<String> launcher, String name) throws IOException {
+    return new Views(subfolder(name), ChildProcess.inNewSession(launcher), environment, mounts);
+  }
+
+  Roots roots() {
+    return places.roots();
+  }
+
+  /** Returns where processes find the files that mqctl gives them. They see no others there. */
+  Path scratch() {
+    return folder.path();
+  }
+
+  ViewSpec spec() {
+    return spec;
+  }
+
+  boolean isInMemory() throws IOException {
+    return views.isInMemory();
+  }
+
+  /** Opens a view, and closes an earlier one, whose tested folders it takes over if it can. */
+  View view(ViewSpec wanted, Optional<View> earlier) {
+    try {
+      return views.open(wanted, earlier);
+    } catch (IOException e) {
+      throw refusal(e);
+    }
+  }
+
+  /** Returns where a command is recorded, given the folders in its view. */
+  Setting setting(Roots reached) {
+    return new Setting(reached, mounts, places.writable(), Set.copyOf(sources));
+  }
+
+  /** Prepares for what a run has tried outside. Returns true if the next one will get further. */
+  boolean adapt(Outside outside) throws IOException {
+    ViewSpec before = spec;
+    if (outside.obstacle().isPresent()) {
+      Outside.Obstacle obstacle = outside.obstacle().get();
+      spec = spec.allowing(obstacle.names(), obstacle.crossesMounts(), mounts);
+    }
+    boolean hasNewSources = sources.addAll(outside.missedSources());
+    return hasNewSources || !spec.equals(before);
   }
 
   /** Creates a folder for the files of one job. */
@@ -88,14 +169,17 @@ final class Stage implements AutoCloseable {
     return Files.createDirectory(folder.path().resolve(name));
   }
 
-  /** Returns a process without input that sees {@code state} at the path of the user's folder. */
-  ProcessBuilder process(Path state, List<String> command) {
-    ProcessBuilder builder =
-        new ProcessBuilder(covering(state, command)).redirectInput(new File("/dev/null"));
+  /** Returns a process without input that runs in a view. */
+  ProcessBuilder process(View view, List<String> command) {
+    String data = places.data().getFirst().toString();
+    List<String> words = new ArrayList<>(view.launcher());
+    words.addAll(List.of("/bin/sh", "-c", ENTER, "sh", System.getProperty("user.dir"), data));
+    words.addAll(command);
+    ProcessBuilder builder = new ProcessBuilder(words).redirectInput(new File("/dev/null"));
     builder.environment().clear();
     builder.environment().putAll(environment);
     builder.environment().putAll(FolderProcesses.mark(folder.path()));
-    builder.environment().put("MQ_DATA", data.toString());
+    builder.environment().put("MQ_DATA", data);
     return builder;
   }
 
@@ -103,19 +187,9 @@ final class Stage implements AutoCloseable {
     return List.of("/bin/sh", "-c", line);
   }
 
-  private List<String> covering(Path state, List<String> command) {
-    List<String> words =
-        new ArrayList<>(
-            needsUserNamespace ? UserNamespace.ofCurrentUser().launcher() : List.of("unshare"));
-    words.addAll(List.of("--mount", "--propagation=private", "/bin/sh", "-c", COVER, "sh"));
-    words.addAll(List.of(state.toString(), data.toString(), System.getProperty("user.dir")));
-    words.addAll(needsUserNamespace ? DROP_CAPABILITIES : List.of());
-    words.addAll(command);
-    return words;
-  }
-
   @Override
   public void close() {
+    views.close();
     folder.close();
   }
 }

@@ -7,17 +7,20 @@ import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Folder.Entry;
 import io.mq.ctl.crash.model.Inode;
-import io.mq.ctl.linux.Linux;
+import io.mq.ctl.crash.model.Times;
+import io.mq.ctl.crash.record.Roots;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +30,6 @@ import java.util.stream.Stream;
 public final class StateFolder {
 
   private static final String STAMP = "unix:ino,mode,nlink,size,ctime,lastModifiedTime";
-  private static final long TMPFS = 0x01021994;
   private static final int TYPE_BITS = 0xf000;
   private static final int DIRECTORY = 0x4000;
   private static final int REGULAR = 0x8000;
@@ -37,74 +39,101 @@ public final class StateFolder {
   /** A smaller file that a check has changed is replaced, and a larger one compared. */
   private static final long SMALL_BYTES = 1 << 20;
 
-  /** Files are dated back, so that a write shows even within one tick of the kernel's clock. */
+  /** A file without times is dated back, so that a write shows within one tick of the clock. */
   private static final long AGE_MILLIS = 2_000;
 
-  private record Shown(Inode.File file, Map<String, Object> stamp) {}
+  private record Shown(Inode.File file, Optional<FileTime> modified, Map<String, Object> stamp) {}
 
   private final Map<String, Shown> shown = new HashMap<>();
 
   /** On tmpfs, a store to a mapping can leave the times of its file as they were. */
   private final boolean showsWrites;
 
-  private Path root;
+  private final Roots tested;
 
-  /** Creates an empty folder, which must not exist yet. */
-  public StateFolder(Path root) throws IOException {
-    this.root = Files.createDirectory(root);
-    showsWrites = Linux.fileSystemType(root) != TMPFS;
+  /** Creates a writer of the states of these folders. */
+  public StateFolder(Roots tested, boolean isInMemory) {
+    this.tested = tested;
+    showsWrites = !isInMemory;
   }
 
-  public Path path() {
-    return root;
+  /** Makes a folder that exists hold exactly this state, as if it were the common parent. */
+  public void showIn(Folder state, Path folder) throws IOException {
+    show(state, Roots.of(List.of(folder)));
   }
 
-  /** Gives the folder another name. The mounts that show it are not affected. */
-  void rename(String name) throws IOException {
-    root = Files.move(restoredRoot(), root.resolveSibling(name));
+  /** Deletes all in a folder that holds no state. */
+  void empty(Path folder) throws IOException {
+    prune(folder, "", Map.of(), new HashMap<>());
   }
 
-  /** A check that stays is told the real path, and may delete the folder when it is done. */
-  private Path restoredRoot() throws IOException {
-    return Files.isDirectory(root, NOFOLLOW_LINKS) ? root : Files.createDirectory(root);
-  }
-
-  /** Makes the folder hold exactly this state. */
-  public void show(Folder state) throws IOException {
+  /** Makes the folders hold exactly this state. */
+  void show(Folder state, Roots roots) throws IOException {
     List<Entry> entries = state.entries();
     Map<String, Inode> wanted = new HashMap<>();
     Map<Integer, Path> firstNames = new HashMap<>();
+    for (Roots.Root root : tested.all()) {
+      for (Path way = Path.of(root.name()); way != null; way = way.getParent()) {
+        wanted.put(way.toString(), new Inode.Directory(OWNER_ALL));
+      }
+    }
     entries.forEach(entry -> wanted.put(entry.path(), entry.inode()));
     Map<String, Map<String, Object>> kept = new HashMap<>();
-    prune(restoredRoot(), wanted, kept);
+    for (Roots.Root root : roots.all()) {
+      prune(root.place(), root.name(), wanted, kept);
+    }
     shown.keySet().retainAll(kept.keySet());
     for (Entry entry : entries) {
-      Path path = root.resolve(entry.path());
+      Path path = roots.resolve(entry.path());
       switch (entry.inode()) {
         case Inode.Directory _ when kept.containsKey(entry.path()) -> {}
-        case Inode.Directory _ -> Files.createDirectory(path);
-        case Inode.Symlink(String target) -> Files.createSymbolicLink(path, Path.of(target));
+        case Inode.Directory _ -> Files.createDirectories(path);
+        case Inode.Symlink(String target) ->
+            setTimes(Files.createSymbolicLink(path, Path.of(target)), state, entry.number());
         case Inode.File _ when firstNames.containsKey(entry.number()) -> {
           Files.deleteIfExists(path);
           Files.createLink(path, firstNames.get(entry.number()));
         }
-        case Inode.File file -> {
+        case Inode.File _ -> {
           firstNames.put(entry.number(), path);
-          write(entry.path(), file, kept.get(entry.path()));
+          write(path, entry.path(), state, entry.number(), kept.get(entry.path()));
         }
       }
     }
     for (Entry entry : entries.reversed()) {
-      if (entry.inode() instanceof Inode.Directory directory) {
-        setMode(root.resolve(entry.path()), directory.mode());
+      if (entry.inode() instanceof Inode.Directory) {
+        finishDirectory(roots.resolve(entry.path()), state, entry.number());
       }
     }
-    setMode(root, ((Inode.Directory) state.inode(Folder.ROOT)).mode());
+    if (roots.all().size() == 1) {
+      finishDirectory(roots.all().getFirst().place(), state, Folder.ROOT);
+    }
+  }
+
+  private static void finishDirectory(Path path, Folder state, int number) throws IOException {
+    setTimes(path, state, number);
+    setMode(path, ((Inode.Directory) state.inode(number)).mode());
+  }
+
+  private static Optional<FileTime> modified(Folder state, int number) {
+    return state.times(number).map(times -> times.modified(state.inode(number)));
+  }
+
+  private static void setTimes(Path path, Folder state, int number) throws IOException {
+    FileTime old = FileTime.fromMillis(System.currentTimeMillis() - AGE_MILLIS);
+    Files.getFileAttributeView(path, BasicFileAttributeView.class, NOFOLLOW_LINKS)
+        .setTimes(
+            modified(state, number).orElse(old),
+            state.times(number).map(Times::accessed).orElse(old),
+            null);
   }
 
   /** Deletes all that cannot be used again, and notes the stamps of the rest. */
   private void prune(
-      Path directory, Map<String, Inode> wanted, Map<String, Map<String, Object>> kept)
+      Path directory,
+      String prefix,
+      Map<String, Inode> wanted,
+      Map<String, Map<String, Object>> kept)
       throws IOException {
     setMode(directory, OWNER_ALL);
     List<Path> children;
@@ -112,7 +141,7 @@ public final class StateFolder {
       children = all.toList();
     }
     for (Path child : children) {
-      String name = root.relativize(child).toString();
+      String name = (prefix.isEmpty() ? "" : prefix + "/") + child.getFileName();
       Map<String, Object> stamp = Files.readAttributes(child, STAMP, NOFOLLOW_LINKS);
       int type = (Integer) stamp.get("mode") & TYPE_BITS;
       boolean isKept =
@@ -120,7 +149,7 @@ public final class StateFolder {
               ? type == DIRECTORY
               : wanted.get(name) instanceof Inode.File && type == REGULAR && isOfUse(name, stamp);
       if (type == DIRECTORY) {
-        prune(child, isKept ? wanted : Map.of(), kept);
+        prune(child, name, isKept ? wanted : Map.of(), kept);
       }
       if (isKept) {
         kept.put(name, stamp);
@@ -141,12 +170,16 @@ public final class StateFolder {
   }
 
   /** Writes a file, given its stamp if it exists. */
-  private void write(String name, Inode.File file, Map<String, Object> stamp) throws IOException {
+  private void write(Path path, String name, Folder state, int number, Map<String, Object> stamp)
+      throws IOException {
+    Inode.File file = (Inode.File) state.inode(number);
+    Optional<FileTime> modified = modified(state, number);
     boolean isUntouched = isUntouched(name, stamp);
-    if (isUntouched && shown.get(name).file().equals(file)) {
+    if (isUntouched
+        && shown.get(name).file().equals(file)
+        && shown.get(name).modified().equals(modified)) {
       return;
     }
-    Path path = root.resolve(name);
     if (stamp != null) {
       setMode(path, OWNER_ALL);
     }
@@ -164,9 +197,9 @@ public final class StateFolder {
         }
       }
     }
-    Files.setLastModifiedTime(path, FileTime.fromMillis(System.currentTimeMillis() - AGE_MILLIS));
+    setTimes(path, state, number);
     setMode(path, file.mode());
-    shown.put(name, new Shown(file, Files.readAttributes(path, STAMP, NOFOLLOW_LINKS)));
+    shown.put(name, new Shown(file, modified, Files.readAttributes(path, STAMP, NOFOLLOW_LINKS)));
   }
 
   private static List<Long> differingPages(RandomAccessFile real, Bytes bytes) throws IOException {

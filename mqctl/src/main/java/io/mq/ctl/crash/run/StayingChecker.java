@@ -8,7 +8,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -97,38 +96,41 @@ final class StayingChecker implements Checker {
     }
   }
 
-  private final Stage stage;
+  private final Scene scene;
+  private final Start start;
   private final String line;
-  private final Path home;
-  private final StateFolder folder;
+  private final Path base;
   private Session session;
-  private long states;
 
-  StayingChecker(Stage stage, Path home, String line) throws IOException {
-    this.stage = stage;
-    this.home = home;
+  /** Creates a checker whose reasons name the folder {@code base} in place of the state's. */
+  StayingChecker(Scene scene, Start start, Path base, String line) {
+    this.scene = scene;
+    this.start = start;
+    this.base = base;
     this.line = line;
-    folder = new StateFolder(home.resolve("state"));
   }
 
   @Override
   public Optional<String> check(Folder state, byte[] said, Duration limit)
       throws IOException, InterruptedException, Timeout {
-    folder.rename("state-" + ++states);
-    folder.show(state);
-    Path saidFile = home.resolve("said");
-    Files.deleteIfExists(saidFile);
-    Files.write(saidFile, said);
     if (session == null) {
-      ProcessBuilder builder = stage.process(folder.path(), Stage.shell(line));
+      start.prepare();
+    }
+    scene.show(state);
+    Path folder = scene.newPath();
+    Path saidFile = scene.tell(said);
+    if (session == null) {
+      ProcessBuilder builder = scene.process(Stage.shell(line));
       builder.environment().put("MQ_SAID", saidFile.toString());
       session = new Session(builder.redirectInput(Redirect.PIPE));
     }
     Session asked = session;
-    Reply reply = asked.ask(folder.path() + " " + saidFile, limit);
+    Reply reply = asked.ask(folder + " " + saidFile, limit);
     if (reply != null && reply.kind() == Kind.ANSWER) {
       asked.answers++;
-      return reply.text().equals("ok") ? Optional.empty() : Optional.of(rejected(reply.text()));
+      return reply.text().equals("ok")
+          ? Optional.empty()
+          : Optional.of(rejected(reply.text(), folder));
     }
     close();
     if (reply == null) {
@@ -145,9 +147,9 @@ final class StayingChecker implements Checker {
   }
 
   /** A check that fails often leaves files open and locked, so the next state gets new ones. */
-  private String rejected(String reason) throws IOException {
-    folder.show(Folder.empty());
-    return Job.shortened(reason.replace(folder.path().toString(), stage.data().toString()));
+  private String rejected(String reason, Path folder) throws IOException {
+    scene.show(Folder.empty());
+    return Job.shortened(reason.replace(folder.toString(), base.toString()));
   }
 
   @Override

@@ -2,11 +2,12 @@
  * Job: tests every crash of one command. {@code CrashRun} records the command, has {@code Worker}s
  * check the states of the model and fail its calls, and returns a {@code CrashResult}.
  *
- * <p>The user's folder is only ever read. Each process gets a private mount namespace, in which a
- * temporary folder covers it, so there is nothing to restore, however mqctl ends.
+ * <p>The user's files are only ever read. Each process runs in a {@code Scene}: a view of this
+ * machine with a state in place of the tested folders, which discards what is written elsewhere. So
+ * there is nothing to restore, however mqctl ends.
  *
  * <p>Import rule: the JDK, {@code shared}, the rest of {@code ctl.crash}, the list of losses in
  * {@code ctl.disk}, and what starts and ends processes in {@code ctl.cluster.host}, {@code
- * ctl.sandbox}, {@code ctl.trace}, {@code ctl.linux} and {@code ctl.support}.
+ * ctl.sandbox} and its views, {@code ctl.trace}, {@code ctl.linux} and {@code ctl.support}.
  */
 package io.mq.ctl.crash.run;

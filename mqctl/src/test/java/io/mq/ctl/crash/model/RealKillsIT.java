@@ -7,8 +7,11 @@ import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.crash.record.Intervention;
 import io.mq.ctl.crash.record.Recorder;
 import io.mq.ctl.crash.record.Recording;
+import io.mq.ctl.crash.record.Roots;
+import io.mq.ctl.crash.record.Setting;
 import io.mq.ctl.crash.run.StateFolder;
 import io.mq.ctl.disk.Loss;
+import io.mq.ctl.linux.MountTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -49,19 +53,20 @@ class RealKillsIT {
       assertIsKillState(killed, states);
     }
     Run killedByRecorder = prepare(program, CALLS);
-    assertTrue(record(killedByRecorder, new Intervention.Kill(CALLS / 2)).isHit());
+    assertTrue(
+        record(killedByRecorder, new Intervention.Kill(CALLS / 2, Optional.empty())).isHit());
     assertIsKillState(killedByRecorder, states);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {7, 8})
   void a_real_folder_shows_one_state_after_another(int seed) throws IOException {
-    StateFolder shown = new StateFolder(folder.resolve("state"));
+    StateFolder shown = new StateFolder(Roots.of(List.of(folder)), false);
     CallLog log = Program.random(seed, CALLS).log();
 
     for (CrashState state : CrashStates.of(log, CrashStatesTest.LINUX, true)) {
-      shown.show(state.folder());
-      assertEquals(Program.texts(state.folder()), read(shown.path()), state::toString);
+      shown.showIn(state.folder(), folder);
+      assertEquals(Program.texts(state.folder()), read(folder), state::toString);
     }
   }
 
@@ -90,9 +95,10 @@ class RealKillsIT {
 
   private static Recording record(Run run, Intervention intervention) throws Exception {
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+    Setting setting =
+        new Setting(Roots.of(List.of(run.data())), MountTable.read(), List.of(), Set.of());
     Recording recording =
-        Recorder.record(
-            run.command(), run.data(), run.data(), Folder.empty(), intervention, deadline);
+        Recorder.record(run.command(), setting, Folder.empty(), intervention, deadline);
     assertEquals(Optional.empty(), recording.gap());
     return recording;
   }

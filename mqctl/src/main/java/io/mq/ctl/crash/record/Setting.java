@@ -1,0 +1,15 @@
+package io.mq.ctl.crash.record;
+
+import io.mq.ctl.linux.MountTable;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Where a command is recorded.
+ *
+ * @param mounts those of this machine, which may differ from those of the command
+ * @param writable the places in which it changes the real files
+ * @param sources the {@link Outside#missedSources} of earlier runs, in which files are followed
+ */
+public record Setting(Roots roots, MountTable mounts, List<Path> writable, Set<Path> sources) {}

@@ -1,0 +1,145 @@
+package io.mq.ctl.crash.run;
+
+import io.mq.ctl.crash.model.Folder;
+import io.mq.ctl.crash.record.Roots;
+import io.mq.ctl.sandbox.view.View;
+import io.mq.ctl.sandbox.view.ViewSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+
+/**
+ * This machine with a state in place of the tested folders, for one run after another. Not
+ * thread-safe.
+ */
+final class Scene implements AutoCloseable {
+
+  enum Use {
+    /**
+     * A file that was moved in keeps the inode number of its original, by which the next recording
+     * would confuse them. So a new view starts without files.
+     */
+    COMMAND,
+    CHECK,
+    /** The state lies at a new path each time, and also appears at the tested folders. */
+    STAYING_CHECK
+  }
+
+  private final Stage stage;
+  private final Use use;
+  private final StateFolder states;
+  private View view;
+  private ViewSpec madeFor;
+  private long number;
+
+  Scene(Stage stage, Use use) throws IOException {
+    this.stage = stage;
+    this.use = use;
+    states = new StateFolder(stage.roots(), stage.isInMemory());
+  }
+
+  /** Discards what the last run has written outside the tested folders. It must have ended. */
+  void renew() throws IOException {
+    if (view != null
+        && use != Use.STAYING_CHECK
+        && madeFor.equals(stage.spec())
+        && !view.isTouched()) {
+      states.empty(view.reach(stage.scratch()));
+      return;
+    }
+    if (use != Use.CHECK) {
+      close();
+    }
+    Optional<View> earlier = Optional.ofNullable(view);
+    view = null;
+    madeFor = stage.spec();
+    view = stage.view(use == Use.STAYING_CHECK ? madeFor.withAliases(aliases()) : madeFor, earlier);
+    if (earlier.isPresent()) {
+      states.empty(view.reach(stage.scratch()));
+    }
+  }
+
+  private Map<Path, Path> aliases() {
+    Map<Path, Path> aliases = new HashMap<>();
+    Path base = stage.roots().base();
+    for (Path folder : stage.roots().folders()) {
+      aliases.put(folder, stage.scratch().resolve(stateName()).resolve(base.relativize(folder)));
+    }
+    return aliases;
+  }
+
+  private String stateName() {
+    return "state-" + number;
+  }
+
+  /** Returns where mqctl finds the tested folders. */
+  Roots roots() {
+    return stage.roots().at(view::reach);
+  }
+
+  void show(Folder state) throws IOException {
+    if (use != Use.STAYING_CHECK) {
+      states.show(state, roots());
+      return;
+    }
+    Path before = inScratch(stateName());
+    number++;
+    // The check may delete the folder when it is done.
+    if (Files.isDirectory(before, LinkOption.NOFOLLOW_LINKS)) {
+      Files.move(before, inScratch(stateName()));
+    } else {
+      Files.createDirectory(inScratch(stateName()));
+    }
+    states.showIn(state, inScratch(stateName()));
+  }
+
+  /** Returns a path of the state that has not been used before, and has no spaces of the user's. */
+  Path newPath() throws IOException {
+    if (use != Use.STAYING_CHECK) {
+      number++;
+      Files.createSymbolicLink(inScratch(stateName()), stage.roots().base());
+    }
+    return stage.scratch().resolve(stateName());
+  }
+
+  /** Writes what the command had printed to a file, and returns its path. */
+  Path tell(byte[] said) throws IOException {
+    // Truncating a file with data makes ext4 write it out, which takes longer than many checks.
+    Files.deleteIfExists(inScratch("said"));
+    Files.write(inScratch("said"), said, StandardOpenOption.CREATE_NEW);
+    return stage.scratch().resolve("said");
+  }
+
+  private Path inScratch(String name) {
+    return view.reach(stage.scratch()).resolve(name);
+  }
+
+  ProcessBuilder process(List<String> command) {
+    return stage.process(view, command);
+  }
+
+  /** Returns true if the tested folders are still in their places. */
+  boolean isIntact() throws IOException {
+    return view.isIntact();
+  }
+
+  /** Returns the files outside that the last run has changed. */
+  SortedSet<Path> changedFiles() throws IOException {
+    return view.changedFiles();
+  }
+
+  @Override
+  public void close() {
+    if (view != null) {
+      view.close();
+      view = null;
+    }
+  }
+}
