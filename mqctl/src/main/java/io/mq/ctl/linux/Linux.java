@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Linux {
 
   // These values are the same on both architectures.
+  public static final int ENOENT = 2;
   public static final int EINTR = 4;
   public static final int EIO = 5;
   public static final int ENOMEM = 12;

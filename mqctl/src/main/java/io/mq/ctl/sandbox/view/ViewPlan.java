@@ -9,7 +9,9 @@ import io.mq.ctl.linux.RawPaths;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -183,6 +185,8 @@ final class ViewPlan {
     try (Stream<Path> contents = Files.list(folder)) {
       return Optional.of(contents.limit(MAX_ENTRIES + 1).toList())
           .filter(all -> all.size() <= MAX_ENTRIES);
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
     }
   }
 
@@ -199,8 +203,12 @@ final class ViewPlan {
               .limit(MAX_SOCKETS)
               .toList()) {
         Path path = RawPaths.absolute(name.getBytes(StandardCharsets.ISO_8859_1));
-        if (Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path)) {
-          sockets.add(path.toRealPath());
+        try {
+          if (Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
+            sockets.add(path.toRealPath());
+          }
+        } catch (IOException e) {
+          // It is gone, lies in another namespace, or is closed to this user.
         }
       }
     }

@@ -158,7 +158,7 @@ final class ViewServer {
 
   private void bindReadOnly(Path path) throws IOException {
     int result = bind(path, path);
-    if (result == 0 || Files.exists(path)) {
+    if (result == 0 || (result != -Linux.ENOENT && Files.exists(path))) {
       require("mount", path, result);
       require("write-protect", path, MountCalls.makeReadOnly(staged(path)));
     }
