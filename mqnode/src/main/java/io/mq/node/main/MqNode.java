@@ -130,7 +130,7 @@ public final class MqNode implements Callable<Integer> {
           if (e instanceof MissingParameterException lack
               && lack.getMissing().stream().allMatch(ArgSpec::isPositional)) {
             String labels =
-                lack.getMissing().stream()
+                line.getCommandSpec().positionalParameters().stream()
                     .map(ArgSpec::paramLabel)
                     .collect(Collectors.joining(" and "));
             return report.handleParseException(
