@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
       "",
       "Runs a shell, or a command such as a debugger, that sees a fresh copy of the",
       "state at the path of the tested folder, with $MQ_DATA and $MQ_SAID set. The real",
-      "folder is not changed, but files outside it are. Exit code 1 if the command fails."
+      "folder is not changed, but files outside it are. Exit code 1 if the command",
+      "fails."
     },
     footer = {
       "  mqctl chaos rebuild runs/latest 1 -- gdb --args ./check data",
