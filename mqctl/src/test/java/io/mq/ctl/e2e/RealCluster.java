@@ -202,7 +202,9 @@ public final class RealCluster implements AutoCloseable {
       return Optional.empty();
     }
     if (response.statusCode() != 200) {
-      throw new AssertionError(node.id() + " /admin/state answered " + response.statusCode());
+      throw new AssertionError(
+          "%s /admin/state answered %d %s; %s"
+              .formatted(node.id(), response.statusCode(), response.body(), node.logTail()));
     }
     try {
       return Optional.of(Json.parse(response.body()).as(AdminState.class));
