@@ -453,6 +453,7 @@ class CommandLineTest {
     assertRefused("serach", "unknown command \"serach\"; did you mean chaos search?");
     assertRefused("ls topics", "unknown command \"ls\"; did you mean topic list?");
     assertRefused("topic rm t", "unknown command \"topic rm\"; did you mean topic delete?");
+    assertRefused("leder", "unknown command \"leder\"; did you mean select leader or kill-leader?");
     assertRefused("frobnicate", "unknown command \"frobnicate\".");
   }
 

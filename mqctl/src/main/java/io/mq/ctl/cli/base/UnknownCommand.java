@@ -50,7 +50,7 @@ public final class UnknownCommand {
           Map.entry("clusters", "cluster list"),
           Map.entry("faults", "fault list"),
           Map.entry("users", "user list"),
-          Map.entry("leader", "select leader"),
+          Map.entry("leader", "select leader,kill-leader"),
           Map.entry("unpause", "resume"),
           Map.entry("split", "partition"),
           Map.entry("shell", "repl"),
@@ -100,6 +100,9 @@ public final class UnknownCommand {
     if (found.isEmpty()) {
       Suggestions.of(word, all.stream().map(CommandSpec::name).toList())
           .forEach(name -> found.addAll(named(all, name)));
+    }
+    if (found.isEmpty() && !SYNONYMS.containsKey(word)) {
+      Suggestions.of(word, SYNONYMS.keySet()).forEach(other -> found.addAll(meant(parent, other)));
     }
     return found;
   }
