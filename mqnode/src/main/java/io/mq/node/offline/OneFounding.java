@@ -93,8 +93,8 @@ public class OneFounding {
   /**
    * Returns the directories to combine.
    *
-   * @param findings is told of each directory that is left out, because it never had a leader and
-   *     starts from other data than the rest
+   * @param findings gets a line for each directory that is left out, because it never had a leader
+   *     and starts from other data than the rest
    * @throws IOException if they may be of two foundings
    */
   public List<StoppedNode> select(List<StoppedNode> nodes, Consumer<String> findings)

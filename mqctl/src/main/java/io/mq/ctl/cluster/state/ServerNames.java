@@ -24,7 +24,7 @@ public final class ServerNames implements Function<List<Server>, List<NodeId>> {
   /**
    * Creates the naming for the files in a folder, which need not exist.
    *
-   * @param notes is told of each new server that does not get the name of its position
+   * @param notes gets a sentence for each new server that does not get the name of its position
    */
   public ServerNames(Path folder, Consumer<String> notes) {
     this.folder = folder;
