@@ -34,7 +34,7 @@ public final class Completions {
       return List.of();
     }
 
-    /** Returns the states of the nodes, as far as they are known. */
+    /** Returns the known states of the nodes. */
     default Map<String, RunState> states() {
       return Map.of();
     }

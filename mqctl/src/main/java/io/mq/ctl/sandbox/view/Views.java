@@ -67,12 +67,10 @@ public final class Views implements AutoCloseable {
   private List<String> command() {
     List<String> words = new ArrayList<>();
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    words.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"));
+    // The server only mounts, and starts sooner without the optimizing compiler. With performance
+    // data, it would leave a file in /tmp, under the name of the namespace's root user.
+    words.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"));
     words.addAll(List.of("-Xmx64m", "-Xlog:disable", "--enable-native-access=ALL-UNNAMED"));
-    Stream.of(ProcessHandle.current().info().arguments().orElse(new String[0]))
-        .takeWhile(word -> !word.equals("-jar"))
-        .filter(word -> word.matches("-XX:(AOTCache=.*|\\+UnlockDiagnostic.*|-AOTAdapterCaching)"))
-        .forEach(words::add);
     List<String> classes =
         Stream.of(System.getProperty("java.class.path").split(":", -1))
             .map(entry -> Path.of(entry).toAbsolutePath().toString())
