@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.driver;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.load.Connector;
+import io.mq.ctl.chaos.load.Convergence;
 import io.mq.ctl.chaos.load.Load;
 import io.mq.ctl.chaos.load.RecordedClient;
 import io.mq.ctl.chaos.load.RunClock;
@@ -13,6 +14,7 @@ import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Driver;
 import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.workload.FinalState;
 import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.chaos.workload.Generator.Drained;
 import io.mq.ctl.chaos.workload.Workload;
@@ -25,7 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /** Runs the clients of a built-in workload. */
 public final class WorkloadDriver implements Driver {
@@ -160,10 +164,30 @@ public final class WorkloadDriver implements Driver {
   public void finish(Recovery recovery) throws InterruptedException {
     if (recovery.isServing()) {
       run.log().accept("reading what is left");
-      Drained drained = generator.drain(node -> client("drain", node), run.convergeMillis());
+      Drained drained = drain();
       run.evidence().add(new Course.Drain(clock.nanos(), drained.messages(), drained.problem()));
     }
     earlierClients += system.nodes().size();
+  }
+
+  private Drained drain() throws InterruptedException {
+    Map<Integer, RecordedClient> clients = new HashMap<>();
+    IntFunction<RecordedClient> reader =
+        node -> clients.computeIfAbsent(node, _ -> client("drain", node));
+    long millis = run.convergeMillis();
+    Optional<FinalState> state = generator.finalState();
+    if (state.isPresent() && run.trial().system() instanceof Subject.Maelstrom) {
+      // Maelstrom waits and then reads once. Earlier reads would bring a client of seq-kv up to
+      // date, and the messages during the wait count in the figures.
+      TimeUnit.MILLISECONDS.sleep(millis);
+    } else if (state.isPresent()) {
+      List<RecordedClient> all =
+          IntStream.range(0, system.nodes().size()).mapToObj(reader).toList();
+      if (Convergence.await(state.get(), all, clock, millis)) {
+        return Drained.COMPLETE;
+      }
+    }
+    return generator.drain(reader::apply, millis);
   }
 
   private RecordedClient client(String job, int node) {

@@ -69,6 +69,15 @@ public final class RecordedClient implements Session {
     }
   }
 
+  /** A request with its outcome. */
+  record Exchange(Request request, Reply reply, long calledNanos, long endedNanos) {
+
+    Exchange as(Call call) {
+      Request renamed = new Request(call, request.key(), request.argument());
+      return new Exchange(renamed, reply, calledNanos, endedNanos);
+    }
+  }
+
   private final String name;
   private final Client client;
   private final RunClock clock;
@@ -131,12 +140,43 @@ public final class RecordedClient implements Session {
   @Override
   public Reply perform(Call call, String key, Object argument) {
     awaitResumed();
-    String process = unknownOutcomes == 0 ? name : name + "." + unknownOutcomes;
-    long calledNanos = clock.nanos();
-    long op = recorder.invoke(calledNanos, process, call.f(), key, argument);
     Request request = new Request(call, key, argument);
+    long calledNanos = clock.nanos();
+    long op = recordCall(request, calledNanos);
     Reply reply = client.invoke(request, timeoutMillis);
-    long nowNanos = clock.nanos();
+    recordEnd(op, new Exchange(request, reply, calledNanos, clock.nanos()));
+    return reply;
+  }
+
+  /** Sends a request without recording it yet. Only while no other client is active. */
+  Exchange send(Request request) {
+    long calledNanos = clock.nanos();
+    Reply reply = client.invoke(request, timeoutMillis);
+    return new Exchange(request, reply, calledNanos, clock.nanos());
+  }
+
+  /** Records what {@link #send} has returned, with its true times. */
+  void record(Exchange exchange) {
+    recordEnd(recordCall(exchange.request(), exchange.calledNanos()), exchange);
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** Returns a client that has the same connection, but is another process in the history. */
+  RecordedClient renamed(String otherName) {
+    return new RecordedClient(otherName, client, timeoutMillis, clock, recorder, counts);
+  }
+
+  private long recordCall(Request request, long nanos) {
+    String process = unknownOutcomes == 0 ? name : name + "." + unknownOutcomes;
+    return recorder.invoke(nanos, process, request.call().f(), request.key(), request.argument());
+  }
+
+  private void recordEnd(long op, Exchange exchange) {
+    Reply reply = exchange.reply();
+    long nowNanos = exchange.endedNanos();
     switch (reply.outcome()) {
       case OK -> recorder.ok(nowNanos, op, reply.value(), reply.node(), reply.status());
       case FAIL -> recorder.fail(nowNanos, op, reply.node(), reply.status(), reply.error());
@@ -146,7 +186,6 @@ public final class RecordedClient implements Session {
       }
     }
     lastError = reply.isOk() ? lastError : reply.error();
-    counts.add(request.kind(), reply, calledNanos, nowNanos);
-    return reply;
+    counts.add(exchange.request().kind(), reply, exchange.calledNanos(), nowNanos);
   }
 }

@@ -32,7 +32,8 @@ public final class Availability {
       new Violation.Kind("UNAVAILABLE", "too many requests failed");
 
   /** The clients that poll until the system serves, or only peek. Their failures are expected. */
-  private static final Pattern PROBES = Pattern.compile("(setup|recovery|drain|r)[0-9.]*");
+  private static final Pattern PROBES =
+      Pattern.compile("(setup|recovery|drain|early-drain|r)[0-9.]*");
 
   /** Fewer failures may be chance. */
   private static final int MIN_FAILURES = 10;

@@ -77,7 +77,7 @@ final class BankChecker {
         : Optional.empty();
   }
 
-  private static BigDecimal total(Object value) {
+  static BigDecimal total(Object value) {
     return balances(value).values().stream()
         .flatMap(balance -> amount(balance).stream())
         .reduce(BigDecimal.ZERO, BigDecimal::add)

@@ -6,8 +6,10 @@ import io.mq.shared.check.Findings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Values;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
@@ -65,6 +67,10 @@ final class BankWorkload implements Workload {
         : "transfer " + Values.show(transfer.argument());
   }
 
+  private static boolean hasTotal(Object balances) {
+    return BankChecker.total(balances).compareTo(BigDecimal.valueOf(TOTAL)) == 0;
+  }
+
   @Override
   public void check(History history, Findings findings) {
     Workload.byKey(history)
@@ -113,9 +119,19 @@ final class BankWorkload implements Workload {
       }
 
       @Override
+      public Optional<FinalState> finalState() {
+        return Optional.of(
+            FinalState.ofKeys(
+                keys(),
+                FINAL_READ,
+                READ,
+                (_, found) -> Optional.ofNullable(found).filter(BankWorkload::hasTotal)));
+      }
+
+      @Override
       public Drained drain(IntFunction<Session> clients, long idleMillis)
           throws InterruptedException {
-        return FinalReads.afterConvergence(FINAL_READ, keys(), setup.nodes(), clients, idleMillis);
+        return FinalReads.now(FINAL_READ, keys(), setup.nodes(), clients, idleMillis);
       }
     };
   }

@@ -5,7 +5,9 @@ import static io.mq.shared.history.Values.show;
 import io.mq.ctl.chaos.workload.Call.Shape;
 import io.mq.shared.check.Findings;
 import io.mq.shared.history.History;
+import java.math.BigInteger;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
@@ -55,6 +57,7 @@ final class CounterWorkload implements Workload {
   @Override
   public Generator generator(Setup setup) {
     String key = setup.prefix() + name;
+    Sums sums = new Sums();
     return new Generator() {
       @Override
       public List<String> keys() {
@@ -66,21 +69,61 @@ final class CounterWorkload implements Workload {
         if (random.nextBoolean()) {
           client.perform(READ, key, null);
         } else {
-          client.perform(ADD, key, random.nextLong(minDelta, MAX_DELTA + 1));
+          add(client, random.nextLong(minDelta, MAX_DELTA + 1));
         }
+      }
+
+      private boolean add(Session client, long delta) {
+        Reply reply = client.perform(ADD, key, delta);
+        sums.add(delta, reply);
+        return reply.isOk();
       }
 
       @Override
       public boolean isServed(Session client) {
-        return client.perform(ADD, key, 1L).isOk() && client.perform(READ, key, null).isOk();
+        return add(client, 1) && client.perform(READ, key, null).isOk();
+      }
+
+      @Override
+      public Optional<FinalState> finalState() {
+        return Optional.of(
+            FinalState.ofKeys(
+                keys(), FINAL_READ, READ, (_, sum) -> Optional.ofNullable(sum).filter(sums::has)));
       }
 
       @Override
       public Drained drain(IntFunction<Session> clients, long idleMillis)
           throws InterruptedException {
-        return FinalReads.afterConvergence(FINAL_READ, keys(), setup.nodes(), clients, idleMillis);
+        return FinalReads.now(FINAL_READ, keys(), setup.nodes(), clients, idleMillis);
       }
     };
+  }
+
+  /** The sums that the counter may have in the end. Thread-safe. */
+  private static final class Sums {
+
+    private long least;
+
+    /** Has bit n set if {@code least + n} is one of them. */
+    private BigInteger possible = BigInteger.ONE;
+
+    synchronized void add(long delta, Reply reply) {
+      switch (reply.outcome()) {
+        case OK -> least += delta;
+        case UNKNOWN -> {
+          least += Math.min(0, delta);
+          possible = possible.or(possible.shiftLeft(Math.abs(Math.toIntExact(delta))));
+        }
+        case FAIL -> {}
+      }
+    }
+
+    synchronized boolean has(Object result) {
+      return result instanceof Long sum
+          && sum >= least
+          && sum < least + possible.bitLength()
+          && possible.testBit((int) (sum - least));
+    }
   }
 
   @Override

@@ -31,18 +31,6 @@ final class FinalReads {
         .saying(operation -> "final read of " + operation.topic());
   }
 
-  /**
-   * Gives the nodes time to converge, and then reads from each one once. Watching them converge
-   * would falsify the result: nodes may agree before they have the last changes, and a read may
-   * bring a stale node up to date.
-   */
-  static Drained afterConvergence(
-      Call read, List<String> keys, int nodes, IntFunction<Session> clients, long idleMillis)
-      throws InterruptedException {
-    TimeUnit.MILLISECONDS.sleep(idleMillis);
-    return now(read, keys, nodes, clients, idleMillis);
-  }
-
   /** Reads each key from each node that serves reads. Repeats only reads that fail. */
   static Drained now(
       Call read, List<String> keys, int nodes, IntFunction<Session> clients, long idleMillis)

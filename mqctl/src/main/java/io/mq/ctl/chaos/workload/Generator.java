@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.workload;
 
 import io.mq.ctl.support.ClusterException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
@@ -28,11 +29,16 @@ public interface Generator {
   /** Returns true if the system has just acknowledged a change and returned data. */
   boolean isServed(Session client);
 
+  /** Returns what the nodes must converge to before {@link #drain}, if they may lag behind. */
+  default Optional<FinalState> finalState() {
+    return Optional.empty();
+  }
+
   /**
    * Reads everything that is left, so that data which is missing after that is provably lost.
    *
    * @param clients connects a client to the node with that index
-   * @param idleMillis the time to converge, and after which to give up if no operation succeeds
+   * @param idleMillis after which to give up if no operation succeeds
    */
   default Drained drain(IntFunction<Session> clients, long idleMillis) throws InterruptedException {
     return Drained.COMPLETE;
@@ -45,7 +51,7 @@ public interface Generator {
    */
   record Drained(int messages, String problem) {
 
-    static final Drained COMPLETE = new Drained(0, "");
+    public static final Drained COMPLETE = new Drained(0, "");
 
     Drained plus(Drained other) {
       return new Drained(messages + other.messages, problem.isEmpty() ? other.problem : problem);

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -202,7 +203,10 @@ final class SetWorkload implements Workload {
 
     private final List<String> keys;
     private final int nodes;
-    private final Set<String> existing = ConcurrentHashMap.newKeySet();
+
+    /** By set, the elements that were acknowledged or read. */
+    private final Map<String, Set<Object>> known = new ConcurrentHashMap<>();
+
     private final AtomicLong added = new AtomicLong();
     private final AtomicLong elementsRead = new AtomicLong();
 
@@ -220,31 +224,56 @@ final class SetWorkload implements Workload {
     public void operate(Session client, RandomGenerator random) {
       String key = keys.get(keys.size() == 1 ? 0 : random.nextInt(keys.size()));
       if (random.nextInt(elementsRead.get() < MAX_ELEMENTS_READ ? 2 : 100) == 0
-          && existing.contains(key)) {
-        elementsRead.addAndGet(Values.elements(client.perform(read, key, null).value()).size());
+          && known.containsKey(key)) {
+        elementsRead.addAndGet(Values.elements(readFrom(key, client).value()).size());
       } else {
         addTo(key, client);
       }
     }
 
     private boolean addTo(String key, Session client) {
-      boolean isOk = client.perform(add, key, added.incrementAndGet()).isOk();
+      long element = added.incrementAndGet();
+      boolean isOk = client.perform(add, key, element).isOk();
       if (isOk) {
-        existing.add(key);
+        known.computeIfAbsent(key, _ -> ConcurrentHashMap.newKeySet()).add(element);
       }
       return isOk;
     }
 
+    private Reply readFrom(String key, Session client) {
+      Reply reply = client.perform(read, key, null);
+      note(key, reply.value());
+      return reply;
+    }
+
+    private void note(String key, Object result) {
+      Values.elements(result).stream().filter(Objects::nonNull).forEach(known.get(key)::add);
+    }
+
     @Override
     public boolean isServed(Session client) {
-      return addTo(keys.getFirst(), client) && client.perform(read, keys.getFirst(), null).isOk();
+      return addTo(keys.getFirst(), client) && readFrom(keys.getFirst(), client).isOk();
+    }
+
+    @Override
+    public Optional<FinalState> finalState() {
+      return Optional.of(FinalState.ofKeys(usedKeys(), finalRead, read, this::ifComplete));
+    }
+
+    private Optional<Set<Object>> ifComplete(Request request, Object result) {
+      note(request.key(), result);
+      Set<Object> found = new HashSet<>(Values.elements(result));
+      return Optional.of(found).filter(_ -> found.containsAll(known.get(request.key())));
+    }
+
+    private List<String> usedKeys() {
+      return keys.stream().filter(known::containsKey).toList();
     }
 
     @Override
     public Drained drain(IntFunction<Session> clients, long idleMillis)
         throws InterruptedException {
-      List<String> used = keys.stream().filter(existing::contains).toList();
-      return FinalReads.afterConvergence(finalRead, used, nodes, clients, idleMillis);
+      return FinalReads.now(finalRead, usedKeys(), nodes, clients, idleMillis);
     }
   }
 }

@@ -163,6 +163,13 @@ final class TransactionWorkload implements Workload {
     private final int maxLength = Options.number(options, Options.MAX_TXN_LENGTH, MAX_LENGTH);
     private final AtomicLong values = new AtomicLong();
 
+    /** Only if the level allows stale reads. */
+    private final Optional<WrittenKeys> written =
+        Optional.ofNullable(options.get(Options.CONSISTENCY))
+            .flatMap(Level::named)
+            .filter(level -> !level.needsRealTime())
+            .map(_ -> new WrittenKeys(model));
+
     Clients(Setup setup) {
       this.table = setup.prefix() + name();
       this.nodes = setup.nodes();
@@ -184,7 +191,14 @@ final class TransactionWorkload implements Workload {
         int place = random.nextInt(keys.size());
         steps.add(random.nextBoolean() ? read(keys.toRead(place)) : write(keys.toWrite(place)));
       }
-      client.perform(TXN, table, steps);
+      perform(client, steps);
+    }
+
+    private Reply perform(Session client, List<Object> steps) {
+      long began = written.map(WrittenKeys::tick).orElse(0L);
+      Reply reply = client.perform(TXN, table, steps);
+      written.ifPresent(all -> all.add(steps, began, reply));
+      return reply;
     }
 
     private Object read(long key) {
@@ -198,7 +212,27 @@ final class TransactionWorkload implements Workload {
     @Override
     public boolean isServed(Session client) {
       long key = keys.toWrite(0);
-      return client.perform(TXN, table, List.of(read(key), write(key))).isOk();
+      return perform(client, List.of(read(key), write(key))).isOk();
+    }
+
+    @Override
+    public Optional<FinalState> finalState() {
+      return written.map(
+          all ->
+              new FinalState(
+                  LongStream.iterate(0, first -> first < keys.count(), first -> first + maxLength)
+                      .mapToObj(first -> new Request(TXN, table, readsFrom(first)))
+                      .toList(),
+                  TXN,
+                  (read, result) ->
+                      Optional.ofNullable(result)
+                          .filter(_ -> all.isUpToDate(Values.elements(read.argument()), result))));
+    }
+
+    private List<Object> readsFrom(long first) {
+      return LongStream.range(first, Math.min(first + maxLength, keys.count()))
+          .mapToObj(this::read)
+          .toList();
     }
 
     /**
@@ -207,18 +241,10 @@ final class TransactionWorkload implements Workload {
     @Override
     public Drained drain(IntFunction<Session> clients, long idleMillis)
         throws InterruptedException {
-      Optional<Level> level =
-          Optional.ofNullable(options.get(Options.CONSISTENCY)).flatMap(Level::named);
-      if (level.isPresent() && !level.get().needsRealTime()) {
-        TimeUnit.MILLISECONDS.sleep(idleMillis);
-      }
       List<Session> readers = IntStream.range(0, nodes).mapToObj(clients).toList();
       List<Session> serving = new ArrayList<>(readers);
       for (long first = 0; first < keys.count(); first += maxLength) {
-        List<Object> reads =
-            LongStream.range(first, Math.min(first + maxLength, keys.count()))
-                .mapToObj(this::read)
-                .toList();
+        List<Object> reads = readsFrom(first);
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(idleMillis);
         String error = readFromEach(serving, reads);
         while (serving.isEmpty()) {

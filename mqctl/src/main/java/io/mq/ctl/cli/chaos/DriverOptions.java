@@ -76,7 +76,7 @@ final class DriverOptions {
       names = "--converge",
       paramLabel = "TIME",
       description =
-          "Time for the nodes to converge before the final reads (default: that of the cluster"
+          "Longest wait for the nodes to converge at the end (default: that of the cluster"
               + " file, else 10s)")
   String converge;
 
