@@ -321,8 +321,13 @@ public final class Cluster {
     permit(Ability.PROCESSES, "stop nodes");
     try (ClusterLock _ = ClusterLock.take(folder)) {
       List<NodeId> all = state().nodeIds();
-      // The first process of a container often ignores SIGTERM, and its data is about to go.
-      boolean isHurried = purge && !state().description().get(Fields.CONTAINERS).isEmpty();
+      // The first process of a container often ignores SIGTERM, and a leader may spend seconds on
+      // handing over to nodes that stop, too. Their data is about to go, and a sandbox takes along
+      // whatever else they would clean up.
+      boolean isHurried =
+          purge
+              && (!state().description().get(Fields.CONTAINERS).isEmpty()
+                  || (folder.isTemporary() && state().isSandboxed()));
       List<NodeId> stopped =
           new NodeProcesses(this, progress).stop(all, isHurried ? 0 : graceMillis);
       host().runner().shutDown(folder, state(), graceMillis, progress);
