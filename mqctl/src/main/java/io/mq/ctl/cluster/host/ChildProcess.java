@@ -56,8 +56,7 @@ public final class ChildProcess {
       descendants.forEach(ProcessHandle::destroyForcibly);
     }
     for (int round = 0; round < MAX_KILL_ROUNDS; round++) {
-      List<ProcessHandle> left =
-          ProcessHandle.allProcesses().filter(other -> has(other, variable)).toList();
+      List<ProcessHandle> left = LocalProcess.where(other -> has(other, variable)).toList();
       if (left.isEmpty()) {
         return;
       }
@@ -65,8 +64,8 @@ public final class ChildProcess {
     }
   }
 
-  private static boolean has(ProcessHandle process, String variable) {
-    Path file = Path.of("/proc", Long.toString(process.pid()), "environ");
+  private static boolean has(Path process, String variable) {
+    Path file = process.resolve("environ");
     try {
       return Files.readString(file, StandardCharsets.ISO_8859_1).contains(variable + "\0");
     } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.host;
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.disk.Supervisor;
+import io.mq.ctl.sidecar.Sockets;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,7 +37,7 @@ record LocalProcess(ProcessIdentity identity) {
 
   /** Returns a process; empty if it has ended. */
   static Optional<LocalProcess> of(ProcessHandle handle) {
-    Optional<String> ticks = stat(handle.pid()).map(fields -> BOOT_ID + "/" + fields[START_FIELD]);
+    Optional<String> ticks = stat(handle.pid()).map(LocalProcess::startTicks);
     return handle
         .info()
         .startInstant()
@@ -50,6 +52,9 @@ record LocalProcess(ProcessIdentity identity) {
    * goes to the log that it was started with.
    */
   Optional<ProcessIdentity> recognize(Path log) {
+    if (ownStat().isPresent()) {
+      return Optional.of(identity);
+    }
     return ProcessHandle.of(pid())
         .flatMap(LocalProcess::of)
         .map(LocalProcess::identity)
@@ -66,15 +71,46 @@ record LocalProcess(ProcessIdentity identity) {
 
   /** Returns the process if it is alive. */
   Optional<ProcessHandle> find() {
-    return ProcessHandle.of(pid())
-        .filter(ProcessHandle::isAlive)
-        .filter(handle -> of(handle).filter(now -> identity.isSame(now.identity)).isPresent())
-        .filter(_ -> state() != 'Z');
+    return ProcessHandle.of(pid()).filter(_ -> isAlive());
   }
 
   /** Returns true if the process runs or is paused. */
   boolean isAlive() {
-    return find().isPresent();
+    if (identity.startTicks().isPresent()) {
+      return ownStat().filter(fields -> state(fields) != 'Z').isPresent();
+    }
+    return ProcessHandle.of(pid())
+        .flatMap(LocalProcess::of)
+        .filter(now -> identity.isSame(now.identity) && state() != 'Z')
+        .isPresent();
+  }
+
+  /**
+   * Returns the {@link #stat} of this very process, if its ticks are known. Runs poll this, and
+   * {@link ProcessHandle#info} would also read the command line and look up the user.
+   */
+  private Optional<String[]> ownStat() {
+    return identity
+        .startTicks()
+        .flatMap(ticks -> stat(pid()).filter(fields -> startTicks(fields).equals(ticks)));
+  }
+
+  private static String startTicks(String[] stat) {
+    return BOOT_ID + "/" + stat[START_FIELD];
+  }
+
+  /**
+   * Returns the processes whose folders in {@code /proc} pass a test. {@link
+   * ProcessHandle#allProcesses} would read the status of all others, too.
+   */
+  static Stream<ProcessHandle> where(Predicate<Path> test) {
+    return Sockets.processes().stream()
+        .filter(test)
+        .flatMap(
+            folder ->
+                ProcessHandle.of(Long.parseLong(folder.getFileName().toString()))
+                    .filter(_ -> test.test(folder)) // The pid may have been reused meanwhile.
+                    .stream());
   }
 
   /** Returns true if the process is stopped by SIGSTOP. */

@@ -58,7 +58,12 @@ public final class ClusterFolder {
   private static final Set<PosixFilePermission> PRIVATE_FOLDER =
       PosixFilePermissions.fromString("rwx------");
 
+  private record Parsed(String text, ClusterState state) {}
+
   private final Path folder;
+
+  /** A run reads the state many times a second, and parsing costs far more than reading. */
+  private volatile Parsed last;
 
   public ClusterFolder(Path folder) {
     this.folder = folder;
@@ -177,7 +182,13 @@ public final class ClusterFolder {
   public Optional<ClusterState> read() {
     Path file = stateFile();
     try {
-      return Optional.of(ClusterStateJson.parse(Files.readString(file)));
+      String text = Files.readString(file);
+      Parsed known = last;
+      if (known == null || !known.text().equals(text)) {
+        known = new Parsed(text, ClusterStateJson.parse(text));
+        last = known;
+      }
+      return Optional.of(known.state());
     } catch (NoSuchFileException e) {
       return Optional.empty();
     } catch (IOException e) {
