@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -263,8 +265,14 @@ public final class Containers {
     try (InputStream script = Containers.class.getResourceAsStream(SCRIPT)) {
       ClusterFolder.writePrivately(
           common().resolve(SCRIPT), new String(script.readAllBytes(), StandardCharsets.UTF_8));
-      if (!Files.exists(loaded(container.image()))) {
-        load(container, environment);
+      Lock lock = Files.isSymbolicLink(storeLink()) ? SharedImages.LOADING : new ReentrantLock();
+      lock.lockInterruptibly();
+      try {
+        if (!Files.exists(loaded(container.image()))) {
+          load(container, environment);
+        }
+      } finally {
+        lock.unlock();
       }
     } catch (IOException e) {
       throw ClusterException.failed(

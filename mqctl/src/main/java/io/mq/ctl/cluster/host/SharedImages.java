@@ -6,15 +6,20 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * While this is open, the new temporary clusters of this mqctl share one copy of their images.
  * Copying them is most of the work of starting containers, and nodes only read them. The clusters
- * must start one after the other, and be removed before this is closed.
+ * must be removed before this is closed.
  */
 public final class SharedImages implements AutoCloseable {
 
   private static final String PREFIX = "images-";
+
+  /** Is held while a cluster looks for an image in the shared folder, and copies it there. */
+  static final Lock LOADING = new ReentrantLock();
 
   private static int users;
 

@@ -79,18 +79,21 @@ public final class TemporaryFolder implements AutoCloseable {
           "%s holds files, so it cannot be temporary; choose another name.".formatted(path()));
     }
     ProcessIdentity self = LocalProcess.of(ProcessHandle.current()).orElseThrow().identity();
-    OWNED.put(path(), this);
     try {
-      ClusterFolder.createPrivately(folder.ownerFile());
-      Files.writeString(folder.ownerFile(), Json.write(Json.fields(self)));
-      var _ = openOwnerFile().lock();
+      // Another thread may be looking for abandoned folders, and must not open the new file.
+      synchronized (TemporaryFolder.class) {
+        OWNED.put(path(), this);
+        ClusterFolder.createPrivately(folder.ownerFile());
+        Files.writeString(folder.ownerFile(), Json.write(Json.fields(self)));
+        var _ = openOwnerFile().lock();
+      }
     } catch (IOException e) {
       throw ClusterException.failed("cannot write " + folder.ownerFile() + ": " + e + ".");
     }
   }
 
   /** Takes over a temporary folder whose owner has ended. Only one process gets it. */
-  public static Optional<TemporaryFolder> adopt(Path path) {
+  public static synchronized Optional<TemporaryFolder> adopt(Path path) {
     TemporaryFolder adopted = new TemporaryFolder(path);
     if (OWNED.putIfAbsent(path, adopted) != null) {
       return Optional.empty();

@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -152,9 +153,14 @@ public final class DataFolder {
   /** Returns a path without symbolic links, although its end may not exist yet. */
   private static Path resolved(Path path) throws IOException {
     Path absolute = path.toAbsolutePath();
-    return Files.exists(absolute)
-        ? absolute.toRealPath()
-        : resolved(absolute.getParent()).resolve(absolute.getFileName());
+    try {
+      if (Files.exists(absolute)) {
+        return absolute.toRealPath();
+      }
+    } catch (NoSuchFileException e) {
+      // Its cluster has just been removed.
+    }
+    return resolved(absolute.getParent()).resolve(absolute.getFileName());
   }
 
   /** Returns the user's folder that the directory is a link to, if it is one. */
