@@ -180,7 +180,9 @@ class TerminalIT {
         String next = mqctl.run("select leader").done();
         assertFalse(next.equals(old));
         screen.await(next + " leads term");
-        assertTrue(screen.text().contains("no longer answers"), screen.text());
+        // The events of an election with several rounds fill a small window.
+        screen.resize(80, 60);
+        screen.await("no longer answers");
         screen.type("r");
         screen.await("Restarted " + old + ".");
         screen.await("3 of 3 nodes up");
