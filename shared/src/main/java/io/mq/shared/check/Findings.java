@@ -12,6 +12,12 @@ import java.util.Optional;
 /** Collects what is wrong or undecided in a history. For one thread. */
 public final class Findings {
 
+  /**
+   * Begins the names of the clients that wait for nodes to converge. Their reads do not count
+   * toward the minimum, which waiting alone would otherwise reach.
+   */
+  public static final String EARLY_READER = "early-";
+
   private final List<Violation> violations = new ArrayList<>();
   private final List<String> undecided = new ArrayList<>();
   private final CheckSettings settings;
@@ -94,7 +100,10 @@ public final class Findings {
     if (!undecided.isEmpty()) {
       return new Verdict.Undecided(undecided.getFirst());
     }
-    long acknowledged = operations.stream().filter(o -> o.outcome() == Outcome.OK).count();
+    long acknowledged =
+        operations.stream()
+            .filter(o -> o.outcome() == Outcome.OK && !o.process().startsWith(EARLY_READER))
+            .count();
     if (acknowledged < settings.minimumAcknowledged()) {
       return new Verdict.Undecided(
           "only "

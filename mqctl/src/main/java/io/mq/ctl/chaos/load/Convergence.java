@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.load;
 import io.mq.ctl.chaos.load.RecordedClient.Exchange;
 import io.mq.ctl.chaos.workload.FinalState;
 import io.mq.ctl.chaos.workload.Request;
+import io.mq.shared.check.Findings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +37,8 @@ public final class Convergence {
     this.state = state;
     this.readers =
         clients.stream()
-            .map(client -> new Reader(client, client.renamed("early-" + client.name())))
+            .map(
+                client -> new Reader(client, client.renamed(Findings.EARLY_READER + client.name())))
             .toList();
     this.clock = clock;
     this.startMillis = clock.millis();

@@ -125,6 +125,18 @@ class ConvergenceTest {
     system.assertVerdict("OK");
   }
 
+  @Test
+  void the_reads_before_the_final_ones_do_not_make_up_for_too_little_load() throws Exception {
+    Replicas system = new Replicas("g-set");
+    assertTrue(system.converge(AN_HOUR, (_, _) -> 0));
+    int all = system.history().operations().size();
+
+    String line =
+        Workloads.check(system.history(), CheckSettings.DEFAULT.withMinimum(all)).verdict().line();
+
+    assertTrue(line.startsWith("UNDECIDED only " + (all - 2) + " operations succeeded"), line);
+  }
+
   /** Two nodes with one log of changes, of which each may lack the end. Has run some load. */
   private static final class Replicas {
 
