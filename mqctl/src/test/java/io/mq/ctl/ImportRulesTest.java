@@ -12,10 +12,16 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.faults.Cue;
+import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.NodeRunner;
+import io.mq.ctl.point.Point;
+import io.mq.ctl.point.PointPattern;
+import io.mq.ctl.point.Points;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.Timer;
@@ -121,6 +127,25 @@ class ImportRulesTest {
                 "java.util.[function|stream]",
                 "io.mq.shared.[history|check]")
             .and(not(belongToAnyOf(Timer.class, Random.class, Scanner.class))));
+  }
+
+  @Test
+  void the_loop_of_a_search_is_pure() {
+    usesOnly(
+        "io.mq.ctl.search.loop",
+        resideInAnyPackage("java.lang..", "java.util", "java.util.[function|regex|stream]")
+            .and(
+                not(
+                    belongToAnyOf(
+                        Thread.class, System.class, Timer.class, Random.class, Scanner.class)))
+            .or(
+                belongToAnyOf(
+                    Point.class,
+                    PointPattern.class,
+                    Points.class,
+                    Cue.class,
+                    Cued.class,
+                    Symptom.class)));
   }
 
   private static void usesOnly(String packages, DescribedPredicate<JavaClass> allowed) {

@@ -1,32 +1,25 @@
 package io.mq.ctl.search;
 
-import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.point.Points;
-import io.mq.ctl.search.Planner.Slot;
-import io.mq.ctl.search.PointProgress.Result;
-import io.mq.ctl.search.PointProgress.State;
-import io.mq.ctl.search.SearchResult.Entry;
+import io.mq.ctl.search.loop.Ledger.State;
+import io.mq.ctl.search.loop.Ledger.Tally;
+import io.mq.ctl.search.loop.Outage;
+import io.mq.ctl.search.loop.Progress;
 import io.mq.shared.json.Json;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a search has covered at points, and what it has found there, in words and tables. */
+/** What a search has covered at points, in words and tables. */
 final class Coverage {
 
   private static final List<String> COLUMNS =
       List.of("nodes", "point", "count", "first seen", "status", "faults");
-  private static final int MAX_LISTED = 5;
 
   /** A point counts as tried only if a fault has struck there, and a check has followed. */
   private enum Standing {
@@ -42,71 +35,82 @@ final class Coverage {
     }
   }
 
-  private record Row(KnownPoint point, String nodes, Standing progress, List<Result> results) {
+  private record Row(Progress.Place place, String nodes) {
+
+    String name() {
+      return place.point().point().name();
+    }
+
+    Standing standing() {
+      if (place.wasTried()) {
+        return Standing.TRIED;
+      }
+      if (place.left() > 0 || place.tallies().stream().anyMatch(it -> it.state() != State.MISSED)) {
+        return Standing.LEFT;
+      }
+      return place.tallies().isEmpty() ? Standing.SKIPPED : Standing.UNREACHED;
+    }
+
+    /** A point at which one fault has been tried is still left for the others. */
+    boolean is(Standing other) {
+      return standing() == other || (other == Standing.LEFT && place.left() > 0);
+    }
+
     List<String> cells() {
       return List.of(
           nodes,
-          point.point().name(),
-          Long.toString(point.count()),
-          point.origin().words,
-          progress.words,
-          results.stream()
-              .map(each -> each.fault() + " " + each.state().name().toLowerCase(Locale.ROOT))
+          name(),
+          Long.toString(place.point().count()),
+          place.point().origin().words,
+          standing().words,
+          place.tallies().stream()
+              .map(it -> it.outage().word() + " " + word(it.state()))
               .distinct()
               .collect(Collectors.joining(", ")));
     }
-  }
 
-  private final PointProgress saved;
-  private final List<Row> rows = new ArrayList<>();
-  private final int left;
-
-  /** The faults that were chosen, but that the system does not stand at any time. */
-  private final SortedSet<String> pointless = new TreeSet<>();
-
-  Coverage(Grid grid, PointProgress saved, Planner planner, PointQueue queue) {
-    this.saved = saved;
-    List<Slot> open = queue.open(false);
-    left = open.size() + queue.openOutages(false).size();
-    Set<String> waiting = open.stream().map(it -> it.point().key()).collect(Collectors.toSet());
-    Map<String, List<Result>> results =
-        saved.results().stream().collect(Collectors.groupingBy(Result::point));
-    for (KnownPoint point : saved.catalog().points()) {
-      List<Result> own = results.getOrDefault(point.key(), List.of());
-      Standing progress = Standing.SKIPPED;
-      if (own.stream().anyMatch(Result::hasStruck)) {
-        progress = Standing.TRIED;
-      } else if (waiting.contains(point.key())
-          || own.stream().anyMatch(each -> each.state() == State.UNCLEAR)) {
-        progress = Standing.LEFT;
-      } else if (!own.isEmpty()) {
-        progress = Standing.UNREACHED;
-      }
-      List<String> names = point.nodes().stream().map(node -> grid.service(node).name()).toList();
-      rows.add(new Row(point, String.join(" ", names), progress, own));
-      List<String> planned = planner.slots(point, false).stream().map(Slot::fault).toList();
-      planner.faults(point).stream()
-          .filter(fault -> !planned.contains(fault) && !planner.chosen(point, fault).isEmpty())
-          .forEach(pointless::add);
+    private static String word(State state) {
+      return (state == State.STARVED ? State.UNCLEAR : state).name().toLowerCase(Locale.ROOT);
     }
-    rows.sort(Comparator.comparing(Row::nodes).thenComparing(row -> row.point().point().name()));
   }
 
-  private long count(List<Row> some, Standing progress) {
-    return some.stream().filter(row -> row.progress() == progress).count();
+  private final Progress progress;
+  private final List<Row> rows;
+  private final long left;
+  private final long trials;
+
+  Coverage(Progress progress) {
+    this.progress = progress;
+    rows =
+        progress.places().stream()
+            .map(place -> new Row(place, names(place.point().nodes())))
+            .sorted(Comparator.comparing(Row::nodes).thenComparing(Row::name))
+            .toList();
+    left = progress.open().stream().filter(it -> !it.isCell()).count();
+    trials = progress.tallies().stream().filter(it -> !it.isCell()).mapToLong(Tally::runs).sum();
   }
 
-  private long trials() {
-    return saved.results().stream().mapToLong(Result::runs).sum();
+  private String names(List<String> nodes) {
+    return String.join(
+        " ", nodes.stream().map(it -> progress.layout().service(it).name()).toList());
+  }
+
+  private static long count(List<Row> some, Standing standing) {
+    return some.stream().filter(row -> row.is(standing)).count();
   }
 
   boolean hasTried() {
     return count(rows, Standing.TRIED) > 0;
   }
 
-  /** Returns true if each fault has been tried once at each point that came again. */
+  /** Returns true if no trial at a point is left, and no run that may show more of them. */
   boolean isComplete() {
-    return saved.calmMillis() == 0 && left == 0;
+    return !progress.needsCalm() && left == 0;
+  }
+
+  /** Returns the names of the points at which no fault has struck. */
+  List<String> untried() {
+    return rows.stream().filter(row -> !row.is(Standing.TRIED)).map(Row::name).distinct().toList();
   }
 
   /**
@@ -114,7 +118,7 @@ final class Coverage {
    */
   String sentence() {
     if (rows.isEmpty()) {
-      return saved.calmMillis() > 0 ? "No point was learnt yet." : "This load reached no point.";
+      return "This load reached no point.";
     }
     long unreached = count(rows, Standing.UNREACHED);
     long skipped = count(rows, Standing.SKIPPED);
@@ -122,35 +126,25 @@ final class Coverage {
         .formatted(
             count(rows, Standing.TRIED),
             rows.size(),
-            trials(),
+            trials,
             unreached == 0 ? "" : "; " + unreached + " did not come again",
             skipped == 0 ? "" : "; " + skipped + " skipped");
   }
 
-  /** Returns what is left of the first pass, for a list. */
+  /** Returns what is left, for a list. */
   List<String> left() {
-    if (saved.calmMillis() > 0) {
-      return List.of("all points");
-    }
-    return left == 0 ? List.of() : List.of(left + " trials at points");
+    return Stream.of(
+            left == 0 ? "" : left + " trials at points",
+            progress.needsCalm() ? "a longer run without faults" : "")
+        .filter(text -> !text.isEmpty())
+        .toList();
   }
 
-  /** Returns the findings, and then the doubts. */
-  List<Entry> entries() {
-    List<Entry> entries = new ArrayList<>(saved.findings().stream().map(this::entry).toList());
-    List<String> unclear =
-        saved.results().stream()
-            .filter(result -> result.state() == State.UNCLEAR && result.runs() > 1)
-            .map(Result::reason)
-            .toList();
-    if (!unclear.isEmpty()) {
-      entries.add(
-          new Entry(
-              Status.UNDECIDED, unclear.getFirst(), listed(unclear.subList(1, unclear.size()))));
-    }
-    Stream.of(
-            saved.obstacle(),
-            saved.catalog().isCutOff()
+  /** Returns the reasons why some points or faults can never be tried. */
+  List<String> doubts() {
+    List<String> pointless = progress.pointless().stream().map(Outage::word).sorted().toList();
+    return Stream.of(
+            progress.catalog().isCutOff()
                 ? "There are more than " + Points.MAX_OF_KIND + " points, so some were not tried."
                 : "",
             pointless.isEmpty()
@@ -159,39 +153,7 @@ final class Coverage {
                     + String.join(", ", pointless)
                     + ".")
         .filter(reason -> !reason.isEmpty())
-        .forEach(reason -> entries.add(new Entry(Status.UNDECIDED, reason, List.of())));
-    return entries;
-  }
-
-  private static List<String> listed(List<String> lines) {
-    List<String> some = new ArrayList<>(lines.subList(0, Math.min(MAX_LISTED, lines.size())));
-    if (lines.size() > MAX_LISTED) {
-      some.add("and " + (lines.size() - MAX_LISTED) + " more");
-    }
-    return some;
-  }
-
-  private Entry entry(PointFinding finding) {
-    boolean isProven = finding.isProven(saved.controlledMillis());
-    String rate =
-        finding.tries() == 0
-            ? "Not yet tried on a new cluster."
-            : "%d of %d new clusters%s."
-                .formatted(
-                    finding.repeats(),
-                    finding.tries(),
-                    finding.repeats() > 0 && !isProven
-                        ? ", but no run without faults has passed"
-                        : "");
-    List<String> details = new ArrayList<>(finding.outcome().details());
-    if (finding.also().size() > 1) {
-      details.addAll(listed(finding.also().stream().map(it -> "shown by: " + it).toList()));
-    }
-    details.add("repeat: " + finding.outcome().command());
-    return new Entry(
-        isProven ? Status.VIOLATION : Status.UNDECIDED,
-        String.join(" ", finding.outcome().reason(), rate, finding.control()).strip(),
-        details);
+        .toList();
   }
 
   /** Returns the headings, and then a row for each group of nodes. Empty without points. */
@@ -206,7 +168,7 @@ final class Coverage {
               table.add(row);
             });
     if (!table.isEmpty()) {
-      Stream<String> words = Stream.of(Standing.values()).map(progress -> progress.words);
+      Stream<String> words = Stream.of(Standing.values()).map(standing -> standing.words);
       table.addFirst(Stream.concat(Stream.of("nodes", "points"), words).toList());
     }
     return table;
@@ -218,31 +180,23 @@ final class Coverage {
   }
 
   /** Returns everything for programs. The names are stable. */
-  Map<String, Object> asMap(Path folder) {
+  Map<String, Object> asMap(List<Map<String, Object>> findings) {
     return Json.object(
-        "seen", (long) rows.size(),
-        "tried", count(rows, Standing.TRIED),
-        "not_reached_again", count(rows, Standing.UNREACHED),
-        "skipped", count(rows, Standing.SKIPPED),
-        "trials", trials(),
-        "trials_left", (long) left,
-        "kinds_of_log_lines", (long) saved.catalog().logLines().size(),
-        "findings", saved.findings().stream().map(each -> asMap(each, folder)).toList());
-  }
-
-  private Map<String, Object> asMap(PointFinding finding, Path folder) {
-    Entry entry = entry(finding);
-    RunFolder run = new RunFolder(folder.resolve(finding.outcome().folder()));
-    return Json.object(
-        "verdict", entry.status().name(),
-        "result", finding.outcome().text(),
-        "reason", entry.reason(),
-        "new_clusters", finding.tries(),
-        "repeated", finding.repeats(),
-        "shown_by", finding.also(),
-        "log", finding.outcome().details(),
-        "folder", run.path().toString(),
-        "schedule", run.schedule().toString(),
-        "command", finding.outcome().command());
+        "seen",
+        (long) rows.size(),
+        "tried",
+        count(rows, Standing.TRIED),
+        "not_reached_again",
+        count(rows, Standing.UNREACHED),
+        "skipped",
+        count(rows, Standing.SKIPPED),
+        "trials",
+        trials,
+        "trials_left",
+        left,
+        "kinds_of_log_lines",
+        (long) progress.catalog().logLines().size(),
+        "findings",
+        findings);
   }
 }

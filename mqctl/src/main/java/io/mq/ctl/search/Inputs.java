@@ -7,6 +7,7 @@ import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.config.Container;
 import io.mq.ctl.config.Fields;
 import io.mq.ctl.launch.ChaosLauncher;
+import io.mq.ctl.search.loop.Options;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
@@ -42,14 +43,14 @@ public record Inputs(String command, String files) {
   private static final Set<String> GENERATED =
       Set.of("node_modules", "__pycache__", "target", "build", "venv");
 
-  static Inputs of(Trial trial, Search.Settings settings) throws IOException {
+  static Inputs of(Trial trial, Options options, Path runsFolder) throws IOException {
     List<Object> command =
         List.of(
             RunSpec.of(trial, ChaosLauncher.usedVariables(trial)).command(""),
             Path.of("").toAbsolutePath(),
-            settings.selection(),
-            settings.outageMillis(),
-            settings.confirmations());
+            options.selection(),
+            options.outageMillis(),
+            options.confirmations());
     SortedSet<String> files = new TreeSet<>();
     List<Path> roots = new ArrayList<>();
     trial.driver().tests().map(TestPlan::directory).ifPresent(roots::add);
@@ -63,7 +64,7 @@ public record Inputs(String command, String files) {
           .filter(mount -> mount.kind() == Container.Mount.Kind.COPY)
           .forEach(mount -> roots.add(Path.of(mount.source())));
     }
-    Path runs = settings.runs().toAbsolutePath().normalize();
+    Path runs = runsFolder.toAbsolutePath().normalize();
     for (Path root : roots.stream().map(Path::normalize).distinct().toList()) {
       Files.walkFileTree(root, new Sources(root, runs, files));
     }

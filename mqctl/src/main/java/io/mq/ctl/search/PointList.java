@@ -9,6 +9,9 @@ import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.launch.Choices;
 import io.mq.ctl.launch.Testbed;
 import io.mq.ctl.point.Point;
+import io.mq.ctl.search.loop.Move;
+import io.mq.ctl.search.loop.Outage;
+import io.mq.ctl.search.loop.Service;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,27 +45,23 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
       ChaosLauncher launcher, Choices choices, long millis, Path runs, Consumer<String> log)
       throws IOException {
     Trial draft = choices.trial(runs, "points");
-    Grid grid = new Grid(Service.of(draft.system()), ChaosLauncher.traitsForAimedFaults(draft));
-    if (!grid.hasPoints()) {
+    Grid grid = Grid.of(draft);
+    if (!grid.layout().hasPoints()) {
       throw ClusterException.usage(
           "points need sandbox: true or keeps_data: true in the cluster file.");
     }
     List<Move> kills = new ArrayList<>();
-    grid.targets().stream()
-        .filter(service -> grid.fits(service, Outage.KILL))
-        .forEach(
-            service ->
-                kills.add(
-                    Move.after(
-                        kills.isEmpty() ? millis : SETTLE_MILLIS,
-                        Move.KILL,
-                        service.selector(),
-                        0)));
+    for (Service service : grid.layout().targets()) {
+      if (service.fits().contains(Outage.KILL)) {
+        kills.add(
+            Move.after(
+                kills.isEmpty() ? millis : SETTLE_MILLIS, Outage.KILL, service.selector(), 0));
+      }
+    }
+    long comebackMillis = draft.limits().patience().recoveryMillis();
     Schedule schedule =
-        kills.isEmpty()
-            ? Trials.calm(millis)
-            : Move.schedule(kills, draft.limits().patience().recoveryMillis(), SETTLE_MILLIS);
-    try (Testbed testbed = launcher.open(draft.with(grid.equipment()), log)) {
+        grid.plan(kills, comebackMillis, kills.isEmpty() ? millis : SETTLE_MILLIS).schedule();
+    try (Testbed testbed = launcher.open(draft.with(grid.equipment(true)), log)) {
       return read(testbed.runCountingPoints(draft.with(schedule), log), grid);
     }
   }
@@ -79,7 +78,7 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
             .map(
                 each ->
                     new Row(
-                        grid.service(each.node()).name(),
+                        grid.layout().service(each.node()).name(),
                         each.point(),
                         each.count(),
                         each.time() > killNanos))

@@ -1,8 +1,15 @@
 package io.mq.ctl.search;
 
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.search.loop.Lanes;
+import io.mq.ctl.search.loop.Layout;
+import io.mq.ctl.search.loop.Loop;
+import io.mq.ctl.search.loop.Options;
+import io.mq.ctl.search.loop.Saved;
 import io.mq.shared.files.AtomicFile;
 import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonException;
+import io.mq.shared.json.JsonObject;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -27,7 +34,7 @@ import java.util.stream.Stream;
  * search.json     the verdict and the cells
  * report.html     the same as a page
  * points.tsv      each point, and what was tried there
- * progress.json   what a later call needs to continue; its format may change
+ * progress.json   what a later call needs to continue
  * TIME-db-kill-seed1/   the run of each trial
  * </pre>
  */
@@ -35,57 +42,70 @@ final class SearchFolder implements Closeable {
 
   static final String STATE = "progress.json";
 
-  public record Saved(Inputs inputs, Progress progress, Optional<PointProgress> points) {
-    private boolean isFinished(boolean hasPoints) {
-      return progress.next().isEmpty()
-          && (!hasPoints
-              || progress.obstacle().isPresent()
-              || points.filter(PointProgress::isFinished).isPresent());
-    }
-  }
+  /** The files of format 1 have no number. */
+  private static final int FORMAT = 2;
+
+  /** The contents of {@link #STATE}. */
+  public record State(int format, Inputs inputs, Saved search) {}
 
   private final Path path;
   private final FileChannel lock;
+  private final Inputs inputs;
   private final Saved saved;
 
-  private SearchFolder(Path path, FileChannel lock, Saved saved) {
+  private SearchFolder(Path path, FileChannel lock, Inputs inputs, Saved saved) {
     this.path = path;
     this.lock = lock;
+    this.inputs = inputs;
     this.saved = saved;
   }
 
   /** Opens the latest search of the same command if it can be continued, or else a new one. */
   static SearchFolder open(
-      Search.Settings settings,
-      Inputs inputs,
-      Progress start,
-      boolean hasPoints,
-      Consumer<String> log)
+      Search.Settings settings, Inputs inputs, Layout layout, Options options, Consumer<String> log)
       throws IOException {
     Files.createDirectories(settings.runs());
     for (Path earlier : settings.isFresh() ? List.<Path>of() : searches(settings.runs())) {
-      Optional<Saved> saved = read(earlier);
-      if (saved.filter(each -> each.inputs().command().equals(inputs.command())).isEmpty()) {
+      Optional<Inputs> its = read(earlier, json -> json.object("inputs").as(Inputs.class));
+      if (its.filter(each -> inputs.command().equals(each.command())).isEmpty()) {
         continue;
       }
-      if (saved.get().isFinished(hasPoints)) {
-        break;
-      }
-      if (!saved.get().inputs().equals(inputs)) {
+      if (!its.get().equals(inputs)) {
         log.accept("Files have changed since " + earlier + ", so the search starts again.");
         break;
       }
       Optional<FileChannel> lock = lock(earlier);
-      if (lock.isPresent()) {
-        log.accept("Continuing the search in " + earlier + ".");
-        new RunFolder(earlier).linkAsLatest();
-        return new SearchFolder(earlier, lock.get(), saved.get());
+      if (lock.isEmpty()) {
+        continue;
       }
+      Optional<Saved> saved =
+          read(earlier, json -> saved(json, layout))
+              .filter(
+                  it ->
+                      !new Loop(layout, options, new Lanes.Capacity(1, true), it)
+                          .progress()
+                          .isFinished());
+      if (saved.isEmpty()) {
+        lock.get().close();
+        break;
+      }
+      log.accept("Continuing the search in " + earlier + ".");
+      new RunFolder(earlier).linkAsLatest();
+      return new SearchFolder(earlier, lock.get(), inputs, saved.get());
     }
     LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
     Path path = RunFolder.create(settings.runs(), "search", 1, now).path();
-    return new SearchFolder(
-        path, lock(path).orElseThrow(), new Saved(inputs, start, Optional.empty()));
+    return new SearchFolder(path, lock(path).orElseThrow(), inputs, Saved.START);
+  }
+
+  private static Saved saved(JsonObject json, Layout layout) throws JsonException {
+    if (!json.has("format")) {
+      return FirstFormat.read(json, layout);
+    }
+    if (json.number("format") != FORMAT) {
+      throw json.wrong("format", Integer.toString(FORMAT));
+    }
+    return json.as(State.class).search();
   }
 
   /** Returns the folders of earlier searches, the latest first. */
@@ -98,12 +118,15 @@ final class SearchFolder implements Closeable {
     }
   }
 
-  private static Optional<Saved> read(Path folder) {
+  private interface Part<T> {
+    T of(JsonObject json) throws JsonException;
+  }
+
+  private static <T> Optional<T> read(Path folder, Part<T> part) {
     try {
-      return Optional.of(Json.parse(Files.readString(folder.resolve(STATE))).as(Saved.class))
-          .filter(saved -> saved.inputs() != null && saved.progress() != null);
+      return Optional.of(part.of(Json.parse(Files.readString(folder.resolve(STATE)))));
     } catch (IOException e) {
-      return Optional.empty(); // It is damaged or from another release, and stays as it is.
+      return Optional.empty(); // It is damaged or from a later release, and stays as it is.
     }
   }
 
@@ -130,18 +153,13 @@ final class SearchFolder implements Closeable {
   }
 
   /** Returns what was known when the folder was opened. */
-  Progress progress() {
-    return saved.progress();
+  Saved saved() {
+    return saved;
   }
 
-  Optional<PointProgress> points() {
-    return saved.points();
-  }
-
-  void save(Progress progress, Optional<PointProgress> points) throws IOException {
+  void save(Saved search) throws IOException {
     try (AtomicFile file = AtomicFile.replacing(path.resolve(STATE))) {
-      Files.writeString(
-          file.draft(), Json.write(Json.fields(new Saved(saved.inputs(), progress, points))));
+      Files.writeString(file.draft(), Json.write(Json.fields(new State(FORMAT, inputs, search))));
       file.commitWithoutSync();
     }
   }

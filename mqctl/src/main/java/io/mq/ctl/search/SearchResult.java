@@ -2,15 +2,26 @@ package io.mq.ctl.search;
 
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.config.Durations;
 import io.mq.ctl.report.JunitFile;
 import io.mq.ctl.report.SearchPage;
-import io.mq.ctl.search.Outcome.Kind;
+import io.mq.ctl.search.loop.Attempt;
+import io.mq.ctl.search.loop.Cell;
+import io.mq.ctl.search.loop.Finding;
+import io.mq.ctl.search.loop.Options;
+import io.mq.ctl.search.loop.Outage;
+import io.mq.ctl.search.loop.Outcome;
+import io.mq.ctl.search.loop.Pace;
+import io.mq.ctl.search.loop.Progress;
+import io.mq.ctl.search.loop.Proof;
+import io.mq.ctl.search.loop.Service;
 import io.mq.shared.json.Json;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,43 +36,36 @@ public final class SearchResult {
 
   private static final int MAX_NAMED = 6;
 
-  /**
-   * A verdict with its evidence.
-   *
-   * @param details lines of logs, and the command that repeats the run
-   */
-  public record Entry(Status status, String reason, List<String> details) {}
-
   private final Path folder;
-  private final List<Service> services;
   private final Progress progress;
+  private final Options options;
+  private final List<Cell> cells;
   private final Optional<Coverage> coverage;
-  private final String aboutPoints;
   private final Optional<String> backWithin;
   private final Optional<String> stop;
 
   /**
    * Creates the result of a call.
    *
-   * @param aboutPoints why there is no coverage, or empty
    * @param backWithin the limit for coming back; a template has none
-   * @param stop why work is left, if any is
+   * @param stop why the call has ended, unless the time or the work has
    */
   SearchResult(
       Path folder,
-      List<Service> services,
       Progress progress,
-      Optional<Coverage> coverage,
-      String aboutPoints,
+      Options options,
       Optional<String> backWithin,
       Optional<String> stop) {
     this.folder = folder;
-    this.services = services;
     this.progress = progress;
-    this.coverage = coverage;
-    this.aboutPoints = aboutPoints;
+    this.options = options;
     this.backWithin = backWithin;
     this.stop = stop;
+    cells = progress.cells();
+    coverage =
+        Optional.of(progress)
+            .filter(it -> it.seeksPoints() && it.pace().isPresent())
+            .map(Coverage::new);
   }
 
   public boolean wasInterrupted() {
@@ -77,43 +81,70 @@ public final class SearchResult {
     List<Entry> entries = new ArrayList<>();
     progress
         .obstacle()
-        .ifPresent(
+        .map(
             run ->
-                entries.add(
-                    new Entry(
-                        run.kind() == Kind.WRONG ? Status.VIOLATION : Status.UNDECIDED,
-                        run.reason(),
-                        details(run))));
-    stop.ifPresent(
-        why ->
-            entries.add(
-                new Entry(
-                    Status.UNDECIDED,
-                    why
-                        + "; the same command continues."
-                        + (left().isEmpty() ? "" : " Left: " + some(left()) + ".")
-                        + coverage.map(it -> " " + it.sentence()).orElse(""),
-                    List.of())));
-    cells(cell -> cell.outcome().isFinding() || cell.is(Kind.DOUBT))
-        .forEach(
-            cell -> entries.add(new Entry(status(cell), reason(cell), details(cell.outcome()))));
-    coverage.map(Coverage::entries).ifPresent(entries::addAll);
+                Entry.of(
+                    run.shows(Symptom.Kind::isWrongResult) ? Status.VIOLATION : Status.UNDECIDED,
+                    run))
+        .ifPresent(entries::add);
+    if (!progress.isFinished()) {
+      entries.add(
+          Entry.undecided(
+              stop.orElse("The time has ended")
+                  + "; the same command continues."
+                  + (left().isEmpty() ? "" : " Left: " + some(left()) + ".")
+                  + coverage.map(it -> " " + it.sentence()).orElse("")));
+    }
+    cells(cell -> cell.finding().isPresent() || cell.is(Outcome.Kind.DOUBT))
+        .map(Entry::of)
+        .distinct()
+        .forEach(entries::add);
+    entries.addAll(beyondTable());
     entries.sort(Comparator.comparing(entry -> entry.status() != Status.VIOLATION));
     return entries.isEmpty() ? List.of(ofGoodTable()) : entries;
   }
 
+  /** Returns the findings that no cell shows, and then such doubts. */
+  private List<Entry> beyondTable() {
+    List<Entry> entries = new ArrayList<>(otherFindings().map(Entry::of).toList());
+    List<Outcome> doubts =
+        progress.doubts().stream()
+            .filter(doubt -> cells(it -> it.outcome().equals(doubt)).findAny().isEmpty())
+            .toList();
+    if (!doubts.isEmpty()) {
+      entries.add(Entry.of(doubts));
+    }
+    coverage.stream()
+        .flatMap(it -> it.doubts().stream())
+        .map(Entry::undecided)
+        .forEach(entries::add);
+    return entries;
+  }
+
+  private Stream<Finding> otherFindings() {
+    return progress.findings().stream()
+        .filter(
+            finding -> cells(it -> it.finding().equals(Optional.of(finding))).findAny().isEmpty());
+  }
+
   private Entry ofGoodTable() {
-    List<Cell> back = cells(cell -> cell.is(Kind.BACK)).toList();
-    List<String> idle = cells(cell -> cell.is(Kind.IDLE)).map(Cell::name).toList();
-    String points = coverage.map(Coverage::sentence).orElse(aboutPoints);
+    List<Cell> back = cells(cell -> cell.is(Outcome.Kind.BACK) && cell.twin().isEmpty()).toList();
+    List<String> idle = cells(cell -> cell.is(Outcome.Kind.IDLE)).map(Cell::name).toList();
+    boolean lacksPoints = options.selection().hasPoints() && !progress.seeksPoints();
+    String points =
+        coverage
+            .map(Coverage::sentence)
+            .orElse(
+                lacksPoints
+                    ? "Points need sandbox: true in a cluster file, and were not tried."
+                    : "");
     if (back.isEmpty() && coverage.isPresent()) {
       return new Entry(coverage.get().hasTried() ? Status.OK : Status.UNDECIDED, points, List.of());
     }
     if (back.isEmpty()) {
-      return new Entry(
-          Status.UNDECIDED, "No fault had anything to act on: " + some(idle) + ".", List.of());
+      return Entry.undecided("No fault had anything to act on: " + some(idle) + ".");
     }
-    long slowest = back.stream().mapToLong(cell -> cell.outcome().millis()).max().orElseThrow();
+    long slowest = back.stream().mapToLong(cell -> cell.outcome().backMillis()).max().orElseThrow();
     return new Entry(
         Status.OK,
         "The system came back from %s, within %d s.%s"
@@ -127,16 +158,22 @@ public final class SearchResult {
 
   /** Returns the cells row by row. */
   private Stream<Cell> cells(Predicate<Cell> test) {
-    return services.stream()
-        .flatMap(row -> progress.cells().stream().filter(cell -> cell.service().equals(row.name())))
-        .filter(test);
+    return cells.stream().filter(test);
   }
 
   private List<String> left() {
+    Stream<String> untried =
+        progress.pace().isEmpty()
+            ? cells.stream().map(Cell::name)
+            : progress.open().stream().filter(Attempt::isCell).map(Attempt::key);
+    List<String> points =
+        coverage
+            .map(Coverage::left)
+            .orElse(progress.seeksPoints() ? List.of("all points") : List.of());
     return Stream.of(
-            cells(cell -> cell.is(Kind.UNTRIED)).map(Cell::name),
-            cells(progress::needsConfirmation).map(cell -> "confirming " + cell.name()),
-            coverage.stream().flatMap(it -> it.left().stream()))
+            untried,
+            progress.unsettled().stream().map(it -> "confirming " + it.subject().place()),
+            points.stream())
         .flatMap(names -> names)
         .toList();
   }
@@ -146,51 +183,66 @@ public final class SearchResult {
         + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "");
   }
 
-  private Status status(Cell cell) {
-    if (progress.isProven(cell)) {
-      return Status.VIOLATION;
-    }
-    return cell.is(Kind.BACK) ? Status.OK : Status.UNDECIDED;
+  private Map<String, List<String>> untried() {
+    Map<String, List<String>> untried = new LinkedHashMap<>();
+    untried.put("services", progress.untriedServices().stream().map(Service::name).toList());
+    untried.put("faults", progress.untriedOutages().stream().map(Outage::word).toList());
+    untried.put("points", coverage.map(Coverage::untried).orElse(List.of("all")));
+    return untried;
   }
 
-  private String reason(Cell cell) {
-    String reason = cell.outcome().reason();
-    if (!cell.outcome().isFinding()) {
-      return reason;
+  /** Returns a line with the services, faults and points that no trial has covered. */
+  public String notTried() {
+    Map<String, List<String>> untried = untried();
+    List<String> parts = new ArrayList<>();
+    for (String kind : List.of("service", "fault")) {
+      List<String> names = untried.get(kind + "s");
+      if (!names.isEmpty()) {
+        parts.add("the " + kind + (names.size() == 1 ? " " : "s ") + String.join(", ", names));
+      }
     }
-    if (cell.tries() == 0) {
-      return reason + " Not yet tried on a new cluster.";
+    int points = untried.get("points").size();
+    if (coverage.isEmpty()) {
+      parts.add("all points");
+    } else if (points > 0) {
+      parts.add(
+          points == 1
+              ? "the point \"" + untried.get("points").getFirst() + '"'
+              : points + " points, which points.tsv lists");
     }
-    return "%s %d of %d new clusters%s."
-        .formatted(
-            reason,
-            cell.repeats(),
-            cell.tries(),
-            cell.repeats() > 0 && !progress.isProven(cell)
-                ? ", but no run without faults has passed"
-                : "");
+    return parts.isEmpty()
+        ? "Each service, each kind of fault and each point was tried."
+        : "Not tried: " + String.join("; ", parts) + ".";
   }
 
-  private List<String> details(Outcome run) {
-    List<String> lines = new ArrayList<>(run.details());
-    if (!run.command().isEmpty()) {
-      lines.add("repeat: " + run.command());
-    }
-    return lines;
+  /** Returns what the user should know about how the tests were judged. */
+  public List<String> notes() {
+    List<String> flaky =
+        progress.flaky().stream().map(it -> it.isEmpty() ? "the command" : it).toList();
+    return Stream.of(
+            flaky.isEmpty()
+                ? ""
+                : "Flaky without any fault, so only lasting failures count: " + some(flaky) + ".",
+            progress.runsTestsAlone()
+                ? "One cluster worked at a time, because two runs of the tests get in each other's"
+                    + " way."
+                : "")
+        .filter(note -> !note.isEmpty())
+        .toList();
   }
 
-  private String text(Cell cell) {
-    return cell.outcome().text()
-        + (cell.outcome().isFinding() && !progress.isProven(cell) ? "?" : "");
+  private static String text(Cell cell) {
+    boolean isUnconfirmed = cell.is(Outcome.Kind.FAILED) && !cell.isViolation();
+    return cell.outcome().text() + (isUnconfirmed ? "?" : "");
   }
 
   private List<Outage> outages() {
-    return progress.cells().stream().map(Cell::outage).distinct().toList();
+    return cells.stream().map(Cell::outage).distinct().sorted().toList();
   }
 
   /** Returns true unless the search has ended before its first cell. */
   public boolean hasTable() {
-    return cells(cell -> !cell.is(Kind.UNTRIED)).findAny().isPresent();
+    return cells(cell -> !cell.is(Outcome.Kind.UNTRIED)).findAny().isPresent();
   }
 
   /** Returns the headings of the table. */
@@ -203,13 +255,13 @@ public final class SearchResult {
   /** Returns the rows of the table. */
   public List<List<SearchPage.Cell>> rows() {
     List<List<SearchPage.Cell>> rows = new ArrayList<>();
-    for (String service : cells(_ -> true).map(Cell::service).distinct().toList()) {
-      List<SearchPage.Cell> row = new ArrayList<>(List.of(SearchPage.Cell.plain(service)));
+    for (Service service : cells.stream().map(Cell::service).distinct().toList()) {
+      List<SearchPage.Cell> row = new ArrayList<>(List.of(SearchPage.Cell.plain(service.name())));
       for (Outage outage : outages()) {
         row.add(
-            progress
-                .named(Cell.untried(service, outage).name())
-                .map(this::shown)
+            cells(cell -> cell.service().equals(service) && cell.outage() == outage)
+                .findFirst()
+                .map(SearchResult::shown)
                 .orElse(SearchPage.Cell.plain("-")));
       }
       rows.add(row);
@@ -217,10 +269,12 @@ public final class SearchResult {
     return rows;
   }
 
-  private SearchPage.Cell shown(Cell cell) {
-    String run = cell.outcome().folder();
+  private static SearchPage.Cell shown(Cell cell) {
+    String run = cell.outcome().run().folder();
     return new SearchPage.Cell(
-        text(cell), run.isEmpty() ? "" : run + "/report.html", cell.outcome().isFinding());
+        cell.twin().map(twin -> "as " + twin.name()).orElse(text(cell)),
+        run.isEmpty() ? "" : run + "/report.html",
+        cell.finding().isPresent());
   }
 
   /** Returns the headings and rows of a table that counts the points; empty without any. */
@@ -236,22 +290,25 @@ public final class SearchResult {
   /** Returns a line that explains the table. */
   public String legend() {
     boolean hasCounts =
-        cells(cell -> cell.is(Kind.BACK) && cell.outcome().failures() > 0).findAny().isPresent();
-    boolean hasTests = progress.pace().filter(pace -> pace.usualMillis() > 0).isPresent();
+        cells(cell -> cell.is(Outcome.Kind.BACK) && cell.outcome().failures() > 0)
+            .findAny()
+            .isPresent();
     return progress
             .pace()
             .map(pace -> "Each fault lasted " + Durations.format(pace.forMillis()))
             .orElse("No fault was tried")
         + backWithin.map(limit -> "; the limit for coming back was " + limit).orElse("")
         + "."
-        + (hasCounts ? " In brackets: failed " + (hasTests ? "test runs." : "requests.") : "");
+        + (hasCounts
+            ? " In brackets: failed " + (progress.layout().hasTests() ? "test runs." : "requests.")
+            : "");
   }
 
   SearchPage page() {
     return new SearchPage(
         columns(),
         rows(),
-        legend(),
+        String.join(" ", legend(), notTried(), String.join(" ", notes())).strip(),
         entries().stream()
             .map(
                 each -> new SearchPage.Section(each.status() + " " + each.reason(), each.details()))
@@ -263,91 +320,97 @@ public final class SearchResult {
   public Map<String, Object> asMap() {
     Entry verdict = entries().getFirst();
     return Json.object(
-        "folder",
-        folder.toString(),
-        "verdict",
-        verdict.status().name(),
-        "reason",
-        verdict.reason(),
-        "back_within",
-        backWithin.orElse(null),
-        "fault_ms",
-        progress.pace().map(Pace::forMillis).orElse(null),
-        "cells",
-        cells(_ -> true).map(this::asMap).toList(),
+        "folder", folder.toString(),
+        "verdict", verdict.status().name(),
+        "reason", verdict.reason(),
+        "back_within", backWithin.orElse(null),
+        "fault_ms", progress.pace().map(Pace::forMillis).orElse(null),
+        "cells", cells.stream().map(this::asMap).toList(),
         "points",
-        coverage.map(it -> it.asMap(folder)).orElse(null),
-        "left",
-        left());
+            coverage.map(it -> it.asMap(otherFindings().map(this::asMap).toList())).orElse(null),
+        "left", left(),
+        "not_tried", untried(),
+        "notes", notes());
   }
 
   private Map<String, Object> asMap(Cell cell) {
-    Outcome run = cell.outcome();
+    Entry entry = Entry.of(cell);
+    Map<String, Object> map =
+        Json.object(
+            "service", cell.service().name(),
+            "fault", cell.outage().word(),
+            "verdict", cell.is(Outcome.Kind.IDLE) ? "SKIPPED" : entry.status().name(),
+            "result", text(cell),
+            "reason", entry.reason(),
+            "same_as", cell.twin().map(Service::name).orElse(null),
+            "back_ms", cell.is(Outcome.Kind.BACK) ? cell.outcome().backMillis() : null,
+            "failures", cell.outcome().failures());
+    map.putAll(evidence(cell.outcome().run(), cell.finding().map(Finding::proof)));
+    return map;
+  }
+
+  private Map<String, Object> asMap(Finding finding) {
+    Entry entry = Entry.of(finding);
+    Map<String, Object> map =
+        Json.object(
+            "verdict", entry.status().name(),
+            "result", finding.outcome().text(),
+            "reason", entry.reason(),
+            "shown_by",
+                finding.also().isEmpty() ? List.of(finding.subject().place()) : finding.also());
+    map.putAll(evidence(finding.outcome().run(), Optional.of(finding.proof())));
+    return map;
+  }
+
+  private Map<String, Object> evidence(Outcome.Run run, Optional<Proof> proof) {
     Optional<RunFolder> files =
         Optional.of(run.folder())
             .filter(name -> !name.isEmpty())
             .map(folder::resolve)
             .map(RunFolder::new);
     return Json.object(
-        "service", cell.service(),
-        "fault", cell.outage().word(),
-        "verdict", cell.is(Kind.IDLE) ? "SKIPPED" : status(cell).name(),
-        "result", text(cell),
-        "reason", reason(cell),
-        "back_ms", cell.is(Kind.BACK) ? run.millis() : null,
-        "failures", run.failures(),
-        "new_clusters", cell.tries(),
-        "repeated", cell.repeats(),
+        "new_clusters", proof.map(Proof::tries).orElse(0),
+        "repeated", proof.map(Proof::repeats).orElse(0),
         "log", run.details(),
         "folder", files.map(each -> each.path().toString()).orElse(null),
         "schedule", files.map(each -> each.schedule().toString()).orElse(null),
         "command", files.map(_ -> run.command()).orElse(null));
   }
 
-  /** Returns a test case for each cell, and one for a verdict that no cell has. */
+  /** Returns a test case for each cell, for the points, and one for a verdict that none has. */
   public List<JunitFile.Case> cases() {
     List<JunitFile.Case> cases = new ArrayList<>();
-    for (Cell cell : cells(_ -> true).toList()) {
+    for (Cell cell : cells) {
+      Entry entry = Entry.of(cell);
       cases.add(
           new JunitFile.Case(
               cell.name(),
-              cell.is(Kind.IDLE) ? JunitFile.Outcome.SKIPPED : outcome(status(cell)),
-              reason(cell),
-              details(cell.outcome()),
+              cell.is(Outcome.Kind.IDLE) ? JunitFile.Outcome.SKIPPED : outcome(entry),
+              entry.reason(),
+              entry.details(),
               Duration.ofMillis(cell.spentMillis())));
     }
-    coverage.ifPresent(points -> cases.addAll(cases(points)));
+    coverage
+        .map(
+            it ->
+                new Entry(it.isComplete() ? Status.OK : Status.UNDECIDED, it.sentence(), List.of()))
+        .ifPresent(entry -> cases.add(asCase("points", entry)));
+    List<Entry> others = beyondTable();
+    IntStream.range(0, others.size())
+        .forEach(i -> cases.add(asCase("points:" + (i + 1), others.get(i))));
     Entry verdict = entries().getFirst();
     if (progress.obstacle().isPresent()
-        || cases.stream().noneMatch(each -> each.outcome() == outcome(verdict.status()))) {
-      cases.add(
-          new JunitFile.Case(
-              "search",
-              outcome(verdict.status()),
-              verdict.reason(),
-              verdict.details(),
-              Duration.ZERO));
+        || cases.stream().noneMatch(each -> each.outcome() == outcome(verdict))) {
+      cases.add(asCase("search", verdict));
     }
     return cases;
   }
 
-  private static List<JunitFile.Case> cases(Coverage points) {
-    List<Entry> entries = new ArrayList<>(points.entries());
-    Status status = points.isComplete() ? Status.OK : Status.UNDECIDED;
-    entries.addFirst(new Entry(status, points.sentence(), List.of()));
-    return IntStream.range(0, entries.size())
-        .mapToObj(
-            i ->
-                new JunitFile.Case(
-                    i == 0 ? "points" : "points:" + i,
-                    outcome(entries.get(i).status()),
-                    entries.get(i).reason(),
-                    entries.get(i).details(),
-                    Duration.ZERO))
-        .toList();
+  private static JunitFile.Case asCase(String name, Entry entry) {
+    return new JunitFile.Case(name, outcome(entry), entry.reason(), entry.details(), Duration.ZERO);
   }
 
-  private static JunitFile.Outcome outcome(Status status) {
-    return JunitFile.Outcome.valueOf(status.name());
+  private static JunitFile.Outcome outcome(Entry entry) {
+    return JunitFile.Outcome.valueOf(entry.status().name());
   }
 }

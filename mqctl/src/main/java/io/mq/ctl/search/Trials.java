@@ -3,42 +3,43 @@ package io.mq.ctl.search;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.nemesis.StarvationMeter;
 import io.mq.ctl.chaos.schedule.Schedule;
-import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.launch.Choices;
 import io.mq.ctl.launch.Testbed;
+import io.mq.ctl.search.loop.Layout;
+import io.mq.ctl.search.loop.Pace;
+import io.mq.ctl.search.loop.Result;
+import io.mq.ctl.search.loop.Service;
+import io.mq.ctl.search.loop.Task;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
-/** Makes and runs the trials of a search. Thread-safe. */
+/** Runs the scripts of a search on real clusters. Thread-safe. */
 final class Trials {
 
   private static final long REMIND_SECONDS = 20;
 
-  /**
-   * How a trial is watched and judged.
-   *
-   * @param fragile the value of {@code --fragile}, unless the user has chosen one
-   * @param limitMillis a shorter limit for coming back than the user's
-   */
-  record Manner(boolean countsPoints, Optional<String> fragile, Optional<Long> limitMillis) {
-    static final Manner PLAIN = new Manner(false, Optional.empty(), Optional.empty());
-  }
+  /** For so long a test that has failed is run again, to see whether that lasts. */
+  private static final long AGAIN_MILLIS = 2_000;
+
+  /** The value of {@code --fragile} that believes all cases. */
+  private static final String NONE = "none";
 
   private final ChaosLauncher launcher;
   private final Choices choices;
   private final Grid grid;
   private final Path folder;
   private final Search.Log log;
-  private final Object starting = new Object();
   private final Optional<Long> backWithinMillis;
-  private volatile Optional<Pace> pace = Optional.empty();
 
   Trials(ChaosLauncher launcher, Choices choices, Grid grid, Path folder, Search.Log log) {
     this.launcher = launcher;
@@ -49,48 +50,63 @@ final class Trials {
     this.log = log;
   }
 
-  /** Returns the limit for coming back; a template has none. */
-  Optional<Long> backWithinMillis() {
-    return backWithinMillis;
+  Testbed open(boolean isSupervised) throws IOException {
+    Task.Script none = Task.Script.calm(0, 0, false);
+    Trial trial = trial(grid.equipment(isSupervised), "search", none, Optional.empty());
+    return launcher.open(trial, log.details());
   }
 
-  /** Takes the times of the tests, from which follows when one of them hangs. */
-  void keep(Optional<Pace> learnt) {
-    pace = learnt;
-  }
-
-  boolean hasTests() {
-    return choices.tests.isPresent();
-  }
-
-  boolean isTemplate() {
-    return choices.tests.flatMap(TestPlan::template).isPresent();
-  }
-
-  String load() {
-    return hasTests() ? "the tests" : "the workload";
-  }
-
-  static Schedule calm(long millis) {
-    return new Schedule(OptionalLong.of(1), millis, List.of());
-  }
-
-  /** Starts a cluster that is equipped for some faults. Clusters share images, so one at a time. */
-  Testbed open(Schedule faults, Consumer<String> steps) throws IOException {
-    synchronized (starting) {
-      return launcher.open(trial(faults, "search", Manner.PLAIN), steps);
-    }
-  }
-
-  Reading run(Testbed testbed, Schedule schedule, String name, Manner manner)
+  /**
+   * Runs a script.
+   *
+   * @param name for its folder
+   * @param pace from which follows when a test hangs
+   */
+  Result run(Testbed testbed, Task.Script script, String name, Optional<Pace> pace)
       throws IOException, InterruptedException {
-    Trial trial = trial(schedule, name.replaceAll("[^\\w.-]", "_"), manner);
+    boolean wasUsed = testbed.wasUsed();
+    Reading reading;
+    try {
+      reading = read(testbed, script, name, pace);
+    } catch (ClusterException e) {
+      if (!wasUsed
+          || e.kind() != ClusterException.Kind.UNREACHABLE
+          || Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      return Result.unclear(e.getMessage());
+    }
+    // The commands of a template cannot run again, and each of their failures is a violation.
+    boolean keepFailing =
+        reading.outcome().shows(Symptom.Kind.TEST_FAILS::equals)
+            && (grid.layout().load() == Layout.Load.TEMPLATE
+                || !read(testbed, Task.Script.calm(0, AGAIN_MILLIS, false), "again", pace)
+                    .isWell());
+    return reading.result(
+        keepFailing,
+        nodes(testbed::isCompleted),
+        script.moves().isEmpty() && reading.isWell()
+            ? nodes(testbed::hasUnusedVolumes)
+            : List.of());
+  }
+
+  private List<String> nodes(Predicate<NodeId> test) {
+    return grid.layout().targets().stream()
+        .filter(each -> each.isContainer() && test.test(NodeId.parse(each.node()).orElseThrow()))
+        .map(Service::node)
+        .toList();
+  }
+
+  private Reading read(Testbed testbed, Task.Script script, String name, Optional<Pace> pace)
+      throws IOException, InterruptedException {
+    Grid.Plan plan = grid.plan(script.moves(), script.comebackMillis(), script.lingerMillis());
+    Trial trial = trial(plan.schedule(), name.replaceAll("[^\\w.-]", "_"), script, pace);
     Thread reminder = Thread.ofVirtual().name("search").start(() -> remind(name));
     RunResult result;
     long lostMillis;
     try (StarvationMeter meter = StarvationMeter.start()) {
       result =
-          manner.countsPoints()
+          script.countsPoints()
               ? testbed.runCountingPoints(trial, log.details())
               : testbed.run(trial, log.details());
       lostMillis = meter.lostMillis();
@@ -100,7 +116,7 @@ final class Trials {
     if (result.wasInterrupted() || Thread.interrupted()) {
       throw new InterruptedException();
     }
-    return new Reading(result, grid.services(), lostMillis);
+    return new Reading(result, grid.layout(), script.moves(), plan.moves(), pace, lostMillis);
   }
 
   /** Shows that the search is alive while it waits for a system that does not come back. */
@@ -115,13 +131,20 @@ final class Trials {
     }
   }
 
-  private synchronized Trial trial(Schedule schedule, String name, Manner manner) {
+  private synchronized Trial trial(
+      Schedule schedule, String name, Task.Script script, Optional<Pace> pace) {
     choices.schedule = Optional.of(schedule);
-    choices.fragile = manner.fragile();
-    choices.backWithinMillis = manner.limitMillis().or(() -> backWithinMillis);
+    choices.fragile = script.fragile().map(Trials::pattern);
+    choices.backWithinMillis =
+        backWithinMillis.map(limit -> script.limitMillis() > 0 ? script.limitMillis() : limit);
     choices.testTimeoutMillis =
-        pace.filter(_ -> hasTests() && !isTemplate())
+        pace.filter(_ -> grid.layout().load() == Layout.Load.TESTS)
             .map(known -> known.hangMillis(backWithinMillis.orElseThrow()));
     return choices.trial(folder, name);
+  }
+
+  /** Returns the value of {@code --fragile} for some cases. */
+  static String pattern(List<String> cases) {
+    return cases.isEmpty() ? NONE : String.join("|", cases.stream().map(Pattern::quote).toList());
   }
 }

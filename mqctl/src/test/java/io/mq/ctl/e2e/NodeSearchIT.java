@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeSearchIT {
 
   private static final Path EXAMPLE = Tool.root().resolve("examples/clusters/sandbox.yaml");
-  private static final int MAX_RUNS = 12;
+  private static final int MAX_RUNS = 60;
 
   @TempDir Path folder;
 
@@ -34,26 +33,26 @@ class NodeSearchIT {
   }
 
   /**
-   * Continues a search, a minute at a time, until its exit code is as wanted. So a slow machine
-   * gets the time that it needs, and a fast one stops early.
+   * Continues a search, ten seconds at a time, until it has a verdict. So a slow machine gets the
+   * time that it needs, and a fast one stops early.
    */
-  private Ended search(Tool mqctl, IntPredicate isEnd) throws Exception {
+  private Ended search(Tool mqctl) throws Exception {
     List<String> words = new ArrayList<>(List.of("chaos", "search", "-f", oneNode().toString()));
-    words.addAll(List.of("--runs=" + folder.resolve("runs"), "--time=1m", "--confirm=1"));
+    words.addAll(List.of("--runs=" + folder.resolve("runs"), "--time=10s", "--confirm=1"));
     words.addAll(List.of("--rate=100", "--clients=2"));
     words.addAll(List.of("--only=kill before rename *.snap.*", "--skip=restart"));
     Ended run;
     int runs = 0;
     do {
       run = mqctl.runProgram(mqctl.launcher(), words.toArray(String[]::new));
-    } while (!isEnd.test(run.status()) && ++runs < MAX_RUNS);
+    } while (run.status() == 5 && ++runs < MAX_RUNS);
     return run;
   }
 
   @Test
   void a_node_survives_a_kill_before_it_renames_a_snapshot() throws Exception {
     try (Tool mqctl = new Tool()) {
-      Ended run = search(mqctl, status -> status != 5);
+      Ended run = search(mqctl);
 
       assertEquals(0, run.status(), run.toString());
       String points = Files.readString(folder.resolve("runs/latest/points.tsv"));
@@ -91,7 +90,7 @@ class NodeSearchIT {
   @Tag("soak")
   void a_node_that_deletes_its_old_snapshot_first_does_not() throws Exception {
     try (Tool mqctl = new Tool(MutantProgram.environment(folder, "deletes-snapshot-early"))) {
-      Ended run = search(mqctl, status -> status == 4);
+      Ended run = search(mqctl);
 
       assertEquals(4, run.status(), run.toString());
       assertTrue(run.out().contains("n1 was killed before \"rename "), run.toString());

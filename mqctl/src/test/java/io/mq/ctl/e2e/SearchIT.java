@@ -122,6 +122,25 @@ class SearchIT {
   }
 
   @Test
+  void a_suite_that_cannot_run_twice_at_once_gets_one_cluster_and_no_finding() throws Exception {
+    Files.writeString(
+        folder.resolve("cluster.yaml"),
+        REDIS.replace("--bind", "--protected-mode no --bind") + "sandbox: true\n");
+    writeTest(
+        """
+        mkdir lock || { echo 'AssertionError: the fixture is in use'; exit 1; }
+        trap 'rmdir lock' EXIT
+        sleep 0.3
+        redis ping
+        """);
+
+    assertSays(
+        0,
+        "One cluster worked at a time.*OK The system came back from all 4 faults",
+        search("--only kill,restart,pause,slow --jobs 2"));
+  }
+
+  @Test
   void a_built_in_workload_is_searched_too() {
     assertSays(
         0,

@@ -10,9 +10,21 @@ import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.Offers;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.point.Point;
+import io.mq.ctl.search.loop.Cell;
+import io.mq.ctl.search.loop.Lanes;
+import io.mq.ctl.search.loop.Layout;
+import io.mq.ctl.search.loop.Loop;
+import io.mq.ctl.search.loop.Move;
+import io.mq.ctl.search.loop.Options;
+import io.mq.ctl.search.loop.Outage;
+import io.mq.ctl.search.loop.Saved;
+import io.mq.ctl.search.loop.Selection;
+import io.mq.ctl.search.loop.Service;
 import io.mq.ctl.support.ClusterException;
-import io.mq.shared.id.NodeId;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -21,20 +33,27 @@ class GridTest {
 
   private static final Offers PLAIN = Offers.of(Need.PROCESSES, Need.PAUSE, Need.NETWORK);
   private static final Offers SANDBOX = PLAIN.with(Need.SANDBOX, Need.DISKS);
-  private static final List<Service> SERVICES =
+  private static final List<Nodes.Node> NODES =
       List.of(
-          new Service(new NodeId(1), "db", "db", "db", true, true),
-          new Service(new NodeId(2), "web-1", "web", "web-1", false, true),
-          new Service(new NodeId(3), "web-2", "web", "web-2", false, true));
+          new Nodes.Node("n1", "db", "db", "db", true, true),
+          new Nodes.Node("n2", "web-1", "web", "web-1", false, true),
+          new Nodes.Node("n3", "web-2", "web", "web-2", false, true));
 
   private static Grid grid(int nodes, Offers offers, boolean keepsData) {
-    return new Grid(SERVICES.subList(0, nodes), new Traits(nodes, offers, keepsData));
+    return Grid.of(
+        new Nodes(NODES.subList(0, nodes), false, true),
+        new Traits(nodes, offers, keepsData),
+        Layout.Load.TESTS);
   }
 
   private static String cells(Grid grid, String only, String skip) {
-    return grid.cells(new Selection(words(only), words(skip))).stream()
-        .map(Cell::name)
-        .collect(Collectors.joining(" "));
+    Selection selection = grid.check(new Selection(words(only), words(skip)));
+    Options options = new Options(selection, 0, 1, 0, Set.of());
+    return new Loop(grid.layout(), options, new Lanes.Capacity(1, true), Saved.START)
+        .progress().cells().stream()
+            .sorted(Comparator.comparing(Cell::outage))
+            .map(Cell::name)
+            .collect(Collectors.joining(" "));
   }
 
   private static List<String> words(String text) {
@@ -65,14 +84,16 @@ class GridTest {
 
   @Test
   void names_of_points_choose_among_points_and_leave_out_the_table() {
+    List<Service> services = grid(3, SANDBOX, true).layout().services();
     Point sync = Point.named("sync wal/#.log after write");
     Selection chosen = new Selection(words("sync wal/*"), words("kill before sync *,web"));
 
     assertEquals("", cells(grid(3, SANDBOX, true), "sync wal/*", ""));
-    assertTrue(chosen.includes(SERVICES.getFirst(), "disk-fail", sync));
-    assertFalse(chosen.includes(SERVICES.getFirst(), "kill", sync));
-    assertFalse(chosen.includes(SERVICES.getLast(), "disk-fail", sync));
-    assertFalse(chosen.includes(SERVICES.getFirst(), "pause", Point.named("sync . after rename")));
+    assertTrue(chosen.includes(services.getFirst(), Outage.DISK_FAIL, sync));
+    assertFalse(chosen.includes(services.getFirst(), Outage.KILL, sync));
+    assertFalse(chosen.includes(services.getLast(), Outage.DISK_FAIL, sync));
+    assertFalse(
+        chosen.includes(services.getFirst(), Outage.PAUSE, Point.named("sync . after rename")));
     assertFalse(new Selection(words("db:kill"), words("")).hasPoints());
     assertThrows(ClusterException.class, () -> cells(grid(3, SANDBOX, true), "fsync log", ""));
   }
@@ -86,7 +107,7 @@ class GridTest {
 
   @Test
   void a_service_is_cut_off_from_the_other_services_and_from_the_tests() {
-    Cell cell = Cell.untried("db", Outage.CUT_OFF);
+    Move cell = cell(Outage.CUT_OFF, "db");
 
     assertEquals(List.of("isolate db", "client-cut db"), faults(grid(3, SANDBOX, true), cell));
     assertEquals(List.of("client-cut db"), faults(grid(1, SANDBOX, true), cell));
@@ -97,11 +118,29 @@ class GridTest {
   void a_reset_lets_requests_in_so_that_a_waiting_consumer_meets_it() {
     assertEquals(
         List.of("reset db {direction=out}", "lost-reply db"),
-        faults(grid(3, SANDBOX, true), Cell.untried("db", Outage.RESET)));
+        faults(grid(3, SANDBOX, true), cell(Outage.RESET, "db")));
   }
 
-  private static List<String> faults(Grid grid, Cell cell) {
-    return grid.schedule(cell, Pace.of(100, 0)).faults().stream()
+  @Test
+  void all_faults_of_a_cell_hit_the_node_that_led_when_the_first_began() {
+    Grid.Plan plan =
+        grid(3, SANDBOX, true)
+            .plan(List.of(cell(Outage.CUT_OFF, "leader"), cell(Outage.KILL, "db")), 0, 0);
+
+    assertEquals(
+        List.of("isolate leader", "client-cut same", "kill db"),
+        plan.schedule().faults().stream()
+            .map(fault -> fault.name() + " " + fault.nodes())
+            .toList());
+    assertEquals(List.of(0, 0, 1), plan.moves());
+  }
+
+  private static Move cell(Outage outage, String nodes) {
+    return new Move(outage, nodes, false, 100, Optional.empty(), 3_000, Move.Form.WHOLE);
+  }
+
+  private static List<String> faults(Grid grid, Move move) {
+    return grid.plan(List.of(move), 0, 0).schedule().faults().stream()
         .map(PlannedFault::describe)
         .toList();
   }

@@ -171,6 +171,9 @@ public record JsonObject(Map<String, Object> fields, String path) {
         }
         return map;
       }
+      if (generic.getRawType() == Optional.class) {
+        return has(name) ? Optional.of(value(name, last)) : Optional.empty();
+      }
       List<Object> records = new ArrayList<>();
       if (last instanceof ParameterizedType) {
         for (Object each : fields.get(name) instanceof List<?> lists ? lists : List.of()) {
@@ -179,9 +182,6 @@ public record JsonObject(Map<String, Object> fields, String path) {
         return records;
       }
       Class<?> element = (Class<?>) last;
-      if (generic.getRawType() == Optional.class) {
-        return has(name) ? Optional.of(value(name, element)) : Optional.empty();
-      }
       if (element == String.class) {
         return texts(name);
       }

@@ -72,7 +72,12 @@ public final class CommandDriver implements Driver {
 
   @Override
   public boolean prepare() throws InterruptedException {
-    return tests.prepare(Math.max(PREPARE_MILLIS, backWithinMillis().orElse(0L)));
+    // A cluster that has served an earlier trial needs no time to start.
+    boolean hasServed = run.site().isShared() && run.trial().system().isTemporary();
+    return tests.prepare(
+        backWithinMillis()
+            .map(limit -> hasServed ? limit : Math.max(PREPARE_MILLIS, limit))
+            .orElse(PREPARE_MILLIS));
   }
 
   @Override
@@ -114,6 +119,9 @@ public final class CommandDriver implements Driver {
               .orElseGet(run::convergeMillis));
     }
     tests.noteGaps();
+    if (tests.hasSharedReports()) {
+      run.evidence().add(new Course.SharedReports(run.clock().nanos()));
+    }
     tests
         .failedCases()
         .forEach(

@@ -58,6 +58,9 @@ public final class Course {
    */
   public record FailedCase(long time, String name, int runs) implements Observation {}
 
+  /** The tests leave reports in their working directory, which all their runs share. */
+  public record SharedReports(long time) implements Observation {}
+
   /** A part of mqctl itself has failed. */
   public record OwnFailure(long time, String reason) implements Observation {}
 

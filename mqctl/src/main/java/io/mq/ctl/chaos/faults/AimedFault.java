@@ -8,10 +8,8 @@ import io.mq.ctl.point.Trap;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A fault that waits for a point. A trap holds the node there while the ordinary fault is injected,
@@ -36,22 +34,6 @@ public final class AimedFault {
     this.plan = plan;
     this.target = target;
     this.trap = trap;
-  }
-
-  /** Returns the faults that a search tries at a point. */
-  public static List<String> fitting(Point point) {
-    List<String> kinds = new ArrayList<>(List.of("kill"));
-    if (point.unsyncedBytes() > 0) {
-      kinds.add("power-loss");
-    }
-    Stream.of("disk-fail", "disk-full")
-        .filter(name -> fit(FaultCatalog.find(name).orElseThrow()).includes(point))
-        .forEach(kinds::add);
-    if (point.kind() == Point.Kind.MESSAGE) {
-      kinds.add("reset");
-    }
-    kinds.add("pause");
-    return kinds;
   }
 
   private static Trap.Fit fit(FaultKind kind) {

@@ -43,6 +43,11 @@ final class Reports {
     this.directory = directory;
   }
 
+  /** Returns true if a command has left a report in the working directory. */
+  boolean areInDirectory() {
+    return usual.values().stream().anyMatch(folders -> !folders.isEmpty());
+  }
+
   /** Returns the variables that make runners write to a folder. The user's own options win. */
   static Map<String, String> variables(Path folder, List<String> command) {
     String own = System.getenv().getOrDefault("PYTEST_ADDOPTS", "");

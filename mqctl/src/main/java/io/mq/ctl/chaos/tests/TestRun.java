@@ -235,6 +235,11 @@ public final class TestRun implements AutoCloseable {
     return runner.failedCases();
   }
 
+  /** Returns true if a command has left a report in the working directory. */
+  public boolean hasSharedReports() {
+    return runner.hasSharedReports();
+  }
+
   /** Returns true if more faults would show nothing: a test has failed, or none will start. */
   public boolean isOver() {
     return isStopping || hasFailed();

@@ -91,6 +91,10 @@ final class TestRunner implements AutoCloseable {
     return new TreeMap<>(failedCases);
   }
 
+  boolean hasSharedReports() {
+    return reports.areInDirectory();
+  }
+
   private void countFailures(TestResult result, List<TestCase> cases, Command command) {
     // A suite that stops at its first failure says nothing about its other cases.
     boolean isPartial = cases.size() < passedBefore.getOrDefault(command.name(), Set.of()).size();

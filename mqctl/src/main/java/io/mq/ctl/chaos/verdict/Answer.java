@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The objection of a rule.
@@ -14,6 +15,7 @@ import java.util.Locale;
  * @param hints what else is known about its cause, in lines
  * @param breaches the violations that are not in the history, which the verdict lists even if
  *     another answer wins. The reason is about the first
+ * @param symptom present for a violation, and only then
  */
 public record Answer(
     Weight weight,
@@ -21,7 +23,15 @@ public record Answer(
     Summary summary,
     List<String> evidence,
     List<String> hints,
-    List<Breach> breaches) {
+    List<Breach> breaches,
+    Optional<Symptom> symptom) {
+
+  /** Checks that a violation has its symptom. */
+  public Answer {
+    if (symptom.isPresent() != (weight == Weight.VIOLATION)) {
+      throw new IllegalArgumentException("an answer of weight " + weight + " with " + symptom);
+    }
+  }
 
   /** How much an answer weighs, from least to most. */
   public enum Weight {
@@ -45,13 +55,14 @@ public record Answer(
 
   private static Answer undecided(Weight weight, String reason) {
     Summary summary = new Summary("This run proves nothing.", reason);
-    return new Answer(weight, reason, summary, List.of(), List.of(), List.of());
+    return new Answer(weight, reason, summary, List.of(), List.of(), List.of(), Optional.empty());
   }
 
   /** Returns the answer that the history has a violation. */
   public static Answer violation(
-      String reason, Summary summary, List<String> evidence, List<String> hints) {
-    return new Answer(Weight.VIOLATION, reason, summary, evidence, hints, List.of());
+      String reason, Summary summary, List<String> evidence, List<String> hints, Symptom symptom) {
+    return new Answer(
+        Weight.VIOLATION, reason, summary, evidence, hints, List.of(), Optional.of(symptom));
   }
 
   /** Returns the answer that there were breaches; at least one. */
@@ -59,7 +70,18 @@ public record Answer(
     Breach first = breaches.getFirst();
     String words = first.kind().name().replace('_', ' ');
     String title = words.charAt(0) + words.substring(1).toLowerCase(Locale.ROOT) + ".";
+    Symptom.Kind kind =
+        first.kind() == InvariantChecker.Kind.STALLED
+            ? Symptom.Kind.STALLED
+            : Symptom.Kind.WRONG_RESULT;
+    Symptom symptom = Symptom.named(kind, first.kind().name(), first.describe(), first.time());
     return new Answer(
-        Weight.VIOLATION, first.describe(), new Summary(title, ""), evidence, List.of(), breaches);
+        Weight.VIOLATION,
+        first.describe(),
+        new Summary(title, ""),
+        evidence,
+        List.of(),
+        breaches,
+        Optional.of(symptom));
   }
 }

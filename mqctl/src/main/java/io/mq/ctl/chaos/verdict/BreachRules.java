@@ -99,7 +99,8 @@ final class BreachRules {
                         "What was acknowledged can no longer be read."),
                     leaders(facts, breach),
                     disks.lastLosses(),
-                    List.of(breach)));
+                    List.of(breach),
+                    Optional.of(ComebackRule.symptom(facts, breach.explanation()))));
   }
 
   private static List<String> leaders(Facts facts, Breach breach) {

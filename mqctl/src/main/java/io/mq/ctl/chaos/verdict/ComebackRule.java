@@ -33,6 +33,30 @@ final class ComebackRule {
                     "The system " + recovery.describe(),
                     new Summary("The system did not come back.", recovery.problem()),
                     List.of(),
-                    List.of()));
+                    List.of(),
+                    symptom(facts, recovery.problem())));
+  }
+
+  /** Returns the symptom of a system that has not come back: an exit, if that is the reason. */
+  static Symptom symptom(Facts facts, String problem) {
+    String within =
+        Optional.ofNullable(
+                facts.history().history().header().options().get(TestsWorkload.BACK_WITHIN))
+            .map(limit -> " within " + limit)
+            .orElse("");
+    Optional<String> node =
+        facts.evidence().all(MissingNode.class).stream().map(MissingNode::node).findFirst();
+    String clause =
+        node.map(id -> id + " was not ready" + within)
+            .orElse("the system was not back" + within + ": " + problem);
+    return ExitRules.symptom(facts)
+        .orElseGet(
+            () ->
+                Symptom.of(
+                    Symptom.Kind.NOT_BACK,
+                    "NOT BACK",
+                    facts.named(clause),
+                    node,
+                    facts.clearedNanos()));
   }
 }

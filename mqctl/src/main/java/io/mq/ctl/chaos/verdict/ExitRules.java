@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The rules about nodes that have ended by themselves. */
-public final class ExitRules {
+final class ExitRules {
 
   /** SIGHUP, SIGINT, SIGKILL and SIGTERM, which another process or the kernel has sent. */
   private static final Set<Integer> FROM_OUTSIDE = Set.of(129, 130, 137, 143);
@@ -92,12 +92,23 @@ public final class ExitRules {
             .limit(exit.lastLines().isEmpty() ? 0 : Long.MAX_VALUE)
             .toList(),
         List.of("If something starts it again in production, say so with restart: on-failure"),
-        List.of(new Breach(Kind.EXITED, facts.named(describe(exit)), exit.time())));
+        List.of(new Breach(Kind.EXITED, facts.named(describe(exit)), exit.time())),
+        symptom(facts));
   }
 
-  /** Returns a text such as {@code n2 exited with 1 and stayed down: "connection lost"}. */
-  public static String explain(Exit exit) {
-    return describe(exit) + lastWords(exit);
+  /** Returns the first exit after which a node stayed down, which may have caused the others. */
+  static Optional<Symptom> symptom(Facts facts) {
+    return facts.evidence().all(Exit.class).stream()
+        .filter(exit -> !exit.isRestarted())
+        .min(Comparator.comparingLong(Exit::time))
+        .map(
+            exit ->
+                Symptom.of(
+                    Symptom.Kind.EXIT,
+                    facts.named(exit.node()) + " EXITS",
+                    facts.named(describe(exit) + lastWords(exit)),
+                    Optional.of(exit.node()),
+                    exit.time()));
   }
 
   private static String lastWords(Exit exit) {

@@ -10,6 +10,7 @@ import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.shared.check.CheckSettings;
+import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -114,6 +115,11 @@ public record Facts(
                 + (unserved.isEmpty()
                     ? "no client gets all the answers that it needs"
                     : "no " + String.join(" or ", unserved)));
+  }
+
+  /** Returns when the last fault ended. A node that it had stopped is starting by then. */
+  public long clearedNanos() {
+    return history.history().faults().stream().mapToLong(FaultEvent::timeNanos).max().orElse(0);
   }
 
   /** Returns the result of the final reads, if the run got that far. */

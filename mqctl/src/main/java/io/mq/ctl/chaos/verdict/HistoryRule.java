@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
+import io.mq.ctl.chaos.workload.Availability;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
@@ -52,7 +53,14 @@ final class HistoryRule {
             (headline.sentence() + " " + caveat).strip(),
             new Summary(headline.title() + ".", detail),
             evidence,
-            hints));
+            hints,
+            Symptom.named(
+                worst.kind().equals(Availability.UNAVAILABLE)
+                    ? Symptom.Kind.UNAVAILABLE
+                    : Symptom.Kind.WRONG_RESULT,
+                worst.kind().name(),
+                worst.explanation(),
+                endNanos)));
   }
 
   /** Returns a sentence if the run may have been unfair to the system before a violation. */

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
  * @param evidence lines that prove a violation
  * @param hints what else is known about its cause, in lines
  * @param breaches the violations that are not in the history
+ * @param symptom present for a violation, and only then
  */
 public record RunVerdict(
     Status status,
@@ -33,6 +35,7 @@ public record RunVerdict(
     List<String> evidence,
     List<String> hints,
     List<Breach> breaches,
+    Optional<Symptom> symptom,
     Facts facts) {
 
   /**
@@ -98,7 +101,13 @@ public record RunVerdict(
     ExitRules.all(facts).stream()
         .filter(exit -> !worst.reason().contains(exit))
         .forEach(hints::add);
-    return new RunVerdict(status, worst.reason(), worst.summary(), evidence, hints, breaches, facts)
+    Optional<Symptom> symptom =
+        answers.stream()
+            .filter(_ -> isViolation)
+            .flatMap(each -> each.symptom().stream())
+            .min(Comparator.comparing(Symptom::kind));
+    return new RunVerdict(
+            status, worst.reason(), worst.summary(), evidence, hints, breaches, symptom, facts)
         .named();
   }
 
@@ -111,6 +120,7 @@ public record RunVerdict(
         names.in(evidence),
         names.in(hints),
         breaches,
+        symptom,
         facts);
   }
 
@@ -119,7 +129,8 @@ public record RunVerdict(
     // A page has the numbers of the faults in a table.
     Summary summary = new Summary("No violation.", checked + remarks(facts));
     String reason = checked + "; " + describeFaults(facts) + remarks(facts);
-    return new RunVerdict(Status.OK, reason, summary, List.of(), List.of(), List.of(), facts);
+    return new RunVerdict(
+        Status.OK, reason, summary, List.of(), List.of(), List.of(), Optional.empty(), facts);
   }
 
   private static String describeFaults(Facts facts) {

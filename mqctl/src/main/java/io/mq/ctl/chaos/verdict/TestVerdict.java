@@ -131,7 +131,8 @@ public final class TestVerdict {
             ? List.of(
                 "If the system may answer like that during faults, let the test exit with 75 then,"
                     + " or name the error with --tolerate")
-            : List.of());
+            : List.of(),
+        TestSymptom.of(worst, facts));
   }
 
   private String when() {

@@ -28,7 +28,7 @@ public final class Availability {
    */
   public static final String MAELSTROM = "maelstrom";
 
-  private static final Violation.Kind UNAVAILABLE =
+  public static final Violation.Kind UNAVAILABLE =
       new Violation.Kind("UNAVAILABLE", "too many requests failed");
 
   /** The clients that poll until the system serves, or only peek. Their failures are expected. */

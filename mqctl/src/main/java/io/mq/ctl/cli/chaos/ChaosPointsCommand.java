@@ -1,6 +1,5 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.faults.AimedFault;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.cli.base.BaseCommand;
@@ -13,6 +12,7 @@ import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.launch.Choices;
 import io.mq.ctl.point.Points;
 import io.mq.ctl.search.PointList;
+import io.mq.ctl.search.loop.Outage;
 import io.mq.ctl.support.ClusterException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -78,7 +78,7 @@ final class ChaosPointsCommand extends BaseCommand {
           row.node(),
           row.count(),
           row.isOfRecovery() ? "after a kill" : "at work",
-          String.join(",", AimedFault.fitting(row.point())),
+          String.join(",", Outage.at(row.point()).stream().map(Outage::word).toList()),
           row.point().name());
     }
     printer().rows(table);

@@ -12,10 +12,11 @@ import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.launch.Choices;
 import io.mq.ctl.report.JunitFile;
 import io.mq.ctl.report.SearchPage;
-import io.mq.ctl.search.Outage;
+import io.mq.ctl.search.Entry;
 import io.mq.ctl.search.Search;
 import io.mq.ctl.search.SearchResult;
-import io.mq.ctl.search.Selection;
+import io.mq.ctl.search.loop.Outage;
+import io.mq.ctl.search.loop.Selection;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ import picocli.CommandLine.Option;
       "",
       "Kills, restarts, pauses, cuts off, resets and slows each service, and cuts the",
       "power of those with data. After each fault, waits until the tests pass again.",
-      "Then tries each fault at each point: a call on a file, a request or a reply.",
+      "Also tries each fault at each point: a call on a file, a request or a reply.",
       "Findings are confirmed on new clusters. If the time ends first, the same",
       "command continues. Exit code 4 for a violation, 5 if undecided."
     },
@@ -96,8 +97,9 @@ final class ChaosSearchCommand extends BaseCommand {
   @Option(
       names = {"-j", "--jobs"},
       paramLabel = "N",
-      description = "Clusters that try points at the same time (default: 1)")
-  int jobs = 1;
+      description =
+          "Clusters that work at the same time (default: as many as the machine has room for)")
+  Integer jobs;
 
   @Option(names = "--fresh", description = "Start again instead of continuing an unfinished search")
   boolean isFresh;
@@ -115,7 +117,7 @@ final class ChaosSearchCommand extends BaseCommand {
   /** The faults of a search, for help and completion. */
   static final class Outages extends ArrayList<String> {
     Outages() {
-      super(Outage.words());
+      super(Outage.columns().stream().map(Outage::word).toList());
     }
   }
 
@@ -126,14 +128,16 @@ final class ChaosSearchCommand extends BaseCommand {
 
   private ExitCode search() throws Exception {
     requireRange("--confirm", confirmations, 1, MAX_CONFIRMATIONS);
-    requireRange("--jobs", jobs, 1, MAX_JOBS);
+    if (jobs != null) {
+      requireRange("--jobs", jobs, 1, MAX_JOBS);
+    }
     Search.Settings settings =
         new Search.Settings(
             new Selection(List.copyOf(only), List.copyOf(skip)),
             DriverOptions.millis("--time", time).orElse(TIME_MILLIS),
             DriverOptions.millis("--for", outage).orElse(0L),
             confirmations,
-            jobs,
+            Optional.ofNullable(jobs),
             isFresh,
             runs);
     Choices choices = choices();
@@ -194,8 +198,12 @@ final class ChaosSearchCommand extends BaseCommand {
       result.coverage().stream().skip(1).forEach(row -> table.add(row.toArray()));
       printer().rows(table);
     }
-    List<SearchResult.Entry> entries = result.entries();
-    for (SearchResult.Entry entry : isQuiet() ? entries.subList(0, 1) : entries) {
+    out().println(style().text(result.notTried()));
+    if (!isQuiet()) {
+      result.notes().forEach(note -> out().println(style().text(note)));
+    }
+    List<Entry> entries = result.entries();
+    for (Entry entry : isQuiet() ? entries.subList(0, 1) : entries) {
       out().println(entry.status() + " " + style().text(entry.reason()));
       if (!isQuiet()) {
         entry.details().forEach(line -> out().println("  " + style().text(line)));

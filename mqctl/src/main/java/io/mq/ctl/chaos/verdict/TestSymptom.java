@@ -1,0 +1,76 @@
+package io.mq.ctl.chaos.verdict;
+
+import io.mq.ctl.chaos.verdict.Symptom.Kind;
+import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.shared.check.Violation;
+import io.mq.shared.history.Operation;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Gives the symptom of a violation that the checker of the user's tests has found. */
+final class TestSymptom {
+
+  private static final int MAX_QUOTED = 200;
+
+  private TestSymptom() {}
+
+  static Symptom of(Violation violation, Facts facts) {
+    Operation test = violation.operations().getLast();
+    if (violation.operations().stream().anyMatch(TestsWorkload.ASSERT::is)) {
+      return symptom(Kind.ASSERTION, "ASSERTION FAILS", violation.explanation(), test.endNanos());
+    }
+    Map<String, String> options = facts.history().history().header().options();
+    String limit = options.get(TestsWorkload.BACK_WITHIN);
+    TestEnd end = TestEnd.of(test);
+    String says = "the test \"" + test.topic() + "\" " + TestEnd.describe(test);
+    if (end == TestEnd.HUNG) {
+      return symptom(Kind.HANG, "HANGS", says, Math.max(test.callNanos(), facts.clearedNanos()));
+    }
+    if (limit == null) {
+      return symptom(Kind.TEST_FAILS, "TEST FAILS", violation.explanation(), test.endNanos());
+    }
+    if (end == TestEnd.FAILED && options.containsKey(TestsWorkload.FRAGILE)) {
+      return symptom(Kind.TEST_FAILS, "TEST FAILS", says + lastWords(test), test.endNanos());
+    }
+    if (!Phase.AFTER.has(test)) {
+      return symptom(Kind.UNAVAILABLE, "UNAVAILABLE", violation.explanation(), test.endNanos());
+    }
+    // Such a test may have begun to fail long before its last run.
+    long passedNanos =
+        facts.history().history().operations().stream()
+            .filter(each -> TestsWorkload.TEST.is(each) && TestEnd.of(each) == TestEnd.PASSED)
+            .mapToLong(Operation::endNanos)
+            .max()
+            .orElse(0);
+    return symptom(
+        end == TestEnd.FAILED ? Kind.KEEPS_FAILING : Kind.NOT_BACK,
+        "NOT BACK",
+        says + " and did not pass again within " + limit,
+        Math.max(passedNanos, facts.clearedNanos()));
+  }
+
+  private static Symptom symptom(Kind kind, String label, String clause, long nanos) {
+    return Symptom.of(kind, label, clause, Optional.empty(), nanos);
+  }
+
+  /** Quotes the line of a test's output that most likely says what was wrong. */
+  private static String lastWords(Operation test) {
+    List<String> lines = String.valueOf(test.error()).lines().skip(1).toList().reversed();
+    return lines.stream()
+        .filter(line -> line.toLowerCase(Locale.ROOT).matches(".*(assert|error|expected).*"))
+        .findFirst()
+        .or(() -> lines.stream().findFirst())
+        .map(line -> ": \"" + cut(line.strip()).replace('"', '\'') + '"')
+        .orElse("");
+  }
+
+  private static String cut(String line) {
+    return line.codePointCount(0, line.length()) <= MAX_QUOTED
+        ? line
+        : line.substring(0, line.offsetByCodePoints(0, MAX_QUOTED)) + "...";
+  }
+}

@@ -1,0 +1,33 @@
+package io.mq.ctl.search.loop;
+
+/** The choices that a search would be correct without. Only the simulation turns one off. */
+public enum Heuristic {
+  /** Rare points go first, because ordinary tests have seldom run the code around them. */
+  RAREST_FIRST,
+  /** Each point gets its likeliest fault before any point gets a second one. */
+  LIKELIEST_FAULT_FIRST,
+  /** The kinds of work get unequal shares of the time. */
+  WEIGHTED_SHARES,
+  /** With a built-in workload, many attempts share one cluster and one check. */
+  ROUNDS,
+  /** When a round breaks the system, its last attempt is tried alone before the whole round. */
+  LAST_OF_ROUND_FIRST,
+  /** A fault at a point is followed by a power loss, since damage shows only at the next start. */
+  RESTART_TO_CHECK,
+  /** A finding that does not repeat is tried with what its cluster had seen before. */
+  EARLIER_TRIALS,
+  /** The first finding is confirmed before anything else is tried. */
+  CONFIRM_FIRST,
+  /** Tests that have ridden out all outages so far are not waited for until the limit. */
+  SHORT_FIRST_LIMIT,
+  /** A case that has failed once under a plain outage may have been unlucky, and gets more runs. */
+  RETRY_SINGLE_FAILURE,
+  /** After a long outage, a fault waits until the returning node has much unsynced data. */
+  UNSYNCED_STAKE,
+  /** One run without faults lasts for over a minute, to see the points that timers bring. */
+  MINUTE_OF_CALM,
+  /** One of several equal replicas stands for the others. */
+  SHARED_CELLS,
+  /** Several clusters work side by side while the machine has room. */
+  SIDE_BY_SIDE
+}

@@ -1,0 +1,150 @@
+package io.mq.ctl.search.loop;
+
+import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.search.loop.Ledger.State;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Turns the result of a run into knowledge: tallies, points, trust and findings. */
+final class Lessons {
+
+  private final Knowledge known;
+
+  Lessons(Knowledge known) {
+    this.known = known;
+  }
+
+  /**
+   * Takes a run of attempts.
+   *
+   * @param past what its cluster had seen before
+   * @param wasAlone whether no other job ran meanwhile
+   */
+  void tried(Task.Try task, Round round, List<Lanes.Step> past, boolean wasAlone) {
+    Result result = round.result();
+    boolean hasNews = task.script().countsPoints() && learnPoints(round);
+    boolean isCutShort =
+        task.script().limitMillis() > 0 && result.outcome().shows(Symptom.Kind.NOT_BACK::equals);
+    boolean passesOnError =
+        result.mayBeChance()
+            && Trust.hasDiskError(task.script().moves())
+            && task.script().fragile().isPresent();
+    // Without any fault, only an assertion beside another run of the tests may have an excuse.
+    boolean hasCause = !result.faults().begun().isEmpty() || !past.isEmpty();
+    if (result.accuses() && !hasCause && (wasAlone || !known.layout.hasTests())) {
+      known.calm.failed(result.outcome(), false);
+    }
+    // What breaks before the first fault of a run may be the late effect of an earlier one.
+    boolean isLate = !result.isWell() && result.faults().begun().isEmpty() && !result.isStarved();
+    boolean isFinding = (result.accuses() || isLate) && hasCause && !isCutShort && !passesOnError;
+    if (passesOnError) {
+      // An error of the disk may fail a request. From now on, only what stays broken counts.
+      known.trust.tolerateDiskErrors();
+    }
+    boolean wasFair =
+        round.attempts().size() == 1
+            && (wasAlone || !result.isStarved())
+            && !isCutShort
+            && !passesOnError
+            && !isFinding;
+    count(round, wasFair);
+    if (isFinding) {
+      suspect(task, round, past, wasAlone);
+    }
+    if (hasNews || isFinding || (!task.script().countsPoints() && round.state(0) != State.PASSED)) {
+      known.changed();
+    }
+  }
+
+  private boolean learnPoints(Round round) {
+    PointCatalog.News news = known.catalog.add(round);
+    news.fruitful().stream()
+        .filter(attempt -> attempt.point().isEmpty() && attempt.isLong())
+        .forEach(known::addFruitful);
+    return news.isChanged();
+  }
+
+  /** Counts a run for each of its attempts, except for those that it did not get to. */
+  private void count(Round round, boolean wasFair) {
+    IntStream.range(0, round.reached()).forEach(attempt -> count(round, attempt, wasFair));
+  }
+
+  /**
+   * Takes a run for a finding. The attempts that it has played in full and survived have passed.
+   */
+  void repeated(Round round) {
+    for (int i = 0; i < round.reached(); i++) {
+      Attempt step = round.attempts().get(i);
+      boolean isWhole =
+          step.isCell()
+              || known.plan().stream()
+                  .anyMatch(
+                      it ->
+                          it.key().equals(step.key()) && it.moves().size() == step.moves().size());
+      if (isWhole
+          && round.state(i) == State.PASSED
+          && (!step.isCell() || round.attempts().size() == 1)) {
+        count(round, i, true);
+      }
+    }
+  }
+
+  private void count(Round round, int index, boolean wasFair) {
+    Result result = round.result();
+    Attempt attempt = round.attempts().get(index);
+    State state = round.state(index);
+    Outcome outcome = state == State.PASSED ? result.outcome() : round.doubt(index);
+    known.ledger.record(attempt, state, outcome, wasFair, result.tookMillis() / round.reached());
+    if (attempt.isCell() && state == State.PASSED) {
+      known.trust.rodeOut(attempt, result.tests().failedCases());
+      known.cameBackAfter(Math.max(1, outcome.backMillis()));
+    }
+  }
+
+  private void suspect(Task.Try task, Round round, List<Lanes.Step> past, boolean wasAlone) {
+    Result result = round.result();
+    List<Attempt> begun = round.begun();
+    List<Attempt> all =
+        Stream.concat(past.stream().map(Lanes.Step::attempt), begun.stream()).toList();
+    long watchedMillis =
+        past.stream().mapToLong(Lanes.Step::millis).sum()
+            + result.outcome().symptom().map(Symptom::millis).orElse(0L);
+    Recipe history =
+        new Recipe(all, Math.ceilDiv(watchedMillis, 1_000) * 1_000, known.fragile(all));
+    Recipe own = new Recipe(begun, task.script().lingerMillis(), task.script().fragile());
+    Outcome outcome = result.outcome();
+    if (begun.isEmpty() && !result.accuses()) {
+      outcome =
+          outcome.doubted(
+              "After %s, the system came back, but broke before the next fault: %s"
+                  .formatted(all.getLast().place(), outcome.reason()));
+    }
+    Finding.Sighting sighting =
+        new Finding.Sighting(
+            past.isEmpty() ? own : history,
+            wasAlone,
+            outcome.shows(Symptom.Kind.KEEPS_FAILING::equals) ? task.script().limitMillis() : 0,
+            result.tests().failedCases().keySet().stream()
+                .filter(name -> !own.fragile().orElse(List.of()).contains(name))
+                .sorted()
+                .toList());
+    known.findings.add(outcome, result.mayBeChance(), begun.isEmpty() ? history : own, sighting);
+    dismissFlakes();
+  }
+
+  /** Takes a run without faults in which some cases may have failed, but passed in the end. */
+  void noteFlakes(Result result) {
+    known.trust.failedWithoutFault(result.tests().failedCases().keySet());
+    dismissFlakes();
+  }
+
+  /** The attempts of such a finding run again, and then only a failure that lasts counts. */
+  private void dismissFlakes() {
+    known.findings.dismiss(
+        finding ->
+            finding.mayBeChance()
+                && finding.recipe().fragile().isPresent()
+                && known.trust.hasFlaky(finding.first().failedCases()));
+  }
+}

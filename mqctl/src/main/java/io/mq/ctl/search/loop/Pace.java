@@ -1,0 +1,46 @@
+package io.mq.ctl.search.loop;
+
+/**
+ * The times of all trials of a search.
+ *
+ * @param usualMillis how long the tests take without faults; 0 for a built-in workload
+ * @param atMillis when an outage begins
+ * @param forMillis how long it lasts
+ */
+public record Pace(long usualMillis, long atMillis, long forMillis) {
+
+  private static final long SHORTEST_MILLIS = 3_000;
+  private static final long LONGEST_MILLIS = 15_000;
+  private static final long LATEST_MILLIS = 1_000;
+  private static final long SETTLE_MILLIS = 500;
+
+  /**
+   * Lets an outage begin while a test runs, and last until another one has met it.
+   *
+   * @param chosenMillis how long the user wants an outage to last, or 0
+   */
+  static Pace of(long usualMillis, long chosenMillis) {
+    long fitting = Math.ceilDiv(usualMillis * 3 / 2, 1_000) * 1_000;
+    return new Pace(
+        usualMillis,
+        usualMillis == 0 ? LATEST_MILLIS : Math.clamp(usualMillis / 200 * 100, 200, LATEST_MILLIS),
+        chosenMillis > 0 ? chosenMillis : Math.clamp(fitting, SHORTEST_MILLIS, LONGEST_MILLIS));
+  }
+
+  /** Tests show by passing that the system serves. Built-in clients need a moment to add data. */
+  long settleMillis() {
+    return usualMillis > 0 ? 0 : SETTLE_MILLIS;
+  }
+
+  /**
+   * A program runs on after an error of its disk, so that it can acknowledge what it should not.
+   */
+  long afterErrorMillis() {
+    return SETTLE_MILLIS / 2 + usualMillis;
+  }
+
+  /** Returns the time after which a test hangs: it may wait out the outage and the comeback. */
+  public long hangMillis(long backWithinMillis) {
+    return Math.ceilDiv(atMillis + forMillis + backWithinMillis + 3 * usualMillis, 1_000) * 1_000;
+  }
+}

@@ -1,0 +1,190 @@
+package io.mq.ctl.search.loop;
+
+import io.mq.ctl.search.loop.Attempt.Share;
+import io.mq.ctl.search.loop.Ledger.State;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Packs the attempts that are open into runs. With the user's tests, a run has one attempt, and
+ * runs share a cluster. The checker of a built-in workload sees only the keys of its own run, so
+ * there a run is a round of many attempts on a cluster that has seen no fault.
+ */
+final class Rounds {
+
+  private static final int MAX_ROUND = 24;
+  private static final long ROUND_MILLIS = 40_000;
+
+  /** One doubt voids a whole round, so its attempts run again in small ones, and then singly. */
+  private static final int SECOND_ROUND = 4;
+
+  private static final long RESTART_MILLIS = 1_000;
+  private static final long MIN_LIMIT_MILLIS = 5_000;
+
+  private final Knowledge known;
+  private final Lanes lanes;
+  private final Set<String> running = new HashSet<>();
+
+  Rounds(Knowledge known, Lanes lanes) {
+    this.known = known;
+    this.lanes = lanes;
+  }
+
+  void begin(Task.Try task) {
+    task.attempts().forEach(attempt -> running.add(attempt.key()));
+  }
+
+  void end(Task.Try task) {
+    task.attempts().forEach(attempt -> running.remove(attempt.key()));
+  }
+
+  private boolean isFree(Attempt attempt) {
+    return !running.contains(attempt.key()) && !known.findings.suspects(attempt.key());
+  }
+
+  /** Returns the next run of each share that has one. */
+  List<Shares.Offer> offers(long leftMillis) {
+    Map<Share, List<Attempt>> ready = new EnumMap<>(Share.class);
+    for (Attempt attempt : known.plan()) {
+      if (known.isOpen(attempt) && known.isDue(attempt) && isFree(attempt)) {
+        ready.computeIfAbsent(attempt.share(), _ -> new ArrayList<>()).add(attempt);
+      }
+    }
+    List<Shares.Offer> offers = new ArrayList<>();
+    ready.forEach(
+        (share, attempts) -> {
+          // What has missed its point once is likely to miss it again.
+          attempts.sort(Comparator.comparing(it -> known.ledger.is(it.key(), State.MISSED)));
+          attempts.stream()
+              .map(this::orWhatItNeeds)
+              .flatMap(Optional::stream)
+              .findFirst()
+              .ifPresent(first -> offers.add(offer(share, first, attempts, leftMillis)));
+        });
+    return offers;
+  }
+
+  /**
+   * Returns an attempt, or the cell that must first show whether the tests can be believed during
+   * it. Empty while that cell is being tried.
+   */
+  private Optional<Attempt> orWhatItNeeds(Attempt attempt) {
+    List<Attempt> unsettled = unsettled(attempt);
+    return unsettled.isEmpty()
+        ? Optional.of(attempt)
+        : unsettled.stream().filter(this::isFree).findFirst();
+  }
+
+  private List<Attempt> unsettled(Attempt attempt) {
+    if (attempt.isCell() || known.layout.load() != Layout.Load.TESTS) {
+      return List.of();
+    }
+    return known.plain(List.of(attempt)).stream()
+        .filter(cell -> known.trust.isUnsettled(cell) && !known.isHopeless(cell))
+        .filter(
+            cell ->
+                !known.trust.hasComeBack(cell) || known.ledger.runs(cell.key()) < Trust.MAX_RUNS)
+        .toList();
+  }
+
+  private Shares.Offer offer(Share share, Attempt first, List<Attempt> ready, long leftMillis) {
+    return new Shares.Offer(
+        share,
+        millis(first.moves()) + 2 * known.pace().usualMillis(),
+        () -> demand(pack(first, ready, leftMillis)));
+  }
+
+  /** A wait for a point allows for twice its usual distance, and begins halfway on average. */
+  private long millis(List<Move> moves) {
+    long millis = 0;
+    for (Move move : moves) {
+      millis += move.delayMillis() + move.forMillis() + RESTART_MILLIS + known.pace().usualMillis();
+      millis += move.aim().map(aim -> aim.withinMillis() / 4).orElse(0L);
+    }
+    return millis;
+  }
+
+  private boolean isForRounds(Attempt attempt) {
+    return !attempt.isCell() && !known.layout.hasTests() && known.options.uses(Heuristic.ROUNDS);
+  }
+
+  /** Returns how many attempts may share a run with one. */
+  private int room(Attempt attempt) {
+    int doubts =
+        known.ledger.is(attempt.key(), State.MISSED) ? 0 : known.ledger.runs(attempt.key());
+    // A long outage leaves the most behind when it begins on a new cluster.
+    if (!isForRounds(attempt) || attempt.isLong() || doubts > 1) {
+      return 1;
+    }
+    return doubts > 0 ? SECOND_ROUND : MAX_ROUND;
+  }
+
+  private List<Attempt> pack(Attempt first, List<Attempt> ready, long leftMillis) {
+    List<Attempt> round = new ArrayList<>(List.of(retried(first)));
+    long millis = millis(first.moves());
+    int room = room(first);
+    for (Iterator<Attempt> rest = ready.iterator(); rest.hasNext() && round.size() < room; ) {
+      Attempt other = rest.next();
+      long more = millis(other.moves());
+      if (!other.equals(first)
+          && room(other) == room
+          && millis + more <= Math.min(ROUND_MILLIS, leftMillis)) {
+        round.add(retried(other));
+        millis += more;
+      }
+    }
+    return round;
+  }
+
+  private Attempt retried(Attempt attempt) {
+    return known.ledger.is(attempt.key(), State.MISSED)
+        ? attempt.changing(move -> move.aiming(Move.Aim::relaxed))
+        : attempt;
+  }
+
+  private Lanes.Demand demand(List<Attempt> round) {
+    Attempt first = round.getFirst();
+    List<Move> moves = Attempt.moves(round);
+    boolean needsDisk = moves.stream().anyMatch(Move::needsDisk);
+    Optional<Boolean> isSupervised =
+        Optional.of(true)
+            .filter(_ -> needsDisk || (!first.isCell() && known.calm.prefersSupervisors()));
+    int runs = known.ledger.runs(first.key());
+    Task.Script script =
+        new Task.Script(
+            moves,
+            first.isCell() ? 0 : known.lingerMillis(first.isLong()),
+            known.comebackMillis() * (runs + 1),
+            known.fragile(round),
+            first.isCell() && runs == 0 && lanes.hasServingCluster(isSupervised)
+                ? shortLimitMillis()
+                : 0,
+            !first.isCell());
+    return new Lanes.Demand(
+        new Task.Try(round, script),
+        isForRounds(first) ? Lanes.Age.UNHARMED : Lanes.Age.ANY,
+        isSupervised,
+        runs > 1 && known.ledger.is(first.key(), State.STARVED));
+  }
+
+  /**
+   * When tests that have ridden out all outages keep failing on their answers, the outage has most
+   * likely hit a narrow window by luck. That is not worth the whole limit, which the repeats get.
+   */
+  private long shortLimitMillis() {
+    long millis = Math.max(MIN_LIMIT_MILLIS, 3 * known.pace().forMillis());
+    boolean isWorthIt =
+        known.layout.load() == Layout.Load.TESTS
+            && known.options.uses(Heuristic.SHORT_FIRST_LIMIT)
+            && known.trust.isSteady()
+            && known.options.backWithinMillis() > 2 * millis;
+    return isWorthIt ? millis : 0;
+  }
+}

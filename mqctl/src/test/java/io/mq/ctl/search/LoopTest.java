@@ -1,0 +1,355 @@
+package io.mq.ctl.search;
+
+import static io.mq.ctl.search.SimulatedSearch.options;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.report.JunitFile;
+import io.mq.ctl.report.SearchPage;
+import io.mq.ctl.search.Model.Effect;
+import io.mq.ctl.search.loop.Move;
+import io.mq.ctl.search.loop.Outage;
+import io.mq.ctl.search.loop.Outcome;
+import io.mq.ctl.search.loop.Proof;
+import io.mq.ctl.search.loop.Result;
+import io.mq.ctl.search.loop.Task;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** What a search concludes, told as stories about simulated systems. */
+class LoopTest {
+
+  private static final long HOURS = 10 * 3_600_000L;
+
+  private static SimulatedSearch search(Model model, String only, String skip) {
+    return new SimulatedSearch(model, 1, options(only, skip));
+  }
+
+  /** A database and a web service, with a suite of a second. */
+  private static Model shop(Effect effect, Model.Trigger trigger) {
+    return Models.named("gives up after 10 s").bug(effect, trigger);
+  }
+
+  private static Model soundShop() {
+    return Models.named("gives up after 10 s").fixed();
+  }
+
+  private static boolean killsDb(Model.Hit hit) {
+    return hit.move().outage() == Outage.KILL && hit.node().equals("n1");
+  }
+
+  private static List<String> row(SimulatedSearch search, int row) {
+    return search.result().rows().get(row).stream().map(SearchPage.Cell::text).toList();
+  }
+
+  private static SimulatedSearch inSlices(SimulatedSearch search, long millis) {
+    for (int calls = 0; !search.call(millis).progress().isFinished(); calls++) {
+      assertNotEquals(Status.OK, search.status(), "work is left");
+      assertTrue(calls < 2_000, "it makes no progress");
+    }
+    return search;
+  }
+
+  private static Result changed(Result result, Outcome outcome, boolean isStarved) {
+    return new Result(
+        outcome,
+        false,
+        isStarved,
+        result.tookMillis(),
+        result.faults(),
+        result.tests(),
+        result.sights());
+  }
+
+  private static Outcome failure(Result result, Symptom.Kind kind) {
+    Symptom symptom = new Symptom(kind, "it", "FAILS", "it fails", Optional.empty(), 1_000);
+    return new Outcome(
+        Outcome.Kind.FAILED,
+        Optional.of(symptom),
+        "FAILS",
+        "It fails.",
+        result.outcome().run(),
+        0,
+        0);
+  }
+
+  /** Makes the first run with a fault fail in this way, and no other. */
+  private static UnaryOperator<Result> failingOnce(Symptom.Kind kind) {
+    Set<Symptom.Kind> left = EnumSet.of(kind);
+    return result ->
+        result.faults().haveActed() && left.remove(kind)
+            ? changed(result, failure(result, kind), false)
+            : result;
+  }
+
+  @Test
+  void the_verdict_does_not_depend_on_how_the_time_is_cut() {
+    for (long millis : List.of(100L, 10_000L, HOURS)) {
+      String name = "old snapshot deleted early, in rounds";
+      SimulatedSearch buggy =
+          inSlices(search(Models.named(name), "kill before rename", ""), millis);
+      SimulatedSearch fixed =
+          inSlices(search(Models.named(name).fixed(), "kill before rename", ""), millis);
+
+      assertEquals("VIOLATION EXIT of bug. 3 of 3 new clusters.", buggy.verdict());
+      assertEquals(Status.OK, fixed.status(), fixed.verdict());
+    }
+  }
+
+  @Test
+  void every_sound_system_ends_as_ok_with_all_its_points_tried() {
+    for (String name :
+        List.of("paused lease holder", "gives up after 10 s", "catch-up without syncs")) {
+      SimulatedSearch search = search(Models.named(name).fixed(), "", "").call(HOURS);
+
+      assertEquals(Status.OK, search.status(), name + ": " + search.verdict());
+      assertEquals(List.of(), search.progress().open());
+      assertEquals(List.of(), search.result().asMap().get("left"));
+    }
+  }
+
+  @Test
+  void a_result_names_the_services_faults_and_points_that_were_not_tried() {
+    SimulatedSearch table = search(soundShop(), "db", "points,slow").call(HOURS);
+    SimulatedSearch points = search(soundShop(), "kill before sync wal/*", "").call(HOURS);
+
+    assertEquals(
+        "Not tried: the service web; the faults slow, disk-fail, disk-full; all points.",
+        table.result().notTried());
+    assertTrue(
+        points.result().notTried().endsWith("; 16 points, which points.tsv lists."),
+        points.result().notTried());
+  }
+
+  @Test
+  void the_first_finding_is_repeated_and_compared_even_after_the_time_has_ended() {
+    SimulatedSearch search =
+        search(shop(Effect.EXITS, (hit, _, _) -> killsDb(hit)), "db", "points");
+
+    assertEquals(
+        "UNDECIDED The time has ended; the same command continues. Left: db:kill, db:restart,"
+            + " db:pause, db:cut-off, db:reset, db:slow and 1 more.",
+        search.call(1).verdict());
+    assertEquals("VIOLATION EXIT of bug. 1 of 1 new clusters.", search.call(1).verdict());
+    assertEquals(
+        List.of(Task.Calm.class, Task.Try.class, Task.Repeat.class, Task.Control.class),
+        search.jobs.stream().map(each -> each.job().task().getClass()).toList());
+    assertEquals("VIOLATION EXIT of bug. 3 of 3 new clusters.", search.call(HOURS).verdict());
+    assertEquals(JunitFile.Outcome.VIOLATION, search.result().cases().getFirst().outcome());
+  }
+
+  @Test
+  void a_failure_that_no_new_cluster_repeats_neither_convicts_nor_acquits() {
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "").distorting(failingOnce(Symptom.Kind.EXIT)).call(HOURS);
+
+    assertEquals("UNDECIDED It fails. 0 of 3 new clusters.", search.verdict());
+    assertEquals(List.of("db", "FAILS?"), row(search, 0));
+  }
+
+  @Test
+  void a_wrong_result_convicts_even_if_it_does_not_come_again() {
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "").distorting(failingOnce(Symptom.Kind.ASSERTION));
+
+    assertEquals("VIOLATION It fails. 0 of 3 new clusters.", search.call(HOURS).verdict());
+  }
+
+  @Test
+  void an_assertion_beside_another_trial_convicts_only_if_it_also_fails_alone() {
+    SimulatedSearch search =
+        search(soundShop(), "", "points")
+            .withJobs(2)
+            .distorting(failingOnce(Symptom.Kind.ASSERTION));
+
+    assertEquals(
+        "UNDECIDED It fails. 0 of 3 new clusters. It failed beside other trials, which --jobs 1"
+            + " rules out.",
+        search.call(HOURS).verdict());
+  }
+
+  @Test
+  void a_system_that_also_breaks_without_faults_is_not_convicted() {
+    Set<String> hasBegun = new HashSet<>();
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "")
+            .distorting(
+                it -> hasBegun.add("") ? it : changed(it, failure(it, Symptom.Kind.EXIT), false));
+
+    assertEquals("UNDECIDED It fails.", search.call(HOURS).verdict());
+    assertTrue(search.progress().obstacle().isPresent());
+    assertFalse(
+        search.result().cases().stream()
+            .anyMatch(it -> it.outcome() == JunitFile.Outcome.VIOLATION));
+  }
+
+  @Test
+  void a_limit_that_expires_while_mqctl_starves_proves_nothing() {
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "")
+            .distorting(
+                it ->
+                    it.faults().haveActed()
+                        ? changed(it, failure(it, Symptom.Kind.NOT_BACK), true)
+                        : it);
+
+    assertEquals(
+        "UNDECIDED db:kill proves nothing: It fails. The machine was too busy to time it.",
+        search.call(HOURS).verdict());
+  }
+
+  @Test
+  void an_effect_that_comes_late_is_blamed_on_its_cause_and_not_on_the_next_trial() {
+    SimulatedSearch search =
+        search(Models.named("exits 15 s after a cut"), "db", "points").withJobs(1).call(HOURS);
+
+    assertEquals(
+        List.of("db", "BACK", "BACK", "BACK", "EXIT", "BACK", "BACK", "BACK"), row(search, 0));
+  }
+
+  @Test
+  void a_failed_round_is_shortened_to_the_fault_that_matters() {
+    SimulatedSearch search =
+        search(Models.named("segment removed before its copy is synced"), "points", "").call(HOURS);
+
+    assertEquals(1, search.progress().findings().size());
+    List<Move> moves = search.progress().findings().getFirst().recipe().moves();
+    assertEquals(
+        List.of("POWER_LOSS unlink #.seg after sync"),
+        moves.stream()
+            .map(move -> move.outage() + " " + move.aim().orElseThrow().point())
+            .toList());
+  }
+
+  @Test
+  void failures_with_one_cause_are_one_finding_that_lists_their_places() {
+    SimulatedSearch search = search(Models.named("crash in recovery"), "points", "").call(HOURS);
+
+    assertEquals(1, search.progress().findings().size());
+    assertEquals(
+        Set.of(
+            "kill before create checkpoint.tmp after start",
+            "power-loss before create checkpoint.tmp after start"),
+        Set.copyOf(search.progress().findings().getFirst().also()));
+  }
+
+  @Test
+  void a_test_that_failed_once_convicts_only_when_chance_is_ruled_out() {
+    SimulatedSearch search =
+        search(Models.named("failed compensation"), "reset before request", "")
+            .callUntilViolation(HOURS);
+
+    Proof proof = search.progress().findings().getFirst().proof();
+    double share = proof.testRuns() / (double) (proof.testRuns() + proof.calmRuns());
+    assertTrue(proof.repeats() >= 3, proof.toString());
+    assertTrue(Math.pow(share, proof.repeats()) <= 0.001, proof.toString());
+  }
+
+  @Test
+  void a_flaky_case_is_named_and_no_longer_believed() {
+    SimulatedSearch search =
+        search(Models.named("a test that fails once in 20 runs").fixed(), "", "")
+            .withJobs(1)
+            .call(HOURS);
+
+    assertEquals(Status.OK, search.status(), search.verdict());
+    assertEquals(
+        List.of("Flaky without any fault, so only lasting failures count: flaky."),
+        search.result().notes());
+  }
+
+  @Test
+  void a_suite_that_cannot_run_twice_at_once_gets_one_cluster_and_no_finding() {
+    for (String name :
+        List.of("a suite that cannot run twice at once", "a suite whose runs seldom collide")) {
+      for (int seed = 0; seed < 5; seed++) {
+        SimulatedSearch search =
+            new SimulatedSearch(Models.named(name).fixed(), seed, options("", "")).call(HOURS);
+
+        assertEquals(Status.OK, search.status(), name + ": " + search.verdict());
+        assertTrue(search.progress().runsTestsAlone(), name);
+      }
+    }
+  }
+
+  @Test
+  void clusters_work_side_by_side_only_while_the_machine_has_room() {
+    assertTrue(
+        search(Models.named("answer before store").fixed(), "", "").call(HOURS).mostAtOnce() >= 4);
+    assertEquals(
+        1, search(Models.named("a busy machine").fixed(), "", "").call(HOURS).mostAtOnce());
+    assertEquals(
+        2,
+        search(Models.named("a busy machine").fixed(), "", "")
+            .withJobs(2)
+            .call(HOURS)
+            .mostAtOnce());
+  }
+
+  @Test
+  void equal_replicas_share_their_cells_unless_one_is_named() {
+    String name = "five replicas, exits on a slow database";
+    SimulatedSearch shared =
+        search(Models.named(name).fixed(), "web,kill,restart", "points").call(HOURS);
+    SimulatedSearch named =
+        search(Models.named(name).fixed(), "web-1,web-2,kill", "points").call(HOURS);
+
+    assertEquals("OK The system came back from all 2 faults, within 2 s.", shared.verdict());
+    assertEquals(List.of("web-1", "BACK", "as web-2"), row(shared, 0));
+    assertEquals(List.of("web-5", "as web-1", "as web-2"), row(shared, 4));
+    assertEquals(List.of("web-2", "BACK"), row(named, 1));
+  }
+
+  @Test
+  void of_nodes_that_elect_a_leader_each_outage_hits_that_and_one_follower() {
+    SimulatedSearch search =
+        search(Models.named("stale leader after a long cut"), "kill", "points").call(HOURS);
+
+    assertEquals(
+        List.of(List.of("n1", "BACK"), List.of("n2", "as n1"), List.of("n3", "BACK")),
+        List.of(row(search, 0), row(search, 1), row(search, 2)));
+  }
+
+  @Test
+  void a_job_that_has_ended_and_a_service_without_data_are_named_and_prove_nothing() {
+    UnaryOperator<Result> idle =
+        it -> {
+          Result.Sights sights =
+              new Result.Sights(List.of(), false, 0, false, List.of("n2"), List.of("n1"));
+          return new Result(
+              it.outcome(), it.isWell(), false, it.tookMillis(), it.faults(), it.tests(), sights);
+        };
+
+    assertEquals(
+        "OK The system came back from the fault, within 2 s. These had nothing to act on:"
+            + " db:power-loss, web:kill.",
+        search(soundShop(), "kill,power-loss", "points").distorting(idle).call(HOURS).verdict());
+    assertEquals(
+        "UNDECIDED No fault had anything to act on: web:kill.",
+        search(soundShop(), "web:kill", "").distorting(idle).call(HOURS).verdict());
+  }
+
+  @Test
+  void a_program_that_does_not_work_under_supervisors_still_gets_the_other_outages() {
+    Set<String> hasBegun = new HashSet<>();
+    SimulatedSearch search =
+        search(soundShop(), "db", "")
+            .distorting(
+                it -> hasBegun.add("") ? changed(it, failure(it, Symptom.Kind.EXIT), false) : it)
+            .call(HOURS);
+
+    assertEquals(
+        List.of("db", "BACK", "BACK", "BACK", "BACK", "BACK", "BACK", "unclear"), row(search, 0));
+    assertEquals(Status.UNDECIDED, search.status());
+    assertTrue(search.jobs.stream().skip(1).noneMatch(each -> each.job().isSupervised()));
+  }
+}

@@ -1,0 +1,380 @@
+package io.mq.ctl.search;
+
+import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
+import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
+import io.mq.ctl.chaos.evidence.Cued.PointReached;
+import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.point.PointPattern;
+import io.mq.ctl.search.Model.Effect;
+import io.mq.ctl.search.Model.Hit;
+import io.mq.ctl.search.Model.Occasion;
+import io.mq.ctl.search.Model.Spot;
+import io.mq.ctl.search.loop.Move;
+import io.mq.ctl.search.loop.Outage;
+import io.mq.ctl.search.loop.Outcome;
+import io.mq.ctl.search.loop.Result;
+import io.mq.ctl.search.loop.Service;
+import io.mq.ctl.search.loop.Task;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+
+/** A cluster of a model. It answers a script as a run and its rules would, in virtual time. */
+final class SimulatedCluster {
+
+  static final long BACK_WITHIN_MILLIS = 60_000;
+
+  /** Judging a run and writing its report. */
+  private static final long OVERHEAD_MILLIS = 500;
+
+  /** Starting the clients of a built-in workload, their final reads, and the check. */
+  private static final long CLIENTS_MILLIS = 3_000;
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private final Model model;
+  private final Random random;
+  private final List<Hit> hits = new ArrayList<>();
+  private final Map<String, Long> upSince = new HashMap<>();
+
+  /** The time since the cluster has started. */
+  private long now;
+
+  private long brokenAt = NEVER;
+
+  SimulatedCluster(Model model, Random random) {
+    this.model = model;
+    this.random = random;
+  }
+
+  Result run(Task.Script script, boolean hasCompany) {
+    return new Run(script, hasCompany).play();
+  }
+
+  /** The state of one run. */
+  private final class Run {
+    private final Task.Script script;
+    private final boolean hasCompany;
+    private final long start = now;
+    private final long interval = Math.max(100, model.suiteMillis);
+    private final List<FaultBegun> begun = new ArrayList<>();
+    private final List<FaultMissed> missed = new ArrayList<>();
+    private final Map<String, PointReached> points = new LinkedHashMap<>();
+    private final Map<String, Integer> failedCases = new TreeMap<>();
+    private List<String> same = List.of();
+    private Optional<Hit> previous = Optional.empty();
+    private Optional<String> wrongAnswer = Optional.empty();
+    private long servesAt;
+    private long clearedAt = now;
+    private int testRuns;
+    private boolean lasts;
+
+    Run(Task.Script script, boolean hasCompany) {
+      this.script = script;
+      this.hasCompany = hasCompany;
+    }
+
+    Result play() {
+      now += model.suiteMillis > 0 ? model.suiteMillis : CLIENTS_MILLIS;
+      if (brokenAt <= now) {
+        now += model.effect == Effect.EXITS ? 0 : limitMillis();
+        return result(Outcome.Kind.DOUBT, Optional.empty(), false);
+      }
+      for (int i = 0; i < script.moves().size() && !hasEnded(); i++) {
+        play(i, script.moves().get(i));
+      }
+      if (!hasEnded()) {
+        work(Math.max(script.lingerMillis(), clearedAt + script.lingerMillis() - now));
+        work(Math.max(0, servesAt - now) + 2 * model.suiteMillis);
+      }
+      return judge();
+    }
+
+    /** A checker sees damage only in the final reads, while tests and exits end a run at once. */
+    private boolean hasEnded() {
+      return wrongAnswer.isPresent()
+          || (brokenAt <= now && (model.effect == Effect.EXITS || model.suiteMillis > 0));
+    }
+
+    private void play(int index, Move move) {
+      if (!move.overlaps()) {
+        work(Math.max(0, servesAt - now) + (index > 0 ? model.suiteMillis : 0));
+        previous = Optional.empty();
+      }
+      work(move.delayMillis());
+      List<String> nodes = select(move.nodes());
+      if (hasEnded()) {
+        return;
+      }
+      if (nodes.isEmpty()) {
+        missed.add(new FaultMissed(nanos(), index, false, "it had no node"));
+      } else if (move.aim().isEmpty()) {
+        strike(index, move, nodes, Optional.empty());
+      } else {
+        await(index, move, nodes);
+      }
+    }
+
+    private List<String> select(String selectors) {
+      List<String> all = model.services.stream().map(Service::node).toList();
+      return switch (selectors) {
+        case Move.SAME -> same;
+        case Move.OTHERS ->
+            all.stream().filter(node -> !same.isEmpty() && !same.contains(node)).toList();
+        case "all" -> all;
+        case "leader" -> List.of(all.getFirst());
+        case "follower" -> List.of(all.getLast());
+        default -> {
+          List<String> words = List.of(selectors.split(" "));
+          yield model.services.stream()
+              .filter(it -> words.contains(it.selector()))
+              .map(Service::node)
+              .toList();
+        }
+      };
+    }
+
+    private void await(int index, Move move, List<String> nodes) {
+      Move.Aim aim = move.aim().orElseThrow();
+      PointPattern pattern = new PointPattern(aim.point());
+      long from = Math.max(now, clearedAt);
+      long first = from + aim.withinMillis();
+      Optional<Spot> winner = Optional.empty();
+      String victim = "";
+      for (Spot spot : model.spots) {
+        if (spot.point().unsyncedBytes() < aim.unsyncedBytes()
+            || !pattern.matches(spot.point().name())) {
+          continue;
+        }
+        for (String node : spot.nodes()) {
+          long time = nodes.contains(node) ? nextTime(spot, node, aim.times()) : NEVER;
+          if (time < first) {
+            first = time;
+            winner = Optional.of(spot);
+            victim = node;
+          }
+        }
+      }
+      work(first - now);
+      if (hasEnded()) {
+        return;
+      }
+      if (winner.isPresent()) {
+        strike(index, move, List.of(victim), winner);
+      } else {
+        same = List.of();
+        missed.add(new FaultMissed(nanos(), index, true, "the point did not come"));
+      }
+    }
+
+    private long nextTime(Spot spot, String node, int times) {
+      long up = upSince.getOrDefault(node, 0L);
+      return switch (spot.occasion()) {
+        case WORK ->
+            up + (Math.max(0, now - up) / spot.periodMillis() + times) * spot.periodMillis();
+        case RESTART, CATCH_UP -> times == 1 && up >= now && brings(spot, node) ? up : NEVER;
+        case PHANTOM -> NEVER;
+      };
+    }
+
+    private boolean brings(Spot spot, String node) {
+      return previous.isPresent()
+          && hits.reversed().stream()
+              .filter(hit -> hit.node().equals(node))
+              .findFirst()
+              .filter(
+                  hit ->
+                      hit.stops()
+                          && (spot.occasion() == Occasion.RESTART
+                              || hit.move().forMillis() >= 10_000))
+              .isPresent();
+    }
+
+    private void strike(int index, Move move, List<String> nodes, Optional<Spot> spot) {
+      String point = spot.map(it -> it.point().name()).orElse("");
+      begun.add(new FaultBegun(nanos(), nanos(), index, move.outage().word(), nodes, point));
+      if (spot.isPresent() || !move.nodes().equals(Move.OTHERS)) {
+        same = nodes;
+      }
+      long end = now + move.forMillis();
+      clearedAt = Math.max(clearedAt, end);
+      servesAt = Math.max(servesAt, end);
+      for (String node : nodes) {
+        long occurrence =
+            spot.filter(it -> it.periodMillis() > 0).map(it -> now / it.periodMillis()).orElse(1L);
+        Hit hit = new Hit(move, node, spot, occurrence);
+        if (model.trigger.fires(hit, hits, random)) {
+          fire(end);
+        }
+        hits.add(hit);
+        previous = Optional.of(hit);
+        if (hit.stops()) {
+          upSince.put(node, end + model.restartMillis);
+          servesAt = Math.max(servesAt, end + model.restartMillis);
+          model.spots.stream()
+              .filter(it -> it.occasion() == Occasion.RESTART || it.occasion() == Occasion.CATCH_UP)
+              .filter(it -> it.nodes().contains(node) && brings(it, node))
+              .forEach(
+                  it -> see(it, node, end + model.restartMillis, 1, end + model.restartMillis));
+        }
+      }
+      if (model.failsInOutage && move.outage() != Outage.SLOW) {
+        fail("", 1 + (int) (move.forMillis() / interval));
+      }
+    }
+
+    private void fire(long end) {
+      if (model.effect == Effect.WRONG_ONCE) {
+        fail("bug", 1);
+      } else if (now - start >= model.lostAgeMillis) {
+        brokenAt = Math.min(brokenAt, end + model.effectMillis);
+      }
+    }
+
+    private void fail(String name, int runs) {
+      failedCases.merge(name, runs, Integer::sum);
+      if (script.fragile().filter(fragile -> !fragile.contains(name)).isPresent()) {
+        wrongAnswer = wrongAnswer.or(() -> Optional.of(name));
+      }
+    }
+
+    /** Lets the load run. */
+    private void work(long millis) {
+      long end =
+          model.effect == Effect.EXITS
+              ? Math.max(now, Math.min(now + millis, brokenAt))
+              : now + millis;
+      if (script.countsPoints()) {
+        model.spots.forEach(spot -> spot.nodes().forEach(node -> seeAtWork(spot, node, end)));
+      }
+      long runs = model.suiteMillis == 0 ? 0 : end / interval - now / interval;
+      for (int i = 0; i < runs && wrongAnswer.isEmpty(); i++) {
+        testRuns++;
+        if (random.nextDouble() < model.flakiness) {
+          fail("flaky", 1);
+        }
+        if (hasCompany && random.nextDouble() < model.collisions) {
+          fail("collides", 1);
+        }
+      }
+      now = end;
+    }
+
+    private void seeAtWork(Spot spot, String node, long end) {
+      if (spot.occasion() == Occasion.PHANTOM) {
+        if (hits.isEmpty() && now < spot.periodMillis() && spot.periodMillis() <= end) {
+          see(spot, node, spot.periodMillis(), 1, spot.periodMillis());
+        }
+      } else if (spot.occasion() == Occasion.WORK) {
+        long first = nextTime(spot, node, 1);
+        if (first <= end) {
+          long count = 1 + (end - first) / spot.periodMillis();
+          see(spot, node, first, count, first + (count - 1) * spot.periodMillis());
+        }
+      }
+    }
+
+    private void see(Spot spot, String node, long first, long count, long last) {
+      points.merge(
+          node + spot.point().name(),
+          new PointReached(
+              (first - start) * 1_000_000, node, spot.point(), count, (last - start) * 1_000_000),
+          (old, more) ->
+              new PointReached(
+                  old.time(),
+                  node,
+                  old.point().merge(more.point()),
+                  old.count() + count,
+                  more.lastTime()));
+    }
+
+    private Result judge() {
+      boolean isBroken = brokenAt <= now;
+      if (isBroken && model.effect == Effect.EXITS) {
+        return failure(Symptom.Kind.EXIT, "bug", false);
+      }
+      if (isBroken && model.suiteMillis == 0) {
+        return failure(Symptom.Kind.WRONG_RESULT, "bug", false);
+      }
+      if (isBroken && script.fragile().filter(fragile -> !fragile.contains("bug")).isPresent()) {
+        failedCases.put("bug", 1);
+        return failure(Symptom.Kind.TEST_FAILS, "bug", true);
+      }
+      if (wrongAnswer.isPresent()) {
+        return failure(Symptom.Kind.TEST_FAILS, wrongAnswer.get(), false);
+      }
+      if (isBroken) {
+        // A schedule waits in vain for the tests to pass before its next move.
+        now += (script.moves().size() - begun.size() - missed.size()) * script.comebackMillis();
+        return failure(Symptom.Kind.KEEPS_FAILING, "bug", false);
+      }
+      if (!begun.isEmpty() && stalls()) {
+        return failure(Symptom.Kind.NOT_BACK, "stall", false);
+      }
+      boolean proves = script.moves().isEmpty() || !begun.isEmpty();
+      return result(proves ? Outcome.Kind.BACK : Outcome.Kind.DOUBT, Optional.empty(), true);
+    }
+
+    /** On a busy machine, a node now and then does not start in time. */
+    private boolean stalls() {
+      return model.otherLoad > 0 && random.nextDouble() < 0.03;
+    }
+
+    private Result failure(Symptom.Kind kind, String cause, boolean keepFailing) {
+      long began = kind == Symptom.Kind.KEEPS_FAILING ? Math.max(brokenAt, clearedAt) : now;
+      Symptom symptom =
+          new Symptom(kind, cause, kind.name(), cause, Optional.empty(), began - start);
+      now +=
+          switch (kind) {
+            case KEEPS_FAILING, NOT_BACK -> limitMillis();
+            case TEST_FAILS -> keepFailing ? 2_500 : OVERHEAD_MILLIS;
+            default -> 0;
+          };
+      lasts = keepFailing;
+      return result(Outcome.Kind.FAILED, Optional.of(symptom), false);
+    }
+
+    private long limitMillis() {
+      return script.limitMillis() > 0 ? script.limitMillis() : BACK_WITHIN_MILLIS;
+    }
+
+    private Result result(Outcome.Kind kind, Optional<Symptom> symptom, boolean isWell) {
+      long loadEndNanos = nanos();
+      now += OVERHEAD_MILLIS;
+      List<String> victims = begun.stream().flatMap(it -> it.nodes().stream()).toList();
+      String text = symptom.map(Symptom::label).orElse(kind.name());
+      long failures = failedCases.values().stream().mapToLong(runs -> runs).sum();
+      Outcome.Run evidence = new Outcome.Run("run", "repeat", List.of(), victims);
+      return new Result(
+          new Outcome(
+              kind,
+              symptom,
+              text,
+              text + " of " + symptom.map(Symptom::cause).orElse("nothing") + ".",
+              evidence,
+              failures,
+              model.restartMillis),
+          isWell,
+          symptom.filter(it -> it.cause().equals("stall")).isPresent(),
+          now - start,
+          new Result.Faults(begun, missed, !begun.isEmpty()),
+          new Result.Tests(model.suiteMillis, testRuns, failedCases, lasts, false),
+          new Result.Sights(
+              script.countsPoints() ? List.copyOf(points.values()) : List.of(),
+              false,
+              loadEndNanos,
+              model.elects,
+              List.of(),
+              List.of()));
+    }
+
+    private long nanos() {
+      return (now - start) * 1_000_000;
+    }
+  }
+}
