@@ -112,6 +112,7 @@ public final class HttpServer implements AutoCloseable {
                   });
               new JavalinRoutes(table, shared).install(routes, config);
             });
+    LazyFields.initialize(javalin.unsafe.servlet.getValue().getServlet());
     javalin.start();
     Server server = javalin.jettyServer().server();
     threads.useSelectorOf((ServerConnector) server.getConnectors()[0]);

@@ -4,6 +4,7 @@
  * through the same steps.
  *
  * <p>Import rule: the JDK, {@code node.auth}, {@code node.tls}, {@code shared.config}, {@code
- * shared.json}, {@code shared.wire}, Javalin, and the public API of Jetty.
+ * shared.json}, {@code shared.wire}, Javalin with Kotlin's {@code Lazy}, and the public API of
+ * Jetty.
  */
 package io.mq.node.http;

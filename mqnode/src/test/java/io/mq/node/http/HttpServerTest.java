@@ -9,8 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.javalin.Javalin;
+import io.javalin.config.JavalinState;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -19,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import kotlin.Lazy;
 import org.eclipse.jetty.http.HttpTester;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -271,6 +275,27 @@ final class HttpServerTest {
 
     assertEquals("bye", receive().getContent());
     assertEquals(-1, socket.getInputStream().read());
+  }
+
+  /**
+   * Javalin initializes these without a lock, so two first requests could get in each other's way.
+   */
+  @Test
+  void no_request_has_to_initialize_what_all_requests_share() throws Exception {
+    JavalinState javalin = ((Javalin) field(server, "javalin")).unsafe;
+    Object forWebSockets = javalin.servlet.getValue().getServlet();
+    Object forHttp = field(forWebSockets, "httpServlet");
+
+    assertTrue(javalin.jsonMapper.isInitialized());
+    for (Object servlet : List.of(forWebSockets, forHttp)) {
+      assertTrue(((Lazy<?>) field(servlet, "servletContextConfig$delegate")).isInitialized());
+    }
+  }
+
+  private static Object field(Object owner, String name) throws ReflectiveOperationException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(owner);
   }
 
   @Test
