@@ -16,7 +16,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The guide to {@code chaos crash}, and the report that it mentions. */
+/** The pages on {@code chaos crash}, and the report that they mention. */
 @EnabledOnOs(OS.LINUX)
 class CrashGuideIT {
 
@@ -28,12 +28,22 @@ class CrashGuideIT {
 
   @Test
   void the_commands_of_the_guide_have_its_verdicts() throws Exception {
-    String guide = Files.readString(Tool.root().resolve("docs/testing/crashes.md"));
+    assertVerdicts("docs/testing/crashes.md", "check.sh", List.of(4, 4, 0));
+  }
+
+  @Test
+  void so_have_those_of_the_reference() throws Exception {
+    assertVerdicts("docs/reference/crashes.md", "stays.sh", List.of(4, 0, 4));
+  }
+
+  private static void assertVerdicts(String page, String script, List<Integer> expected)
+      throws Exception {
+    String guide = Files.readString(Tool.root().resolve(page));
     List<Integer> codes = new ArrayList<>();
     try (Tool mqctl = new Tool()) {
-      mqctl.runProgram(SHELL, "-c", find("Start with `(.*?)`", guide).getFirst().group(1)).done();
+      mqctl.runProgram(SHELL, "-c", find("`(mkdir .*?)`", guide).getFirst().group(1)).done();
       Files.writeString(
-          mqctl.state().resolve("check.sh"), find("```sh\n(.*?)```", guide).getFirst().group(1));
+          mqctl.state().resolve(script), find("```sh\n(.*?)```", guide).getFirst().group(1));
 
       for (MatchResult block : find("```console\n\\$ mqctl ([^\n]*)\n(\\w+) ", guide)) {
         Ended run =
@@ -43,7 +53,7 @@ class CrashGuideIT {
         codes.add(run.status());
       }
 
-      assertEquals(List.of(4, 4, 0), codes);
+      assertEquals(expected, codes);
       assertEquals("old\n", Files.readString(mqctl.state().resolve("d/f")));
       assertTrue(Files.exists(mqctl.state().resolve("runs/latest/report.html")));
     }
