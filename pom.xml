@@ -74,6 +74,8 @@
          the tests tagged e2e, -Psoak also those that are long or limit the wall time. -->
     <e2e.tests>**/ReadmeTourIT.java,**/InterfaceIT.java</e2e.tests>
     <tests.left.out>e2e,soak</tests.left.out>
+    <!-- With -Dshare=N, -Pe2e also runs the soak tests tagged share-N. -->
+    <share>none</share>
     <!-- Tests with very many cases try one in five. -Pe2e and -Psoak try all. -->
     <cases.stride>5</cases.stride>
     <!-- End-to-end tests often wait, so more run at a time than there are cores. Most of their nodes run for
@@ -443,7 +445,7 @@
       </modules>
       <properties>
         <e2e.tests>**/*IT.java</e2e.tests>
-        <tests.left.out>soak</tests.left.out>
+        <tests.left.out>soak &amp; !share-${share}</tests.left.out>
         <cases.stride>1</cases.stride>
       </properties>
     </profile>

@@ -99,6 +99,7 @@ class TutorialIT {
 
   @Test
   @Tag("soak")
+  @Tag("long")
   void the_tutorial_convicts_the_shop_shrinks_the_run_and_acquits_the_fix() throws Exception {
     List<String> commands = find(TUTORIAL, COMMAND);
     assertEquals(5, commands.size(), "the last two belong to the chapter on databases");

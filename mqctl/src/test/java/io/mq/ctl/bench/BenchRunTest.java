@@ -32,6 +32,7 @@ class BenchRunTest {
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   void puts_for_the_planned_time() throws Exception {
     BenchPlan plan =
         new BenchPlan(

@@ -207,6 +207,7 @@ final class SupervisedClockIT {
 
   @Test
   @Tag("soak")
+  @Tag("extras")
   void a_program_in_go_gets_the_same_clock() throws Exception {
     Files.writeString(
         folder.resolve("now.go"),

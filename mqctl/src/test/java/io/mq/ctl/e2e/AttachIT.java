@@ -1,6 +1,5 @@
 package io.mq.ctl.e2e;
 
-import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -62,8 +61,7 @@ class AttachIT {
     assertContains("n3", mqctl.run("watch --frames 1").done());
     assertContains("attached", mqctl.run("cluster list").done());
     mqctl.run("transfer-leader --timeout 60s").done();
-    waitFor("a request that ends within the measurement")
-        .until(() -> mqctl.run("bench put -d 1s --warmup 0s").status() == 0);
+    mqctl.run("bench get --prefill 100 --warmup 0s -d 2m").done(); // It ends with the messages.
     Path backup = mqctl.state().resolve("backup");
     assertContains("Saved", mqctl.run("cluster backup " + backup).err());
   }

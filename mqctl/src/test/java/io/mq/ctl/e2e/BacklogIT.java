@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Measures the backlogs of {@code docs/operating/performance.md}. Needs 35 GB of disk space. */
 @Tag("soak")
+@Tag("idle")
 @Timeout(1800)
 class BacklogIT {
 

@@ -39,13 +39,11 @@ class CalibrationIT {
   /** The runs mostly wait. A small machine that is also busy needs fewer at once. */
   private static final int CONCURRENT_RUNS = Integer.getInteger("calibration.runs", 28);
 
-  /** A cluster costs more: it has a JVM for its proxies, and a process for each client. */
-  private static final int CONCURRENT_CLUSTERS = Math.max(1, CONCURRENT_RUNS / 9);
+  /** The sample runs beside other tests. */
+  private static final int CONCURRENT_SAMPLES = 3;
 
   /** Starting many at once would starve those that run. */
   private static final long STAGGER_MILLIS = 400;
-
-  private static final int MAX_ATTEMPTS = 3;
 
   private static final int OK = 0;
   private static final int VIOLATION = 4;
@@ -174,11 +172,12 @@ class CalibrationIT {
   @Test
   @Timeout(600)
   void a_sample_of_programs_gets_the_right_verdicts() throws Exception {
-    assertRightVerdicts(QUICK, 1);
+    assertRightVerdicts(QUICK, 1, CONCURRENT_SAMPLES);
   }
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   @Timeout(value = 2, unit = TimeUnit.HOURS)
   void all_programs_get_the_right_verdicts() throws Exception {
     Stream<Case> honest =
@@ -198,7 +197,8 @@ class CalibrationIT {
         Stream.concat(honest, Stream.concat(QUICK.stream(), OTHERS.stream()))
             .filter(each -> chosen.matcher(each.program() + " " + each.options()).find())
             .toList(),
-        Integer.getInteger("calibration.seeds", 1));
+        Integer.getInteger("calibration.seeds", 1),
+        CONCURRENT_RUNS);
   }
 
   @Test
@@ -227,11 +227,12 @@ class CalibrationIT {
     }
   }
 
-  private void assertRightVerdicts(List<Case> cases, int seeds) throws Exception {
+  private void assertRightVerdicts(List<Case> cases, int seeds, int atOnce) throws Exception {
     var _ = RequiredProgram.find("python3");
     List<Future<Optional<String>>> runs = new ArrayList<>();
-    try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_RUNS);
-        ExecutorService clusters = Executors.newFixedThreadPool(CONCURRENT_CLUSTERS)) {
+    // A cluster costs more: it has a JVM for its proxies, and a process for each client.
+    try (ExecutorService threads = Executors.newFixedThreadPool(atOnce);
+        ExecutorService clusters = Executors.newFixedThreadPool(Math.max(1, atOnce / 9))) {
       for (int seed = 1; seed <= seeds; seed++) {
         // Mixed, so that the cases with many nodes do not all come at once.
         List<Case> mixed = new ArrayList<>(cases);
@@ -256,10 +257,7 @@ class CalibrationIT {
     assertEquals("", String.join("\n", wrong));
   }
 
-  /**
-   * Returns a run that tells what was said if that is wrong. On a busy machine, a run may rightly
-   * be undecided, and is then repeated. A false OK or VIOLATION gets no second chance.
-   */
+  /** Returns a run that tells what was said if that is wrong. */
   private static Callable<Optional<String>> trial(Case each, int seed, Path runs) {
     return () -> {
       String common = "chaos run --rate 20 --minimum 10 --seed " + seed + " " + each.options();
@@ -268,13 +266,6 @@ class CalibrationIT {
       words.addAll(system(each.program(), runs));
       try (Tool mqctl = new Tool()) {
         Ended run = mqctl.run("", words.toArray(String[]::new));
-        for (int attempt = 1;
-            attempt < MAX_ATTEMPTS && run.status() == UNDECIDED && !each.fits(run);
-            attempt++) {
-          System.out.println(
-              "Repeating " + each.program() + ": " + run.out().lines().findFirst().orElse(""));
-          run = mqctl.run("", words.toArray(String[]::new));
-        }
         return each.fits(run)
             ? Optional.empty()
             : Optional.of(each + " with seed " + seed + ": " + run);

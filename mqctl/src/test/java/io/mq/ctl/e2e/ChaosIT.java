@@ -21,11 +21,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
 /** Chaos runs on real processes: correct nodes pass, and faulty ones fail. */
 class ChaosIT {
+
+  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster();
 
   @TempDir Path folder;
 
@@ -57,6 +60,7 @@ class ChaosIT {
   @Test
   @Execution(CONCURRENT)
   @Tag("soak")
+  @Tag("share-4")
   void a_naive_program_fails_within_a_minute() throws Exception {
     try (Tool mqctl = new Tool()) {
       Ended run =
@@ -247,20 +251,18 @@ class ChaosIT {
         {"kinds":["LOST"],"run":{"workload":
          {"kind":"queue","clients":2,"ratePerSecond":50,"topics":2,"sessions":"ALL","timeoutMillis":5000}}}
         """);
-    try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 1").done();
-      Process shrink = mqctl.begin("chaos shrink " + folder);
-      waitFor("topics").until(() -> mqctl.run("topic list").out().contains("q2"));
+    Tool mqctl = CLUSTER.take();
+    Process shrink = mqctl.begin("chaos shrink " + folder);
+    waitFor("topics").until(() -> mqctl.run("topic list").out().contains("q2"));
 
-      new ProcessBuilder("sh", "-c", "kill -INT " + shrink.pid()).start().waitFor();
+    new ProcessBuilder("sh", "-c", "kill -INT " + shrink.pid()).start().waitFor();
 
-      assertTrue(shrink.waitFor(120, TimeUnit.SECONDS), "the next run has started");
-      assertEquals(130, shrink.exitValue());
-      String left = mqctl.run("topic list").done();
-      assertEquals(1, left.lines().count(), left);
-      try (Stream<Path> runs = Files.list(folder.resolve("shrink"))) {
-        assertEquals(2, runs.count(), "one run and the link to the latest");
-      }
+    assertTrue(shrink.waitFor(120, TimeUnit.SECONDS), "the next run has started");
+    assertEquals(130, shrink.exitValue());
+    String left = mqctl.run("topic list").done();
+    assertEquals(1, left.lines().count(), left);
+    try (Stream<Path> runs = Files.list(folder.resolve("shrink"))) {
+      assertEquals(2, runs.count(), "one run and the link to the latest");
     }
   }
 
@@ -314,6 +316,7 @@ class ChaosIT {
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   void the_faults_of_a_killed_run_end_within_15_seconds() throws Exception {
     killARun(Duration.ofSeconds(15));
   }
@@ -327,22 +330,19 @@ class ChaosIT {
               - {at: 500ms, kind: isolate, nodes: n2, for: 9m}
               - {at: 600ms, kind: pause, nodes: n3, for: 9m}
             """);
-    try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 3").done();
-      Process run =
-          mqctl.begin("chaos run --rate 100 --schedule " + schedule + " --runs " + folder);
-      try {
-        waitFor("both faults").until(() -> isCut(mqctl) && isPaused(mqctl));
-        assertThroughout(
-            "both faults outlast a lease", Duration.ofSeconds(8), () -> !hasEnded(mqctl));
-        waitFor("both faults still").until(() -> isCut(mqctl) && isPaused(mqctl));
-      } finally {
-        run.destroyForcibly().waitFor();
-      }
-
-      waitFor("no fault").atMost(limit).until(() -> !isCut(mqctl) && !isPaused(mqctl));
-      mqctl.run("wait leader").done();
+    Tool mqctl = CLUSTER.take();
+    Process run = mqctl.begin("chaos run --rate 100 --schedule " + schedule + " --runs " + folder);
+    try {
+      waitFor("both faults").until(() -> isCut(mqctl) && isPaused(mqctl));
+      assertThroughout(
+          "both faults outlast a lease", Duration.ofSeconds(8), () -> !hasEnded(mqctl));
+      waitFor("both faults still").until(() -> isCut(mqctl) && isPaused(mqctl));
+    } finally {
+      run.destroyForcibly().waitFor();
     }
+
+    waitFor("no fault").atMost(limit).until(() -> !isCut(mqctl) && !isPaused(mqctl));
+    mqctl.run("wait leader").done();
   }
 
   /** Whether a node says so: one that is too busy to answer in time says nothing. */

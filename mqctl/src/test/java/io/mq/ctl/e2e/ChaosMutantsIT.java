@@ -57,18 +57,22 @@ class ChaosMutantsIT {
     return Stream.of(HASTY, HALF);
   }
 
-  static Stream<Bug> all() {
+  /** These show without any fault. */
+  static Stream<Bug> plain() {
     return Stream.of(
         TWICE,
-        HASTY,
         FORGETFUL,
-        HALF,
         new Bug("takes-two", "none", "5s", 10, List.of("LOST")),
+        new Bug("makes-up-messages", "none", "5s", 10, List.of("PHANTOM")),
+        new Bug("swaps-neighbours", "none", "5s", 10, List.of("REORDERED")));
+  }
+
+  /** These show only if a fault strikes at the right moment, which takes many operations. */
+  static Stream<Bug> rare() {
+    return Stream.of(
         new Bug("forgets-sessions", "kill,pause", "3s", 60, List.of("DUPLICATE")),
         new Bug("calls-unknown-done", "isolate,partition", "3s", 60, List.of("LOST")),
         new Bug("empty-when-not-leader", "kill", "5s", 20, List.of("FALSE_EMPTY", "LOST")),
-        new Bug("makes-up-messages", "none", "5s", 10, List.of("PHANTOM")),
-        new Bug("swaps-neighbours", "none", "5s", 10, List.of("REORDERED")),
         new Bug("fetches-ahead", "kill", "3s", 40, List.of("LOST", "REORDERED")),
         new Bug("diverges", "kill,partition", "4s", 30, List.of("STATE_DIVERGED")),
         new Bug("reads-unconfirmed", "stale-leader", "3s", 60, List.of("FALSE_EMPTY")),
@@ -83,9 +87,18 @@ class ChaosMutantsIT {
   }
 
   @ParameterizedTest
-  @MethodSource("all")
+  @MethodSource("plain")
   @Tag("soak")
-  void every_planted_bug_is_found_within_two_minutes(Bug bug) throws Exception {
+  @Tag("share-5")
+  void bugs_that_need_no_fault_are_found(Bug bug) throws Exception {
+    find(bug);
+  }
+
+  @ParameterizedTest
+  @MethodSource("rare")
+  @Tag("soak")
+  @Tag("idle")
+  void rare_bugs_are_found_within_two_minutes(Bug bug) throws Exception {
     find(bug);
   }
 

@@ -106,6 +106,7 @@ class ClocksIT {
 
   @ParameterizedTest
   @Tag("soak")
+  @Tag("share-6")
   @ValueSource(strings = {"lazy", "slow-start", "forking", "renaming"})
   void queue_servers_of_all_styles_are_acquitted(String style) throws Exception {
     assertAcquitted(
@@ -116,6 +117,7 @@ class ClocksIT {
 
   @ParameterizedTest
   @Tag("soak")
+  @Tag("share-2")
   @CsvSource({
     "forking,lin-kv",
     "daemon,unique-ids",
@@ -136,6 +138,7 @@ class ClocksIT {
   /** They do not read the clock themselves, so a process beside them does. */
   @ParameterizedTest
   @Tag("soak")
+  @Tag("share-1")
   @ValueSource(
       strings = {
         "echo",

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Every kind of file, damaged in every way, on one and on two of three real nodes. */
-@Tag("soak")
 @Timeout(1800)
 class DamageMatrixIT {
 
@@ -61,6 +60,8 @@ class DamageMatrixIT {
   private final List<String> put = new ArrayList<>();
 
   @Test
+  @Tag("soak")
+  @Tag("long")
   void damage_to_stopped_nodes_is_repaired_or_reported_and_loses_nothing() throws Exception {
     StringBuilder table =
         new StringBuilder("| file | damage | one node | two nodes |\n|---|---|---|---|\n");
@@ -90,6 +91,8 @@ class DamageMatrixIT {
   }
 
   @Test
+  @Tag("soak")
+  @Tag("share-8")
   void damage_to_all_files_of_two_running_nodes_is_repaired_without_a_restart() throws Exception {
     try (RealCluster cluster = filled()) {
       List<RealNode> victims = cluster.nodes().subList(0, 2);

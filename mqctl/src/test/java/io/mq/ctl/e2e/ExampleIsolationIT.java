@@ -14,7 +14,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** In the examples, the system itself shows that a node is isolated. */
-@Tag("soak")
 class ExampleIsolationIT {
 
   private static final Path EXAMPLES = Tool.root().resolve("examples/systems");
@@ -23,10 +22,15 @@ class ExampleIsolationIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   @ParameterizedTest
-  @ValueSource(strings = {"etcd", "kafka", "nats", "postgresql", "redis", "serf"})
+  @ValueSource(strings = {"etcd", "postgresql"})
+  @Tag("soak")
+  @Tag("share-6")
   void an_isolated_node_hears_nothing_until_the_network_heals(String system) throws Exception {
     if (system.equals("kafka")) {
       assumeTrue(Files.exists(EXAMPLES.resolve("kafka/lib")), "see the README of the example");
+    } else if (system.equals("redis")) {
+      RequiredProgram.find("redis-sentinel");
+      RequiredProgram.requirePythonModule("/usr/bin/python3", "redis");
     } else {
       RequiredProgram.find(system, system + "-server", system.replace("postgresql", "psql"));
     }
@@ -48,6 +52,14 @@ class ExampleIsolationIT {
           .until(() -> probe(mqctl, system).equals(everything));
       mqctl.run("--no-input cluster down --purge").done();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kafka", "nats", "redis", "serf"})
+  @Tag("soak")
+  @Tag("extras")
+  void so_it_is_in_the_systems_that_few_have_installed(String system) throws Exception {
+    an_isolated_node_hears_nothing_until_the_network_heals(system);
   }
 
   /** Runs the probe where the clients are. */

@@ -38,6 +38,7 @@ class ExamplesIT {
 
   @TestFactory
   @Tag("soak")
+  @Tag("share-5")
   Stream<DynamicTest> every_cluster_file_starts_a_cluster_that_serves() throws IOException {
     return clusterFiles()
         .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> serves(file)));

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
  * -Dmq.failover.rounds=N} for another number of rounds.
  */
 @Tag("soak")
+@Tag("idle")
 @Timeout(300)
 class FailoverTimesIT {
 

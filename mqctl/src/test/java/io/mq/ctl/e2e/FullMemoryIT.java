@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
  * may end, and the cluster must serve again when the state is gone.
  */
 @Tag("soak")
+@Tag("long")
 @Timeout(600)
 class FullMemoryIT {
 

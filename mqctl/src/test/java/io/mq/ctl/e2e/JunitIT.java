@@ -239,6 +239,7 @@ class JunitIT {
 
   @Test
   @Tag("soak")
+  @Tag("share-8")
   void the_example_builds_outside_of_the_checkout_and_convicts_etcd() throws Exception {
     RequiredProgram.find("etcd");
 

@@ -88,6 +88,7 @@ class NodeSearchIT {
   /** The first snapshot has no older one, so this takes the search's second pass. */
   @Test
   @Tag("soak")
+  @Tag("idle")
   void a_node_that_deletes_its_old_snapshot_first_does_not() throws Exception {
     try (Tool mqctl = new Tool(MutantProgram.environment(folder, "deletes-snapshot-early"))) {
       Ended run = search(mqctl);

@@ -9,7 +9,11 @@ import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.Outcome;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -17,59 +21,76 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 class PauseAndPartitionIT {
 
-  private static final String TOPIC = "orders";
   private static final ClientSettings PATIENT = ClientSettings.DEFAULT.withDeadlineMillis(60_000);
 
+  private static RealCluster cluster;
+
+  private final String topic = UUID.randomUUID().toString();
+  private MqClient client;
+  private Producers producers;
+
+  @BeforeAll
+  static void startCluster() throws Exception {
+    cluster = RealCluster.start(5);
+  }
+
+  @BeforeEach
+  void startProducers() {
+    client = new MqClient(cluster.clientUrls(), PATIENT);
+    assertEquals(new Outcome.Done<>(true), client.session().createTopic(topic));
+    producers = Producers.start(client, topic, 4);
+  }
+
+  @AfterEach
+  void stopProducers() throws InterruptedException {
+    producers.stop();
+    client.close();
+  }
+
+  @AfterAll
+  static void stopCluster() {
+    cluster.close();
+  }
+
   @Test
-  @Tag("soak")
   void given_a_leader_paused_and_resumed_then_it_follows_and_nothing_is_lost() throws Exception {
-    try (RealCluster cluster = RealCluster.start(3);
-        MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
-      client.session().createTopic(TOPIC);
-      Producers producers = Producers.start(client, TOPIC, 4);
-      for (int round = 0; round < 3; round++) {
-        RealNode old = cluster.awaitLeader();
-        old.pause();
-        RealNode successor = cluster.awaitLeader();
-        assertNotEquals(old.id(), successor.id());
-        producers.awaitMorePuts(101);
-        old.resume();
-        waitFor("the old leader follows")
-            .until(() -> cluster.state(old).filter(s -> s.role().equals("FOLLOWER")).isPresent());
-      }
-      producers.stop();
-      assertEquals(List.of(), producers.refusals());
-      producers.assertAllCameThrough(client, TOPIC);
-      cluster.awaitConvergence();
+    for (int round = 0; round < 3; round++) {
+      RealNode old = cluster.awaitLeader();
+      old.pause();
+      RealNode successor = cluster.awaitLeader();
+      assertNotEquals(old.id(), successor.id());
+      producers.awaitMorePuts(101);
+      old.resume();
+      waitFor("the old leader follows")
+          .until(() -> cluster.state(old).filter(s -> s.role().equals("FOLLOWER")).isPresent());
     }
+    producers.stop();
+    assertEquals(List.of(), producers.refusals());
+    producers.assertAllCameThrough(client, topic);
+    cluster.awaitConvergence();
   }
 
   @Test
   void given_a_leader_cut_off_then_it_acknowledges_nothing_and_after_healing_nothing_is_lost()
       throws Exception {
-    try (RealCluster cluster = RealCluster.start(5);
-        MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
-      client.session().createTopic(TOPIC);
-      Producers producers = Producers.start(client, TOPIC, 4);
-      for (int round = 0; round < 3; round++) {
-        RealNode old = cluster.awaitLeader();
-        cluster.isolate(old);
-        try (MqClient stubborn =
-            new MqClient(
-                List.of(old.clientUrl()),
-                ClientSettings.DEFAULT.withoutRedirects().withDeadlineMillis(1_500))) {
-          // No session can be opened there either, so the put itself is never sent.
-          assertInstanceOf(Outcome.Refused.class, stubborn.session().put(TOPIC, "p99-1"));
-        }
-        assertNotEquals(old.id(), cluster.awaitLeader().id());
-        producers.awaitMorePuts(101);
-        cluster.heal(old);
-        cluster.awaitLeader();
+    for (int round = 0; round < 3; round++) {
+      RealNode old = cluster.awaitLeader();
+      cluster.isolate(old);
+      try (MqClient stubborn =
+          new MqClient(
+              List.of(old.clientUrl()),
+              ClientSettings.DEFAULT.withoutRedirects().withDeadlineMillis(1_500))) {
+        // No session can be opened there either, so the put itself is never sent.
+        assertInstanceOf(Outcome.Refused.class, stubborn.session().put(topic, "p99-1"));
       }
-      producers.stop();
-      assertEquals(List.of(), producers.refusals());
-      producers.assertAllCameThrough(client, TOPIC);
-      cluster.awaitConvergence();
+      assertNotEquals(old.id(), cluster.awaitLeader().id());
+      producers.awaitMorePuts(101);
+      cluster.heal(old);
+      cluster.awaitLeader();
     }
+    producers.stop();
+    assertEquals(List.of(), producers.refusals());
+    producers.assertAllCameThrough(client, topic);
+    cluster.awaitConvergence();
   }
 }

@@ -66,6 +66,7 @@ class ProgramVerdictsIT {
   @ParameterizedTest
   @MethodSource("all")
   @Tag("soak")
+  @Tag("long")
   void all_programs_are_judged_rightly_with_three_seeds(Program program) throws Exception {
     judge(program, "1..3");
   }

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * checkouts of them, {@code mq-release-COMMIT}.
  */
 @Tag("soak")
+@Tag("extras")
 class ReleaseUpgradeIT {
 
   private static final Duration DEADLINE = Duration.ofMinutes(2);

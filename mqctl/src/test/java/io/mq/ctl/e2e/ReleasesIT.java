@@ -134,6 +134,7 @@ class ReleasesIT {
 
   @Test
   @Tag("soak")
+  @Tag("share-8")
   void a_conversion_that_is_killed_at_random_moments_is_completed_by_the_next() throws Exception {
     Random random = new Random(31);
     for (int round = 0; round < 10; round++) {

@@ -43,6 +43,7 @@ class ServerCalibrationIT {
 
   @ParameterizedTest
   @Tag("soak")
+  @Tag("share-3")
   @CsvSource({
     "eager,queue",
     "slow-to-start,g-counter",
@@ -65,6 +66,7 @@ class ServerCalibrationIT {
 
   @ParameterizedTest
   @Tag("soak")
+  @Tag("share-4")
   @CsvSource({
     "forking,lin-kv,STALE_READ",
     "env-i,broadcast,LOST",

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
  * memory stays bounded, and a restart afterwards is quick. Run by {@code mvn verify -Psoak}.
  */
 @Tag("soak")
+@Tag("idle")
 @Timeout(1800)
 class SoakIT {
 

@@ -195,6 +195,7 @@ class SqsIT {
 
   @Test
   @Tag("soak")
+  @Tag("long")
   void given_the_leader_killed_every_five_seconds_for_two_minutes_then_no_sdk_notices()
       throws Exception {
     assertKillsGoUnnoticed(sdks(sqs, endpoint), 24, Duration.ofSeconds(4));
@@ -203,6 +204,7 @@ class SqsIT {
   /** The control experiment: the same clients notice what the cluster hides from them. */
   @Test
   @Tag("soak")
+  @Tag("extras")
   @Timeout(900)
   void given_an_emulator_killed_as_often_then_the_sdks_notice() throws Exception {
     Path example = Tool.root().resolve("examples/systems/sqs");
@@ -221,7 +223,6 @@ class SqsIT {
   }
 
   @Test
-  @Tag("soak")
   void given_the_leader_killed_four_times_then_groups_stay_in_order() throws Exception {
     String orders = create("orders.fifo", Map.of(QueueAttributeName.FIFO_QUEUE, "true"));
     SqsClients clients = new SqsClients(sqs, orders, null);

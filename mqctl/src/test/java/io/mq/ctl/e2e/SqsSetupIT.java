@@ -143,6 +143,7 @@ class SqsSetupIT {
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   void given_the_leader_paused_for_twenty_seconds_then_a_client_is_served_within_three() {
     String queue = sqs.createQueue(create -> create.queueName("paused")).queueUrl();
     AtomicBoolean stop = new AtomicBoolean();
@@ -173,6 +174,7 @@ class SqsSetupIT {
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   void batches_at_full_speed_never_block_another_topic() throws Exception {
     String queue = sqs.createQueue(create -> create.queueName("busy")).queueUrl();
     List<SendMessageBatchRequestEntry> batch =

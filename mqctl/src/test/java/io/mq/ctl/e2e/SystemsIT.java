@@ -51,6 +51,7 @@ class SystemsIT {
 
   @Test
   @Tag("soak")
+  @Tag("share-6")
   void etcd_gives_a_wiped_member_its_data_back() throws Exception {
     RequiredProgram.find("etcd");
 
@@ -137,6 +138,7 @@ class SystemsIT {
 
   @Test
   @Tag("soak")
+  @Tag("share-6")
   void zookeeper_keeps_its_data_when_the_leader_is_killed() throws Exception {
     Path cluster = folder.resolve("cluster.yaml");
     String text = Files.readString(zookeeper().resolve("cluster.yaml"));
@@ -154,6 +156,7 @@ class SystemsIT {
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   void zookeeper_3_9_3_loses_data_when_a_stale_node_becomes_the_leader() throws Exception {
     String kills = "--rate 10 --schedule " + zookeeper().resolve("kills.yaml");
 
@@ -165,6 +168,7 @@ class SystemsIT {
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   void etcd_that_serves_stale_reads_is_found_out() throws Exception {
     RequiredProgram.find("etcd");
     Path example = EXAMPLES.resolve("etcd");
@@ -185,6 +189,7 @@ class SystemsIT {
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   void a_lock_of_etcd_does_not_survive_a_pause_of_its_holder() throws Exception {
     RequiredProgram.find("etcd");
 

@@ -195,6 +195,7 @@ class TlsIT {
 
   @Test
   @Tag("soak")
+  @Tag("share-7")
   void a_cluster_moves_to_tls_and_back_under_load() throws Exception {
     mqctl.run("cluster up").done();
     mqctl.run("topic create t").done();
@@ -228,6 +229,7 @@ class TlsIT {
 
   @Test
   @Tag("soak")
+  @Tag("share-7")
   void the_commands_of_the_manual_work() throws Exception {
     String manual = Files.readString(Tool.root().resolve("docs/operating/security.md"));
     String commands =
@@ -248,6 +250,7 @@ class TlsIT {
   /** Needs the right to capture packets. */
   @Test
   @Tag("soak")
+  @Tag("extras")
   void a_capture_shows_messages_and_the_token_in_plain_text_and_nothing_with_tls()
       throws Exception {
     mqctl.run("cluster up").done();

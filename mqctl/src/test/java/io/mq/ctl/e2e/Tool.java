@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -34,15 +32,6 @@ import java.util.stream.Stream;
 final class Tool implements AutoCloseable {
 
   private static final long TIMEOUT_SECONDS = 400;
-
-  private static final int UNDECIDED = 5;
-  private static final int MAX_STARVED_RUNS = 3;
-
-  /** The reasons for UNDECIDED that a short run gets if the machine gives it too little CPU. */
-  private static final Pattern STARVED =
-      Pattern.compile(
-          "UNDECIDED .*(operations succeeded; at least|machine was too busy|did not get to run"
-              + "|no traffic between the nodes met one)");
 
   private final Path state;
   private final Path launcher;
@@ -106,26 +95,10 @@ final class Tool implements AutoCloseable {
   }
 
   /**
-   * Runs one command with that on stdin. A chaos run that says that it was starved is repeated, as
-   * its user would. No other result is: an OK or a VIOLATION always stands.
+   * Runs one command with that on stdin, in this JVM: starting another for each would take longer
+   * than most commands. {@link #begin} and {@link Screen} use the launcher.
    */
   Ended run(String in, String... words) {
-    boolean isChaosRun = Collections.indexOfSubList(List.of(words), List.of("chaos", "run")) >= 0;
-    for (int runs = 1; ; runs++) {
-      Ended ended = runOnce(in, words);
-      boolean wasStarved = ended.status() == UNDECIDED && STARVED.matcher(ended.out()).find();
-      if (!isChaosRun || !wasStarved || runs == MAX_STARVED_RUNS) {
-        return ended;
-      }
-      System.err.println("Repeating a starved run: " + ended.out().lines().findFirst().orElse(""));
-    }
-  }
-
-  /**
-   * Runs it in this JVM: starting another for each would take longer than most commands. {@link
-   * #begin} and {@link Screen} use the launcher.
-   */
-  private Ended runOnce(String in, String... words) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     FutureTask<Integer> command =

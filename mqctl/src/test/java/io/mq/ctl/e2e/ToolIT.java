@@ -22,9 +22,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a person does with the tool, on real processes and real disks. */
 class ToolIT {
+
+  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster();
 
   @Test
   void a_message_survives_its_leader_five_times_in_a_row() throws Exception {
@@ -76,136 +79,124 @@ class ToolIT {
 
   @Test
   void leadership_goes_where_it_is_sent() throws Exception {
-    try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 3").done();
-      String leader = mqctl.run("select leader").done();
-      String other = leader.equals("n2") ? "n3" : "n2";
+    Tool mqctl = CLUSTER.take();
+    String leader = mqctl.run("select leader").done();
+    String other = leader.equals("n2") ? "n3" : "n2";
 
-      // The leader abandons a transfer after an election timeout, so this takes several.
-      mqctl.run("isolate " + other + " --lease 1500ms").done();
-      mqctl.run("transfer-leader " + other + " --timeout 15s").done();
-      assertEquals(other, mqctl.run("select leader").done());
+    // The leader abandons a transfer after an election timeout, so this takes several.
+    mqctl.run("isolate " + other + " --lease 1500ms").done();
+    mqctl.run("transfer-leader " + other + " --timeout 15s").done();
+    assertEquals(other, mqctl.run("select leader").done());
 
-      mqctl.run("transfer-leader").done();
-      assertNotEquals(other, mqctl.run("select leader").done());
+    mqctl.run("transfer-leader").done();
+    assertNotEquals(other, mqctl.run("select leader").done());
 
-      mqctl.run("pause leader").done();
-      // The others notice that only after an election timeout.
-      assertTrue(mqctl.run("select leader").done().matches("n[123]"));
+    mqctl.run("pause leader").done();
+    // The others notice that only after an election timeout.
+    assertTrue(mqctl.run("select leader").done().matches("n[123]"));
 
-      assertEquals(2, mqctl.run("transfer-leader n9").status());
-      assertEquals(2, mqctl.run("transfer-leader all").status());
-    }
+    assertEquals(2, mqctl.run("transfer-leader n9").status());
+    assertEquals(2, mqctl.run("transfer-leader all").status());
   }
 
   @Test
   void topics_have_settings_and_messages_have_options() throws Exception {
-    try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 3").done();
-      mqctl.run("topic create t --max-messages 2 --deduplicate by_id").done();
-      mqctl.run("put t first --id 1 --group g --attribute color=blue").done();
-      mqctl.run("put t repeated --id 1").done();
-      mqctl.run("put t later --delay 1h").done();
+    Tool mqctl = CLUSTER.take();
+    mqctl.run("topic create t --max-messages 2 --deduplicate by_id").done();
+    mqctl.run("put t first --id 1 --group g --attribute color=blue").done();
+    mqctl.run("put t repeated --id 1").done();
+    mqctl.run("put t later --delay 1h").done();
 
-      Ended full = mqctl.run("put t more --timeout 1s");
-      assertTrue(full.err().contains("topic t is full"), full.toString());
-      mqctl.run("topic set t --max-messages 0 --ttl 24h").done();
-      mqctl.run("put t more").done();
-      mqctl.run("kill-leader").done();
+    Ended full = mqctl.run("put t more --timeout 1s");
+    assertTrue(full.err().contains("topic t is full"), full.toString());
+    mqctl.run("topic set t --max-messages 0 --ttl 24h").done();
+    mqctl.run("put t more").done();
+    mqctl.run("kill-leader").done();
 
-      assertEquals("first\nmore", mqctl.run("get t -n 9").done());
-      String topic = mqctl.run("topic show t -o json").done();
-      assertTrue(topic.contains("\"delayed\":1"), topic);
-      assertTrue(topic.contains("\"time_to_live_millis\":86400000"), topic);
-      mqctl.run("topic purge t").done();
-      assertTrue(mqctl.run("topic show t -o json").done().contains("\"delayed\":0"));
-      mqctl.run("topic redrive t").done();
-      assertTrue(mqctl.run("topic redrive t --to missing").err().contains("missing"));
-    }
+    assertEquals("first\nmore", mqctl.run("get t -n 9").done());
+    String topic = mqctl.run("topic show t -o json").done();
+    assertTrue(topic.contains("\"delayed\":1"), topic);
+    assertTrue(topic.contains("\"time_to_live_millis\":86400000"), topic);
+    mqctl.run("topic purge t").done();
+    assertTrue(mqctl.run("topic show t -o json").done().contains("\"delayed\":0"));
+    mqctl.run("topic redrive t").done();
+    assertTrue(mqctl.run("topic redrive t --to missing").err().contains("missing"));
   }
 
   @Test
   void bound_topics_get_a_copy_of_each_message() throws Exception {
-    try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 3").done();
-      mqctl.run("topic create news --mode publish").done();
-      mqctl.run("topic create mail chat --source news").done();
-      mqctl.run("put news hello").done();
-      mqctl.run("kill-leader").done();
+    Tool mqctl = CLUSTER.take();
+    mqctl.run("topic create news --mode publish").done();
+    mqctl.run("topic create mail chat --source news").done();
+    mqctl.run("put news hello").done();
+    mqctl.run("kill-leader").done();
 
-      assertEquals("hello", mqctl.run("get mail").done());
-      assertEquals("hello", mqctl.run("get chat").done());
-      assertEquals(1, mqctl.run("get news").status());
-      mqctl.run("", "topic", "set", "chat", "--source", "").done();
-      mqctl.run("put news bye").done();
-      assertEquals(1, mqctl.run("get chat").status());
-    }
+    assertEquals("hello", mqctl.run("get mail").done());
+    assertEquals("hello", mqctl.run("get chat").done());
+    assertEquals(1, mqctl.run("get news").status());
+    mqctl.run("", "topic", "set", "chat", "--source", "").done();
+    mqctl.run("put news bye").done();
+    assertEquals(1, mqctl.run("get chat").status());
   }
 
   @Test
   void an_interrupted_get_loses_nothing() throws Exception {
-    try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 1").done();
-      mqctl.run("topic create t").done();
-      String lines =
-          IntStream.rangeClosed(1, 20_000).mapToObj(i -> i + "\n").collect(Collectors.joining());
-      mqctl.run(lines, "put", "t", "-").done();
-      Process get = mqctl.begin("get t -n 100000");
-      Path printed = mqctl.state().resolve("begun-stdout");
-      waitFor("the first messages").until(() -> printed.toFile().length() > 0);
+    Tool mqctl = CLUSTER.take();
+    mqctl.run("topic create t").done();
+    String lines =
+        IntStream.rangeClosed(1, 20_000).mapToObj(i -> i + "\n").collect(Collectors.joining());
+    mqctl.run(lines, "put", "t", "-").done();
+    Process get = mqctl.begin("get t -n 100000");
+    Path printed = mqctl.state().resolve("begun-stdout");
+    waitFor("the first messages").until(() -> printed.toFile().length() > 0);
 
-      new ProcessBuilder("sh", "-c", "kill -INT " + get.pid()).start().waitFor();
+    new ProcessBuilder("sh", "-c", "kill -INT " + get.pid()).start().waitFor();
 
-      assertTrue(get.waitFor(120, TimeUnit.SECONDS), "get does not exit");
-      assertEquals(lines, Files.readString(printed) + mqctl.run("get t -n 100000").out());
-    }
+    assertTrue(get.waitFor(120, TimeUnit.SECONDS), "get does not exit");
+    assertEquals(lines, Files.readString(printed) + mqctl.run("get t -n 100000").out());
   }
 
   @Test
   void a_paused_or_isolated_leader_is_replaced_and_comes_back_as_a_follower() throws Exception {
-    try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 3").done();
-      mqctl.run("topic create t").done();
-      String paused = mqctl.run("select leader").done();
+    Tool mqctl = CLUSTER.take();
+    mqctl.run("topic create t").done();
+    String paused = mqctl.run("select leader").done();
 
-      mqctl.run("pause-leader").done();
-      mqctl.run("put t while-paused").done();
-      assertNotEquals(paused, mqctl.run("select leader").done());
-      mqctl.run("resume " + paused).done();
+    mqctl.run("pause-leader").done();
+    mqctl.run("put t while-paused").done();
+    assertNotEquals(paused, mqctl.run("select leader").done());
+    mqctl.run("resume " + paused).done();
 
-      mqctl.run("wait leader").done();
-      String isolated = mqctl.run("select leader").done();
-      mqctl.run("isolate-leader").done();
-      assertTrue(mqctl.run("fault list").done().contains("block"));
-      mqctl.run("put t while-isolated").done();
-      Ended alone = mqctl.run("put t lost --timeout 1s --node " + isolated);
-      assertTrue(List.of(3, 5).contains(alone.status()), alone.toString());
-      mqctl.run("heal").done();
-      mqctl.run("wait leader").done();
+    mqctl.run("wait leader").done();
+    String isolated = mqctl.run("select leader").done();
+    mqctl.run("isolate-leader").done();
+    assertTrue(mqctl.run("fault list").done().contains("block"));
+    mqctl.run("put t while-isolated").done();
+    Ended alone = mqctl.run("put t lost --timeout 1s --node " + isolated);
+    assertTrue(List.of(3, 5).contains(alone.status()), alone.toString());
+    mqctl.run("heal").done();
+    mqctl.run("wait leader").done();
 
-      assertEquals("while-paused\nwhile-isolated", mqctl.run("get t -n 10").done());
-    }
+    assertEquals("while-paused\nwhile-isolated", mqctl.run("get t -n 10").done());
   }
 
   @Test
   void given_a_paused_node_then_the_shared_port_serves_and_faults_of_that_node_fail()
       throws Exception {
-    try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 3 --name demo").done();
-      String shared = "http://127.0.0.1:" + mqctl.written("demo").number("sharedPort");
-      mqctl.run("pause n1").done();
-      for (int i = 0; i < 20; i++) {
-        assertTrue(answers(shared), "connection " + i);
-      }
-      Ended slow = mqctl.run("fault add disk-slow all --delay 1ms");
-      assertEquals(1, slow.status(), slow.toString());
-      assertTrue(slow.err().contains("n1 did not inject it: paused."), slow.toString());
-      mqctl.run("isolate n1").done();
-
-      mqctl.run("resume n1").done();
-      mqctl.run("pause n2 n3").done();
-      waitFor("n1 shares the port again").until(() -> answers(shared));
+    Tool mqctl = CLUSTER.take();
+    String shared = "http://127.0.0.1:" + mqctl.written("default").number("sharedPort");
+    mqctl.run("pause n1").done();
+    for (int i = 0; i < 20; i++) {
+      assertTrue(answers(shared), "connection " + i);
     }
+    Ended slow = mqctl.run("fault add disk-slow all --delay 1ms");
+    assertEquals(1, slow.status(), slow.toString());
+    assertTrue(slow.err().contains("n1 did not inject it: paused."), slow.toString());
+    mqctl.run("isolate n1").done();
+
+    mqctl.run("resume n1").done();
+    mqctl.run("pause n2 n3").done();
+    waitFor("n1 shares the port again").until(() -> answers(shared));
   }
 
   /** Asks a node for its status over a new connection. */
@@ -258,16 +249,14 @@ class ToolIT {
 
   @Test
   void a_session_over_a_pipe_is_the_same_commands() throws Exception {
-    try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 1").done();
+    Tool mqctl = CLUSTER.take();
 
-      Ended session =
-          mqctl.run(
-              "topic create t\nput t 'a b' c\n# nothing\nget t -n 5\ntopic list -o json\n", "repl");
+    Ended session =
+        mqctl.run(
+            "topic create t\nput t 'a b' c\n# nothing\nget t -n 5\ntopic list -o json\n", "repl");
 
-      assertEquals(
-          "a b\nc\n[{\"topic\":\"t\",\"ready\":0,\"leased\":0,\"bytes\":0}]", session.done());
-    }
+    assertEquals(
+        "a b\nc\n[{\"topic\":\"t\",\"ready\":0,\"leased\":0,\"bytes\":0}]", session.done());
   }
 
   private static boolean isAlive(long pid) {

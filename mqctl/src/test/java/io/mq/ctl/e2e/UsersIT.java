@@ -178,6 +178,7 @@ class UsersIT {
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   void under_load_the_ca_is_replaced_and_a_removed_user_is_out_within_five_seconds()
       throws Exception {
     try (Tool mqctl = new Tool()) {

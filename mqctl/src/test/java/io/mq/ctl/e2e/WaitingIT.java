@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Measures the waiting consumers of {@code docs/operating/performance.md}. */
 @Tag("soak")
+@Tag("idle")
 @Isolated
 class WaitingIT {
 

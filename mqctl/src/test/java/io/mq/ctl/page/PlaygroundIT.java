@@ -78,6 +78,7 @@ class PlaygroundIT {
 
   @Test
   @Tag("soak")
+  @Tag("long")
   void so_have_a_hundred(@TempDir Path folder) throws Exception {
     assertSameTraces(100, folder);
   }

@@ -48,6 +48,7 @@ final class FaultsOverRealLinksTest {
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   void puts_are_fast_again_when_a_delay_is_cleared() throws Exception {
     try (TestCluster cluster = started()) {
       int leader = cluster.awaitLeader();

@@ -165,6 +165,7 @@ final class LongPollingTest {
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   void given_thousands_of_waiting_clients_then_a_node_tells_all_in_the_time_it_has_to_stop()
       throws Exception {
     stopWithWaitingClients(2_000);
@@ -229,17 +230,13 @@ final class LongPollingTest {
 
   @Test
   void given_a_client_that_disconnects_then_it_takes_no_message() throws Exception {
-    String next;
-    int attempts = 0;
-    do {
-      // The node may notice a disconnect after the put, but not ten times in a row.
-      send(take(30_000)).close();
-      put("message");
-      next = client.answer("POST", MESSAGES + "/take", null);
-      attempts++;
-    } while (next.startsWith("404") && attempts < 10);
+    Socket waiting = send(take(30_000));
+    waiting.shutdownOutput();
+    assertEquals("", response(waiting), "the node closes the connection");
 
-    assertTrue(next.startsWith("200"), next);
+    put("message");
+
+    assertEquals(200, client.call("POST", MESSAGES + "/take", null).statusCode());
   }
 
   @Test

@@ -71,6 +71,7 @@ final class LostDisksTest {
   }
 
   @Tag("soak")
+  @Tag("long")
   @ParameterizedTest(name = "{0} emptied, started in the order {1}")
   @MethodSource("matrix")
   void no_order_of_starts_loses_a_message(List<Role> emptied, List<Role> order) throws Exception {

@@ -48,6 +48,7 @@ final class SlowSnapshotTest {
   }
 
   @Tag("soak")
+  @Tag("idle")
   @ParameterizedTest(name = "a bandwidth for {0}")
   @ValueSource(strings = {"'append','append-reply','snapshot','snapshot-reply'", "'snapshot'"})
   void a_slow_snapshot_does_not_delay_heartbeats(String types) throws Exception {

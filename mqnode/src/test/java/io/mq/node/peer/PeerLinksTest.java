@@ -180,6 +180,7 @@ final class PeerLinksTest {
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   void the_sender_notices_at_once_that_the_receiver_has_died() throws Exception {
     TwoNodes.Server n2 = nodes.serveN2(identity(N2, "blue", "secret"), nodes.events2);
     nodes.dialN2(identity(N1, "blue", "secret"), n2.port());
@@ -193,6 +194,7 @@ final class PeerLinksTest {
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   void the_receiver_notices_at_once_that_the_sender_has_died() throws Exception {
     nodes.linkN1ToN2("secret", "secret").close();
 

@@ -255,6 +255,7 @@ final class SnapshotConnectionTest {
 
   @Test
   @Tag("soak")
+  @Tag("idle")
   void closing_the_links_closes_it_at_once() throws Exception {
     PeerLinks links = openSnapshotConnection();
 
