@@ -92,7 +92,7 @@ class DamageMatrixIT {
 
   @Test
   @Tag("soak")
-  @Tag("share-8")
+  @Tag("share-9")
   void damage_to_all_files_of_two_running_nodes_is_repaired_without_a_restart() throws Exception {
     try (RealCluster cluster = filled()) {
       List<RealNode> victims = cluster.nodes().subList(0, 2);

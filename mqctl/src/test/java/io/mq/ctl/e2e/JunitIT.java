@@ -239,7 +239,7 @@ class JunitIT {
 
   @Test
   @Tag("soak")
-  @Tag("share-8")
+  @Tag("share-9")
   void the_example_builds_outside_of_the_checkout_and_convicts_etcd() throws Exception {
     RequiredProgram.find("etcd");
 

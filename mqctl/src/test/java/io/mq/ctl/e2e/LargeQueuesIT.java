@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 /** More is put into three nodes with small heaps than these can hold. */
 @Timeout(600)
 @Tag("soak")
-@Tag("share-7")
+@Tag("share-9")
 class LargeQueuesIT {
 
   private static final String TOPIC = "orders";

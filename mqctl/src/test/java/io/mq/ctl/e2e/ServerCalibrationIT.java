@@ -68,7 +68,8 @@ class ServerCalibrationIT {
   @Tag("soak")
   @Tag("share-4")
   @CsvSource({
-    "forking,lin-kv,STALE_READ",
+    // A stale read may fit a concurrent write, so that only a later compare-and-set contradicts it.
+    "forking,lin-kv,STALE_READ|NOT_LINEARIZABLE",
     "env-i,broadcast,LOST",
     "daemon,g-counter,WRONG_SUM",
     "eager,pn-counter,WRONG_SUM",
@@ -85,7 +86,8 @@ class ServerCalibrationIT {
         workload,
         verdict -> {
           assertEquals("VIOLATION", verdict.text("verdict"), verdict.text("reason"));
-          assertTrue(verdict.texts("kinds").contains(kind), verdict.texts("kinds").toString());
+          List<String> found = verdict.texts("kinds");
+          assertTrue(found.stream().anyMatch(each -> each.matches(kind)), found.toString());
         });
   }
 
