@@ -1,9 +1,9 @@
 /* Waits for times of day again and again, and ends if waits end before their time. See waiter.py. */
+#include <poll.h>
 #include <pthread.h>
 #include <stdint.h>
 #include <sys/timerfd.h>
 #include <time.h>
-#include <unistd.h>
 
 static int64_t now(void) {
   struct timespec time;
@@ -18,14 +18,18 @@ int main(void) {
   int early[3] = {0};
   pthread_mutex_lock(&mutex);
   for (int way = 0; early[0] < 5 && early[1] < 5 && early[2] < 5; way = (way + 1) % 3) {
-    int64_t end = now() + 20000000, expiries;
+    /* A timerfd that expires just while the clock moves makes a run undecided. So this one is set again long before
+       its time, and expires early only if it ignores the jump of -10 s. */
+    int64_t end = now() + (way == 2 ? 8000000000 : 20000000);
     struct itimerspec value = {.it_value = {end / 1000000000, end % 1000000000}};
     if (way == 0) {
       pthread_cond_timedwait(&never, &mutex, &value.it_value);
     } else if (way == 1) {
       clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &value.it_value, NULL);
-    } else if (timerfd_settime(timer, TFD_TIMER_ABSTIME, &value, NULL) || read(timer, &expiries, 8) != 8) {
+    } else if (timerfd_settime(timer, TFD_TIMER_ABSTIME, &value, NULL)) {
       return 2;
+    } else if (poll(&(struct pollfd){timer, POLLIN, 0}, 1, 20) < 1) {
+      end = 0; /* It has not expired, so it is not early. */
     }
     early[way] = now() < end ? early[way] + 1 : 0;
   }
