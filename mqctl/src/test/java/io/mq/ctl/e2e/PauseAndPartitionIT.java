@@ -9,48 +9,12 @@ import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.Outcome;
 import java.util.List;
-import java.util.UUID;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Leaders that hang or are cut off while clients put: nothing is lost, nothing is doubled. */
 @Timeout(600)
-class PauseAndPartitionIT {
-
-  private static final ClientSettings PATIENT = ClientSettings.DEFAULT.withDeadlineMillis(60_000);
-
-  private static RealCluster cluster;
-
-  private final String topic = UUID.randomUUID().toString();
-  private MqClient client;
-  private Producers producers;
-
-  @BeforeAll
-  static void startCluster() throws Exception {
-    cluster = RealCluster.start(5);
-  }
-
-  @BeforeEach
-  void startProducers() {
-    client = new MqClient(cluster.clientUrls(), PATIENT);
-    assertEquals(new Outcome.Done<>(true), client.session().createTopic(topic));
-    producers = Producers.start(client, topic, 4);
-  }
-
-  @AfterEach
-  void stopProducers() throws InterruptedException {
-    producers.stop();
-    client.close();
-  }
-
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
-  }
+class PauseAndPartitionIT extends FiveNodesUnderLoad {
 
   @Test
   void given_a_leader_paused_and_resumed_then_it_follows_and_nothing_is_lost() throws Exception {
