@@ -22,7 +22,7 @@ class ProgramVerdictsIT {
   /**
    * A program.
    *
-   * @param sentence what the verdict begins with
+   * @param sentence a pattern for the beginning of the verdict
    */
   record Program(String name, String faults, int seconds, String sentence) {
     @Override
@@ -37,7 +37,7 @@ class ProgramVerdictsIT {
           "double-get",
           "none",
           6,
-          "VIOLATION No fault needed: two overlapping gets took the same message (");
+          "VIOLATION No fault needed: two overlapping gets took the same message \\(");
 
   static Stream<Program> quick() {
     return Stream.of(UNUSUAL_ANSWERS, RACE);
@@ -53,8 +53,12 @@ class ProgramVerdictsIT {
         new Program("parent-config", "partition", 16, "VIOLATION "),
         new Program(
             "forgets", "kill", 16, "VIOLATION All nodes had been restarted in between: acknow"),
+        // After the partition, the old leader takes over the term of the new one.
         new Program(
-            "stale-leader", "partition", 20, "VIOLATION The old leader n1 never stepped down: "));
+            "stale-leader",
+            "partition",
+            20,
+            "VIOLATION (The old leader n1 never stepped down|n. and n. both led term \\d+): "));
   }
 
   @ParameterizedTest
@@ -81,7 +85,7 @@ class ProgramVerdictsIT {
 
       List<String> verdicts = run.out().lines().filter(line -> line.contains("-seed")).toList();
       assertEquals(seeds.length() == 1 ? 1 : 3, verdicts.size(), run.toString());
-      verdicts.forEach(line -> assertTrue(line.contains(": " + program.sentence()), line));
+      verdicts.forEach(line -> assertTrue(line.matches(".*: " + program.sentence() + ".*"), line));
     }
   }
 
