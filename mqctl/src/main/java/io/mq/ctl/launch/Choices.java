@@ -51,6 +51,14 @@ public final class Choices {
   /** For Maelstrom's nodes, as in its challenges, and for SDKs, whose clients are processes. */
   private static final int SLOW_RATE = 100;
 
+  /**
+   * A search starts its clients for each run, on several clusters at once. With the usual load, they
+   * take more of the processors than the system does.
+   */
+  private static final int LIGHT_CLIENTS = 3;
+
+  private static final int LIGHT_RATE = 150;
+
   private static final long MAELSTROM_MILLIS = 20_000;
 
   public final Subject system;
@@ -66,6 +74,9 @@ public final class Choices {
   public Optional<String> availability = Optional.empty();
   public Optional<String> converge = Optional.empty();
   public Optional<Long> backWithinMillis = Optional.empty();
+
+  /** Whether a built-in workload gets fewer clients and a lower rate by default. */
+  public boolean isLight;
 
   /** The time after which a test hangs, unless the options have one. */
   public Optional<Long> testTimeoutMillis = Optional.empty();
@@ -131,6 +142,7 @@ public final class Choices {
     Workload kind = workload();
     WorkloadPlan usual = WorkloadPlan.DEFAULT;
     boolean isSdk = kind.equals(QueueWorkload.SQS);
+    int usualRate = isLight && tests.isEmpty() ? LIGHT_RATE : usual.ratePerSecond();
     List<WorkloadPlan.Option> all = new ArrayList<>(options);
     // Maelstrom demands an answer to every echo, and its partitions keep no node from giving one.
     boolean demandsAll =
@@ -162,8 +174,8 @@ public final class Choices {
         // Each built-in client stays with one node, so there must be one for each.
         clients
             .or(() -> tests.map(TestPlan::defaultClients))
-            .orElseGet(() -> Math.max(usual.clients(), nodes())),
-        rate.orElse(isSdk || isMaelstrom() ? SLOW_RATE : usual.ratePerSecond()),
+            .orElseGet(() -> Math.max(isLight ? LIGHT_CLIENTS : usual.clients(), nodes())),
+        rate.orElse(isSdk || isMaelstrom() ? SLOW_RATE : usualRate),
         topics.orElse(kind.defaultKeys()),
         // An SDK always repeats its requests.
         isSdk ? WorkloadPlan.Sessions.ALL : sessions.orElse(usual.sessions()),

@@ -44,6 +44,7 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
   public static PointList of(
       ChaosLauncher launcher, Choices choices, long millis, Path runs, Consumer<String> log)
       throws IOException {
+    choices.isLight = true; // The points are those that a search would reach.
     Trial draft = choices.trial(runs, "points");
     Grid grid = Grid.of(draft);
     if (!grid.layout().hasPoints()) {

@@ -96,6 +96,8 @@ public final class Search implements AutoCloseable {
     Lanes.Capacity capacity =
         new Lanes.Capacity(settings.jobs().orElse(most), settings.jobs().isPresent());
     Inputs inputs = Inputs.of(trial, options, settings.runs());
+    // This default is no part of the inputs, so that a search from before it can be continued.
+    choices.isLight = true;
     try (SearchFolder folder =
         SearchFolder.open(settings, inputs, grid.layout(), options, log.steps())) {
       Loop loop = new Loop(grid.layout(), options, capacity, folder.saved());
