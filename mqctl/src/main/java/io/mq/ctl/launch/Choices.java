@@ -52,8 +52,8 @@ public final class Choices {
   private static final int SLOW_RATE = 100;
 
   /**
-   * A search starts its clients for each run, on several clusters at once. With the usual load, they
-   * take more of the processors than the system does.
+   * A search starts its clients for each run, on several clusters at once. With the usual load,
+   * they take more of the processors than the system does.
    */
   private static final int LIGHT_CLIENTS = 3;
 

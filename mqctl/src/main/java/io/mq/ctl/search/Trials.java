@@ -64,6 +64,13 @@ final class Trials {
    */
   Result run(Testbed testbed, Task.Script script, String name, Optional<Pace> pace)
       throws IOException, InterruptedException {
+    if (!testbed.wasUsed() && script.limitMillis() > 0 && !script.moves().isEmpty()) {
+      // A limit also holds for the first pass on a new cluster, which may need all of the user's.
+      Reading first = read(testbed, Task.Script.calm(0, 0, false), "first", pace);
+      if (!first.isWell()) {
+        return Result.unclear(first.outcome().reason());
+      }
+    }
     boolean wasUsed = testbed.wasUsed();
     Reading reading;
     try {

@@ -218,8 +218,9 @@ class LoopTest {
 
   @Test
   void a_failed_round_is_shortened_to_the_fault_that_matters() {
-    SimulatedSearch search =
-        search(Models.named("segment removed before its copy is synced"), "points", "").call(HOURS);
+    Model model =
+        Models.named("segment removed before its copy is synced").with(it -> it.lostAgeMillis = 0);
+    SimulatedSearch search = search(model, "points", "").call(HOURS);
 
     assertEquals(1, search.progress().findings().size());
     List<Move> moves = search.progress().findings().getFirst().recipe().moves();
@@ -283,8 +284,7 @@ class LoopTest {
 
   @Test
   void clusters_work_side_by_side_only_while_the_machine_has_room() {
-    assertTrue(
-        search(Models.named("answer before store").fixed(), "", "").call(HOURS).mostAtOnce() >= 4);
+    assertTrue(search(soundShop(), "", "").call(HOURS).mostAtOnce() >= 4);
     assertEquals(
         1, search(Models.named("a busy machine").fixed(), "", "").call(HOURS).mostAtOnce());
     assertEquals(

@@ -34,6 +34,7 @@ final class Models {
     Model model = new Model(name, 150).nodes(nodes);
     String last = "n" + nodes;
     return model
+        .with(it -> it.processors = 0.8) // Its test starts an interpreter several times a second.
         .at("n1", 20, "reply ADD on 7000 to client")
         .at("n1", 150, "reply READ on 7000 to client")
         .at(last, 20, "write log after sync", "sync log after write")
@@ -225,7 +226,7 @@ final class Models {
             .at(all, 100, "sync db after write")
             .at(all, Occasion.RESTART, 0, 1, numbered("sync data/%s after start", 10))
             .with(it -> it.elects = nodes > 1)
-            .with(it -> it.processors = nodes > 1 ? 0.8 : 0.45)
+            .with(it -> it.processors = nodes > 1 ? 0.8 : 0.5)
             .with(it -> it.startMillis = 3_000 + 1_000L * nodes)
             .with(it -> it.restartMillis = 1_200);
     return snapshots(model, all, snapshotMillis);

@@ -128,7 +128,6 @@ class SimulationTest {
       case LIKELIEST_FAULT_FIRST -> "empty newest log";
       case WEIGHTED_SHARES, EARLIER_TRIALS -> "exits 15 s after a cut";
       case ROUNDS -> "answers before it logs";
-      case LAST_OF_ROUND_FIRST -> "full disk in a compaction every 12 s";
       case RESTART_TO_CHECK -> "trusts a log that it never synced";
       case CONFIRM_FIRST, SHORT_FIRST_LIMIT -> "stops taking jobs after a pause, patient tests";
       case RETRY_SINGLE_FAILURE -> "charges twice, patient tests";

@@ -27,14 +27,14 @@ final class DriverOptions {
       names = {"-c", "--clients"},
       paramLabel = "N",
       description =
-          "Number of clients (default: 8, and at least one for each node; of your tests: 1, or 4"
-              + " with --tests)")
+          "Number of clients (default: 8, in a search 3, and at least one for each node; of your"
+              + " tests: 1, or 4 with --tests)")
   Integer clients;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "Total operations per second (default: 400; 0: unlimited)")
+      description = "Total operations per second (default: 400, in a search 150; 0: unlimited)")
   Integer rate;
 
   @Option(

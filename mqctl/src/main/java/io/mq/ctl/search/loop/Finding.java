@@ -119,9 +119,6 @@ public record Finding(
     List<Recipe> guesses = new ArrayList<>();
     if (outcome.shows(Symptom.Kind::isWrongResult)) {
       guesses.addAll(recipe.halves());
-    } else if (recipe.steps().size() > 1 && options.uses(Heuristic.LAST_OF_ROUND_FIRST)) {
-      // A broken system ends its run at once.
-      guesses.add(recipe.with(List.of(subject())));
     }
     for (int i = 0; i < options.confirmations(); i++) {
       guesses.add(recipe);

@@ -10,8 +10,6 @@ public enum Heuristic {
   WEIGHTED_SHARES,
   /** With a built-in workload, many attempts share one cluster and one check. */
   ROUNDS,
-  /** When a round breaks the system, its last attempt is tried alone before the whole round. */
-  LAST_OF_ROUND_FIRST,
   /** A fault at a point is followed by a power loss, since damage shows only at the next start. */
   RESTART_TO_CHECK,
   /** A finding that does not repeat is tried with what its cluster had seen before. */

@@ -53,7 +53,6 @@ public final class Lanes {
   private static final class Lane {
     boolean isUp;
     boolean isSupervised;
-    boolean hasServed;
     boolean isBusy;
     boolean demandsQuiet;
     boolean wasAlone;
@@ -150,7 +149,6 @@ public final class Lanes {
     boolean isFresh = !suits(lane, demand);
     if (isFresh) {
       lane.isSupervised = demand.isSupervised().orElse(prefersSupervisors);
-      lane.hasServed = false;
       lane.past.clear();
     }
     lanes.forEach(other -> other.wasAlone &= !other.isBusy);
@@ -159,12 +157,6 @@ public final class Lanes {
     lane.isBusy = true;
     lane.demandsQuiet = demand.isAlone();
     return new Job(lanes.indexOf(lane), isFresh, lane.isSupervised, demand.task());
-  }
-
-  /** Returns true if a job would get a cluster on which the load has already passed. */
-  boolean hasServingCluster(Optional<Boolean> isSupervised) {
-    Demand any = new Demand(new Task.Start(), Age.ANY, isSupervised, false);
-    return idle(each -> suits(each, any)).filter(lane -> lane.hasServed).isPresent();
   }
 
   private Optional<Lane> idle(Predicate<Lane> test) {
@@ -186,7 +178,6 @@ public final class Lanes {
     Lane lane = lanes.get(job.lane());
     lane.isBusy = false;
     lane.isUp = isKept && (most > 1 || up() == 1);
-    lane.hasServed |= job.task().run().isPresent();
     begun.forEach(attempt -> lane.past.add(new Step(attempt, millis / begun.size())));
     if (begun.isEmpty() && !lane.past.isEmpty()) {
       Step last = lane.past.removeLast();

@@ -39,7 +39,7 @@ public final class Loop {
         known.company.answer() == Company.Answer.NO || !options.uses(Heuristic.SIDE_BY_SIDE);
     lanes = new Lanes(isSingle ? new Lanes.Capacity(1, true) : capacity);
     shares = new Shares(saved.spentMillis(), options);
-    rounds = new Rounds(known, lanes);
+    rounds = new Rounds(known);
     inquiries = new Inquiries(known);
     lessons = new Lessons(known);
     calmMillis = shares.spentMillis(Share.CALM);
@@ -115,8 +115,10 @@ public final class Loop {
     }
     List<Shares.Offer> offers = new ArrayList<>(rounds.offers(leftMillis));
     inquiries.offer().ifPresent(offers::add);
-    // A long run would keep a short call from ending, so it waits until nothing else is left.
-    calm.filter(it -> it.millis() <= leftMillis || offers.isEmpty()).ifPresent(offers::add);
+    // A long run holds up the end of a call, and any job that must run alone. So it never fills a
+    // gap in which other work is only waiting.
+    calm.filter(it -> offers.isEmpty() ? lanes.busy() == 0 : it.millis() <= leftMillis)
+        .ifPresent(offers::add);
     return shares.choose(offers).stream().toList();
   }
 

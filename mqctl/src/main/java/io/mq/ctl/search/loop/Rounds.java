@@ -29,12 +29,10 @@ final class Rounds {
   private static final long MIN_LIMIT_MILLIS = 5_000;
 
   private final Knowledge known;
-  private final Lanes lanes;
   private final Set<String> running = new HashSet<>();
 
-  Rounds(Knowledge known, Lanes lanes) {
+  Rounds(Knowledge known) {
     this.known = known;
-    this.lanes = lanes;
   }
 
   void begin(Task.Try task) {
@@ -163,9 +161,7 @@ final class Rounds {
             first.isCell() ? 0 : known.lingerMillis(first.isLong()),
             known.comebackMillis() * (runs + 1),
             known.fragile(round),
-            first.isCell() && runs == 0 && lanes.hasServingCluster(isSupervised)
-                ? shortLimitMillis()
-                : 0,
+            first.isCell() && runs == 0 ? shortLimitMillis() : 0,
             !first.isCell());
     return new Lanes.Demand(
         new Task.Try(round, script),
