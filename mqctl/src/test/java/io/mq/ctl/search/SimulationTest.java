@@ -127,7 +127,7 @@ class SimulationTest {
       case RAREST_FIRST -> "a test that fails once in 20 runs";
       case LIKELIEST_FAULT_FIRST -> "empty newest log";
       case WEIGHTED_SHARES, EARLIER_TRIALS -> "exits 15 s after a cut";
-      case ROUNDS -> "answers before it logs";
+      case ROUNDS -> "segment removed before its copy is synced";
       case RESTART_TO_CHECK -> "trusts a log that it never synced";
       case CONFIRM_FIRST, SHORT_FIRST_LIMIT -> "stops taking jobs after a pause, patient tests";
       case RETRY_SINGLE_FAILURE -> "charges twice, patient tests";
