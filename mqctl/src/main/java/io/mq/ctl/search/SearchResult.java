@@ -124,7 +124,8 @@ public final class SearchResult {
   private Stream<Finding> otherFindings() {
     return progress.findings().stream()
         .filter(
-            finding -> cells(it -> it.finding().equals(Optional.of(finding))).findAny().isEmpty());
+            finding -> cells(it -> it.finding().equals(Optional.of(finding))).findAny().isEmpty())
+        .sorted(Comparator.comparing(finding -> !finding.isAtPoint()));
   }
 
   private Entry ofGoodTable() {

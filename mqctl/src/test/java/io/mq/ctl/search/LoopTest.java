@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.report.JunitFile;
 import io.mq.ctl.report.SearchPage;
 import io.mq.ctl.search.Model.Effect;
+import io.mq.ctl.search.loop.Finding;
 import io.mq.ctl.search.loop.Move;
 import io.mq.ctl.search.loop.Outage;
 import io.mq.ctl.search.loop.Outcome;
@@ -241,6 +242,35 @@ class LoopTest {
             "kill before create checkpoint.tmp after start",
             "power-loss before create checkpoint.tmp after start"),
         Set.copyOf(search.progress().findings().getFirst().also()));
+  }
+
+  @Test
+  void an_outage_that_the_user_has_left_out_gets_no_finding_when_it_fails_once() {
+    SimulatedSearch search =
+        search(soundShop(), "kill before sync wal/*", "")
+            .distorting(failingOnce(Symptom.Kind.EXIT))
+            .call(HOURS);
+
+    Task.Try first = (Task.Try) search.jobs.get(1).job().task();
+    assertEquals("db:kill", first.attempts().getFirst().key());
+    assertEquals(Status.OK, search.status(), search.verdict());
+  }
+
+  @Test
+  void a_restart_that_hits_the_window_by_luck_does_not_take_the_headline_from_its_point() {
+    Model model =
+        Models.named("answer before store")
+            .bug(
+                Effect.DAMAGE,
+                (hit, _, _) ->
+                    hit.crashesAt("write log")
+                        || (hit.move().outage() == Outage.RESTART && hit.move().forMillis() == 0));
+
+    SimulatedSearch search = search(model, "kill before write", "").withJobs(1).call(HOURS);
+
+    assertEquals(
+        List.of(List.of("kill before write log after sync", "terminate n1")),
+        search.progress().findings().stream().map(Finding::also).toList());
   }
 
   @Test

@@ -68,6 +68,11 @@ public record Finding(
     return recipe.steps().getLast();
   }
 
+  /** Returns true if one of its faults strikes at a point. */
+  public boolean isAtPoint() {
+    return recipe.steps().stream().anyMatch(step -> step.aimed() >= 0);
+  }
+
   public boolean isProven() {
     return proof.isProven();
   }

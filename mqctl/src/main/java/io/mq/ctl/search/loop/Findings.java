@@ -123,10 +123,12 @@ final class Findings {
     return !one.subject().isCell() && !other.subject().isCell() && one.isLike(other.outcome());
   }
 
+  /** A fault at a point says more than a plain outage that has hit the same window by luck. */
   private static boolean explains(Finding best, Finding other) {
-    return hasOneCause(best, other)
-        && isPinned(best)
-        && (!isPinned(other) || best.id() < other.id());
+    boolean isAsGood = best.isAtPoint() || !other.isAtPoint();
+    boolean isBetter =
+        !isPinned(other) || best.isAtPoint() != other.isAtPoint() || best.id() < other.id();
+    return hasOneCause(best, other) && isPinned(best) && isAsGood && isBetter;
   }
 
   private static boolean isPinned(Finding finding) {

@@ -37,7 +37,15 @@ final class Lessons {
     }
     // What breaks before the first fault of a run may be the late effect of an earlier one.
     boolean isLate = !result.isWell() && result.faults().begun().isEmpty() && !result.isStarved();
-    boolean isFinding = (result.accuses() || isLate) && hasCause && !isCutShort && !passesOnError;
+    // A cell that the user has left out runs only to see which tests can be believed. If it keeps
+    // failing, the result says so.
+    Attempt first = task.attempts().getFirst();
+    boolean isAsked =
+        !first.isCell()
+            || known.plan().contains(first)
+            || result.outcome().shows(Symptom.Kind::isWrongResult);
+    boolean isFinding =
+        ((result.accuses() && isAsked) || isLate) && hasCause && !isCutShort && !passesOnError;
     if (passesOnError) {
       // An error of the disk may fail a request. From now on, only what stays broken counts.
       known.trust.tolerateDiskErrors();
