@@ -320,6 +320,12 @@ final class Reading {
   }
 
   private long failures() {
+    if (moves.isEmpty() && !tests.isEmpty()) {
+      // A run that waits for another to release a lock fails only before its first pass.
+      return tests.stream()
+          .filter(test -> !hasPassed(test) && TestEnd.of(test) != TestEnd.CANCELLED)
+          .count();
+    }
     return tests.isEmpty()
         ? operations().filter(each -> each.outcome() != Operation.Outcome.OK).count()
         : afterSetup().filter(test -> !hasPassed(test)).count();

@@ -97,6 +97,13 @@ final class Trials {
             : List.of());
   }
 
+  /** Lets the tests pass once on a new cluster, so that no later failure is one of its start. */
+  void warmUp(Testbed testbed, Optional<Pace> pace) throws IOException, InterruptedException {
+    if (grid.layout().load() == Layout.Load.TESTS) {
+      var _ = read(testbed, Task.Script.calm(0, 0, false), "first", pace);
+    }
+  }
+
   private List<String> nodes(Predicate<NodeId> test) {
     return grid.layout().targets().stream()
         .filter(each -> each.isContainer() && test.test(NodeId.parse(each.node()).orElseThrow()))

@@ -78,9 +78,11 @@ final class Worker implements AutoCloseable {
         testbed = Optional.of(trials.open(job.isSupervised()));
       }
       Optional<Task.Script> script = job.task().run();
-      return script.isEmpty()
-          ? new End.Started()
-          : new End.Ran(trials.run(testbed.orElseThrow(), script.get(), name, pace));
+      if (script.isEmpty()) {
+        trials.warmUp(testbed.orElseThrow(), pace);
+        return new End.Started();
+      }
+      return new End.Ran(trials.run(testbed.orElseThrow(), script.get(), name, pace));
     } finally {
       setWorking(false);
     }
