@@ -180,7 +180,7 @@ record Grid(Layout layout, Traits traits) {
         .toList();
   }
 
-  /** The further faults of a move begin with its first, and on its node, whoever leads by then. */
+  /** All faults of a move begin together and hit one node, even if the leader changes meanwhile. */
   private PlannedFault planned(Move move, Outage.Fault fault, boolean isFirst) {
     OptionalLong delay = OptionalLong.of(isFirst ? move.delayMillis() : 0);
     boolean overlaps = move.overlaps() || !isFirst;

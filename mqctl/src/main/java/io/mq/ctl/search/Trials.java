@@ -66,7 +66,7 @@ final class Trials {
       throws IOException, InterruptedException {
     if (!testbed.wasUsed() && script.limitMillis() > 0 && !script.moves().isEmpty()) {
       // A limit also holds for the first pass on a new cluster, which may need all of the user's.
-      Reading first = read(testbed, Task.Script.calm(0, 0, false), "first", pace);
+      Reading first = firstPass(testbed, pace);
       if (!first.isWell()) {
         return Result.unclear(first.outcome().reason());
       }
@@ -100,8 +100,13 @@ final class Trials {
   /** Lets the tests pass once on a new cluster, so that no later failure is one of its start. */
   void warmUp(Testbed testbed, Optional<Pace> pace) throws IOException, InterruptedException {
     if (grid.layout().load() == Layout.Load.TESTS) {
-      var _ = read(testbed, Task.Script.calm(0, 0, false), "first", pace);
+      var _ = firstPass(testbed, pace);
     }
+  }
+
+  private Reading firstPass(Testbed testbed, Optional<Pace> pace)
+      throws IOException, InterruptedException {
+    return read(testbed, Task.Script.calm(0, 0, false), "first", pace);
   }
 
   private List<String> nodes(Predicate<NodeId> test) {
@@ -158,7 +163,7 @@ final class Trials {
   }
 
   /** Returns the value of {@code --fragile} for some cases. */
-  static String pattern(List<String> cases) {
+  private static String pattern(List<String> cases) {
     return cases.isEmpty() ? NONE : String.join("|", cases.stream().map(Pattern::quote).toList());
   }
 }

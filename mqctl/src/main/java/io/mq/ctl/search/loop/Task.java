@@ -27,7 +27,7 @@ public sealed interface Task {
   /**
    * One run.
    *
-   * @param lingerMillis how long the load continues after the last move, or at all if there is none
+   * @param lingerMillis how long the load runs after the last move; without moves, the whole run
    * @param comebackMillis how long the system may take to serve after each move
    * @param fragile the cases whose failures count only if they last; all, if it is empty
    * @param limitMillis a shorter limit for coming back than the user's, or 0
