@@ -471,12 +471,31 @@
       </modules>
       <properties>
         <e2e.tests>**/*IT.java</e2e.tests>
-        <tests.left.out/>
+        <!-- The tests tagged idle run after the others, one at a time: here, and in the POM of mqctl. -->
+        <tests.left.out>idle</tests.left.out>
         <cases.stride>1</cases.stride>
-        <!-- Tests that measure time run alone, with the nodes as users run them. -->
-        <e2e.forks>1</e2e.forks>
-        <e2e.java.options/>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>alone</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>idle</groups>
+                  <excludedGroups combine.self="override"/>
+                  <forkCount>1</forkCount>
+                  <reportNameSuffix>alone</reportNameSuffix>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- mvn -Pdist package: one archive that needs no JDK. No test can stop an installation. -->

@@ -240,6 +240,33 @@
           <type>pom</type>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <!-- A class that -Dit.test names may have tests for only one of the two executions. -->
+              <failIfNoTests>false</failIfNoTests>
+            </configuration>
+            <executions>
+              <execution>
+                <!-- Tests that measure time run alone, with the nodes as users run them. -->
+                <id>alone</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>idle</groups>
+                  <excludedGroups combine.self="override"/>
+                  <reportNameSuffix>alone</reportNameSuffix>
+                  <summaryFile>${project.build.directory}/failsafe-reports/alone-summary.xml</summaryFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>dist</id>
