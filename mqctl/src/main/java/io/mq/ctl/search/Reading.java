@@ -26,6 +26,7 @@ import io.mq.ctl.search.loop.Outcome;
 import io.mq.ctl.search.loop.Pace;
 import io.mq.ctl.search.loop.Result;
 import io.mq.ctl.search.loop.Service;
+import io.mq.ctl.support.Excerpt;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.history.Operation;
 import io.mq.shared.json.Json;
@@ -48,7 +49,6 @@ final class Reading {
 
   private static final int LOG_LINES = 5;
   private static final int MAX_LOGS = 4;
-  private static final int MAX_LINE = 200;
   private static final int MAX_NAMED = 4;
 
   private final RunResult result;
@@ -363,7 +363,7 @@ final class Reading {
             .orElse(List.of());
     output.stream()
         .skip(Math.max(0, output.size() - LOG_LINES))
-        .forEach(line -> lines.add("test | " + cut(line)));
+        .forEach(line -> lines.add("test | " + Excerpt.of(line)));
     if (tests.isEmpty()) {
       verdict.evidence().stream().limit(2 * LOG_LINES).map(facts::named).forEach(lines::add);
     }
@@ -372,13 +372,9 @@ final class Reading {
 
   private List<String> lastLines(Service service) {
     return new NodeLog(result.folder().logs().resolve(service.node() + ".log"))
-        .tail(0, LOG_LINES).stream().map(line -> service.name() + " | " + cut(line)).toList();
-  }
-
-  private static String cut(String line) {
-    return line.codePointCount(0, line.length()) <= MAX_LINE
-        ? line
-        : line.substring(0, line.offsetByCodePoints(0, MAX_LINE)) + "...";
+        .tail(0, LOG_LINES).stream()
+            .map(line -> service.name() + " | " + Excerpt.of(line))
+            .toList();
   }
 
   private static String sentence(String text) {

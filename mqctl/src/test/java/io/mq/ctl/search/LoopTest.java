@@ -313,6 +313,24 @@ class LoopTest {
   }
 
   @Test
+  void a_suite_that_writes_its_reports_into_its_folder_gets_one_cluster() {
+    UnaryOperator<Result> withReports =
+        it -> {
+          Result.Tests old = it.tests();
+          Result.Tests tests =
+              new Result.Tests(
+                  old.usualMillis(), old.runs(), old.failedCases(), old.keepFailing(), true);
+          return new Result(
+              it.outcome(), it.isWell(), false, it.tookMillis(), it.faults(), tests, it.sights());
+        };
+
+    SimulatedSearch search = search(soundShop(), "", "points").distorting(withReports).call(HOURS);
+
+    assertEquals(Status.OK, search.status(), search.verdict());
+    assertEquals(1, search.mostAtOnce());
+  }
+
+  @Test
   void clusters_work_side_by_side_only_while_the_machine_has_room() {
     assertTrue(search(soundShop(), "", "").call(HOURS).mostAtOnce() >= 4);
     assertEquals(

@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.verdict.Symptom.Kind;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.ctl.support.Excerpt;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
 import java.util.List;
@@ -13,8 +14,6 @@ import java.util.Optional;
 
 /** Gives the symptom of a violation that the checker of the user's tests has found. */
 final class TestSymptom {
-
-  private static final int MAX_QUOTED = 200;
 
   private TestSymptom() {}
 
@@ -64,13 +63,7 @@ final class TestSymptom {
         .filter(line -> line.toLowerCase(Locale.ROOT).matches(".*(assert|error|expected).*"))
         .findFirst()
         .or(() -> lines.stream().findFirst())
-        .map(line -> ": \"" + cut(line.strip()).replace('"', '\'') + '"')
+        .map(line -> ": \"" + Excerpt.of(line.strip()).replace('"', '\'') + '"')
         .orElse("");
-  }
-
-  private static String cut(String line) {
-    return line.codePointCount(0, line.length()) <= MAX_QUOTED
-        ? line
-        : line.substring(0, line.offsetByCodePoints(0, MAX_QUOTED)) + "...";
   }
 }

@@ -24,45 +24,55 @@ final class Lessons {
   void tried(Task.Try task, Round round, List<Lanes.Step> past, boolean wasAlone) {
     Result result = round.result();
     boolean hasNews = task.script().countsPoints() && learnPoints(round);
-    boolean isCutShort =
-        task.script().limitMillis() > 0 && result.outcome().shows(Symptom.Kind.NOT_BACK::equals);
-    boolean passesOnError =
-        result.mayBeChance()
-            && Trust.hasDiskError(task.script().moves())
-            && task.script().fragile().isPresent();
     // Without any fault, only an assertion beside another run of the tests may have an excuse.
     boolean hasCause = !result.faults().begun().isEmpty() || !past.isEmpty();
     if (result.accuses() && !hasCause && (wasAlone || !known.layout.hasTests())) {
       known.calm.failed(result.outcome(), false);
     }
-    // What breaks before the first fault of a run may be the late effect of an earlier one.
-    boolean isLate = !result.isWell() && result.faults().begun().isEmpty() && !result.isStarved();
-    // A cell that the user has left out runs only to see which tests can be believed. If it keeps
-    // failing, the result says so.
-    Attempt first = task.attempts().getFirst();
-    boolean isAsked =
-        !first.isCell()
-            || known.plan().contains(first)
-            || result.outcome().shows(Symptom.Kind::isWrongResult);
-    boolean isFinding =
-        ((result.accuses() && isAsked) || isLate) && hasCause && !isCutShort && !passesOnError;
-    if (passesOnError) {
+    if (passesOnDiskError(task, result)) {
       // An error of the disk may fail a request. From now on, only what stays broken counts.
       known.trust.tolerateDiskErrors();
-    }
-    boolean wasFair =
-        round.attempts().size() == 1
-            && (wasAlone || !result.isStarved())
-            && !isCutShort
-            && !passesOnError
-            && !isFinding;
-    count(round, wasFair);
-    if (isFinding) {
+      count(round, false);
+    } else if (isCutShort(task, result)) {
+      count(round, false);
+    } else if (hasCause && (accusesWhatWasAsked(task, result) || brokeBeforeItsFault(result))) {
+      count(round, false);
       suspect(task, round, past, wasAlone);
+      known.changed();
+    } else {
+      count(round, round.attempts().size() == 1 && (wasAlone || !result.isStarved()));
     }
-    if (hasNews || isFinding || (!task.script().countsPoints() && round.state(0) != State.PASSED)) {
+    if (hasNews || (!task.script().countsPoints() && round.state(0) != State.PASSED)) {
       known.changed();
     }
+  }
+
+  private static boolean passesOnDiskError(Task.Try task, Result result) {
+    return result.mayBeChance()
+        && Trust.hasDiskError(task.script().moves())
+        && task.script().fragile().isPresent();
+  }
+
+  /** Returns true if the system has missed a limit that was shorter than the user's. */
+  private static boolean isCutShort(Task.Try task, Result result) {
+    return task.script().limitMillis() > 0 && result.outcome().shows(Symptom.Kind.NOT_BACK::equals);
+  }
+
+  /**
+   * A cell that the user has left out runs only to see which tests can be believed. If it keeps
+   * failing, the result says so.
+   */
+  private boolean accusesWhatWasAsked(Task.Try task, Result result) {
+    Attempt first = task.attempts().getFirst();
+    return result.accuses()
+        && (!first.isCell()
+            || known.plan().contains(first)
+            || result.outcome().shows(Symptom.Kind::isWrongResult));
+  }
+
+  /** That may be the late effect of a fault in an earlier run. */
+  private static boolean brokeBeforeItsFault(Result result) {
+    return !result.isWell() && result.faults().begun().isEmpty() && !result.isStarved();
   }
 
   private boolean learnPoints(Round round) {

@@ -1,0 +1,16 @@
+package io.mq.ctl.support;
+
+/** Shortens a line of another program's output, so that a sentence can quote it. */
+public final class Excerpt {
+
+  private static final int MAX_CHARACTERS = 200;
+
+  private Excerpt() {}
+
+  /** Returns the line, or its start and three dots. It never cuts a character in half. */
+  public static String of(String line) {
+    return line.codePointCount(0, line.length()) <= MAX_CHARACTERS
+        ? line
+        : line.substring(0, line.offsetByCodePoints(0, MAX_CHARACTERS)) + "...";
+  }
+}
