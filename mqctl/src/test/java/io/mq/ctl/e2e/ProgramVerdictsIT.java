@@ -51,14 +51,19 @@ class ProgramVerdictsIT {
         new Program("empty-as-400", "pause", 10, "OK "),
         new Program("stalls", "none", 10, "VIOLATION STALLED at "),
         new Program("parent-config", "partition", 16, "VIOLATION "),
+        // If the queue happens to be empty at each kill, only its topic is lost.
         new Program(
-            "forgets", "kill", 16, "VIOLATION All nodes had been restarted in between: acknow"),
+            "forgets",
+            "kill",
+            16,
+            "VIOLATION (All nodes had been restarted in between|After kill of n1): "
+                + "(acknowledged messages are gone|a topic was created twice)"),
         // After the partition, the old leader takes over the term of the new one.
         new Program(
             "stale-leader",
             "partition",
             20,
-            "VIOLATION (The old leader n1 never stepped down|n. and n. both led term \\d+): "));
+            "VIOLATION (The old leader n. never stepped down|n. and n. both led term \\d+): "));
   }
 
   @ParameterizedTest

@@ -113,7 +113,7 @@ record Cause(String phrase, String explanation, List<String> details) {
       Timeline timeline,
       List<FaultSpan> earlier,
       DiskFindings disks) {
-    if (scene.isLoss()) {
+    if (scene.isLoss() || scene.hasLostTopic()) {
       Set<String> restarted =
           earlier.stream()
               .filter(disks::hasRestarted)

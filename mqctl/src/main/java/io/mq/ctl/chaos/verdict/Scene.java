@@ -93,6 +93,12 @@ record Scene(
     return ((List<?>) read.result()).contains(element);
   }
 
+  /** Returns true if a topic could be created again, so that its first creation was forgotten. */
+  boolean hasLostTopic() {
+    return operations.size() == 2
+        && operations.stream().allMatch(each -> each.kind() == Operation.Kind.CREATE_TOPIC);
+  }
+
   /** Returns the nodes that answered the operations. */
   Set<String> nodes() {
     return operations.stream()

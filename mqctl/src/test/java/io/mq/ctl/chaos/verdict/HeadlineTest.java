@@ -321,6 +321,23 @@ class HeadlineTest {
   }
 
   @Test
+  void so_is_a_topic_that_could_be_created_again() throws IOException {
+    String headline =
+        headline(
+            ONE_NODE,
+            recorder -> {
+              recorder.ok(
+                  2, recorder.invoke(1, "c1", Kind.CREATE_TOPIC, "q", null), null, "n1", 200);
+              fault(recorder, "kill", "n1");
+              fault(recorder, "kill", "n1");
+              recorder.ok(
+                  5, recorder.invoke(4, "c1", Kind.CREATE_TOPIC, "q", null), null, "n1", 200);
+            });
+
+    assertEquals("All nodes had been restarted in between: a topic was created twice.", headline);
+  }
+
+  @Test
   void none_of_two_partitions_after_the_put_is_blamed() throws IOException {
     String headline =
         headline(
