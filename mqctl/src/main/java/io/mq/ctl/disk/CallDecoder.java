@@ -9,6 +9,7 @@ import io.mq.ctl.disk.FileCall.Extent;
 import io.mq.ctl.disk.FileCall.MapShared;
 import io.mq.ctl.disk.FileCall.RemoveDirectory;
 import io.mq.ctl.disk.FileCall.Resize;
+import io.mq.ctl.disk.FileCall.Scope;
 import io.mq.ctl.disk.FileCall.Shift;
 import io.mq.ctl.disk.FileCall.Sync;
 import io.mq.ctl.disk.FileCall.SyncAll;
@@ -144,7 +145,8 @@ public final class CallDecoder {
       case MREMAP, REMAP_FILE_PAGES -> calls.add(new ChangeMappings(false));
       case MPROTECT, PKEY_MPROTECT -> calls.add(new ChangeMappings(true));
       case PTRACE -> calls.add(new Trace());
-      case FSYNC, FDATASYNC -> sync();
+      case FSYNC -> sync(Scope.INODE);
+      case FDATASYNC -> sync(Scope.DATA);
       case MSYNC -> syncMappings();
       case SYNC -> calls.add(new SyncAll());
       case SYNCFS -> syncFileSystem();
@@ -217,7 +219,14 @@ public final class CallDecoder {
             from,
             end(from, length),
             appends || offset < 0 ? Extent.AT_POSITION : Extent.AT_OFFSET,
-            open.isSynchronous() || (flags & (RWF_SYNC | RWF_DSYNC)) != 0));
+            scope(open, flags)));
+  }
+
+  private static Scope scope(OpenFile open, long flags) {
+    if ((open.flags() & Linux.O_SYNC) == Linux.O_SYNC || (flags & RWF_SYNC) != 0) {
+      return Scope.INODE;
+    }
+    return open.isSynchronous() || (flags & RWF_DSYNC) != 0 ? Scope.DATA : Scope.NOTHING;
   }
 
   /** Adds up the lengths in an array of {@code struct iovec}. */
@@ -241,10 +250,8 @@ public final class CallDecoder {
     Optional<Target> file = caller.file(arg(0));
     if (source.isPresent() && file.isPresent() && range[3] >= 0) {
       long length = range[2] == 0 ? source.get().size() - range[1] : range[2];
-      boolean isSynchronous = caller.openFile(arg(0)).isSynchronous();
-      calls.add(
-          new Write(
-              file.get(), range[3], end(range[3], length), Extent.WHOLE_RANGE, isSynchronous));
+      Scope syncs = scope(caller.openFile(arg(0)), 0);
+      calls.add(new Write(file.get(), range[3], end(range[3], length), Extent.WHOLE_RANGE, syncs));
     }
   }
 
@@ -268,7 +275,8 @@ public final class CallDecoder {
     } else if (mode == 0 && arg(2) >= 0) {
       calls.add(new Resize(file, Math.max(file.size(), end(arg(2), arg(3))), isSynchronous));
     } else if ((mode == FALLOC_PUNCH_HOLE || mode == FALLOC_ZERO_RANGE) && arg(2) >= 0) {
-      calls.add(new Write(file, arg(2), end(arg(2), arg(3)), Extent.WHOLE_RANGE, isSynchronous));
+      Scope syncs = scope(caller.openFile(arg(0)), 0);
+      calls.add(new Write(file, arg(2), end(arg(2), arg(3)), Extent.WHOLE_RANGE, syncs));
     } else {
       calls.add(new Shift(file));
     }
@@ -306,10 +314,10 @@ public final class CallDecoder {
   // Decodes a sync, unless the kernel would refuse it. That must be known before the call runs,
   // because a fault that replaces the call never sees the kernel's answer.
 
-  private void sync() throws IOException {
+  private void sync(Scope syncs) throws IOException {
     Optional<Target> file = caller.file(arg(0));
     if (file.isPresent() && (caller.openFile(arg(0)).flags() & Linux.O_PATH) == 0) {
-      calls.add(new Sync(file.get(), 0, Long.MAX_VALUE));
+      calls.add(new Sync(file.get(), 0, Long.MAX_VALUE, syncs));
     }
   }
 
@@ -334,10 +342,11 @@ public final class CallDecoder {
       long from = Math.max(start, mapping.start()) - mapping.start() + mapping.offset();
       long to = Math.min(end(start, arg(1)), mapping.end()) - mapping.start() + mapping.offset();
       if (from < to) {
-        mapped
-            .fileOf(mapping)
-            .ifPresent(
-                file -> calls.add(new Sync(file, from, Math.min(wholePages(to), file.size()))));
+        Optional<Target> file = mapped.fileOf(mapping);
+        if (file.isPresent()) {
+          calls.add(
+              new Sync(file.get(), from, Math.min(wholePages(to), file.get().size()), Scope.DATA));
+        }
       }
     }
   }

@@ -25,13 +25,22 @@ public sealed interface FileCall {
     WHOLE_RANGE
   }
 
-  /**
-   * Changes {@code [from, to)} of a file, or the start of that.
-   *
-   * @param isSynchronous whether it syncs what it writes, as with {@code O_DSYNC}
-   */
-  record Write(Target file, long from, long to, Extent extent, boolean isSynchronous)
-      implements OnFile {}
+  /** What a call makes durable. */
+  enum Scope {
+    NOTHING,
+    /** The data and what is needed to read it, as with {@code fdatasync} and {@code O_DSYNC}. */
+    DATA,
+    /** Also the other changes of the inode, as with {@code fsync} and {@code O_SYNC}. */
+    INODE
+  }
+
+  /** Changes {@code [from, to)} of a file, or the start of that. */
+  record Write(Target file, long from, long to, Extent extent, Scope syncs) implements OnFile {
+
+    public boolean isSynchronous() {
+      return syncs != Scope.NOTHING;
+    }
+  }
 
   /** Changes the size of a file. */
   record Resize(Target file, long size, boolean isSynchronous) implements OnFile {}
@@ -47,7 +56,7 @@ public sealed interface FileCall {
   record MapShared(Target file, long from, long to, boolean isWritable) implements OnFile {}
 
   /** Syncs {@code [from, to)} of a file, or a directory. */
-  record Sync(Target file, long from, long to) implements OnFile {}
+  record Sync(Target file, long from, long to, Scope syncs) implements OnFile {}
 
   /** Makes mappings writable, or else makes them cover other parts of their files. */
   record ChangeMappings(boolean makesWritable) implements FileCall {}

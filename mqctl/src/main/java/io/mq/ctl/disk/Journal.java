@@ -1,8 +1,14 @@
 package io.mq.ctl.disk;
 
+import static io.mq.ctl.disk.FileSystemKind.BTRFS;
+import static io.mq.ctl.disk.FileSystemKind.EXT4;
+import static io.mq.ctl.disk.FileSystemKind.XFS;
+
+import io.mq.ctl.disk.FileCall.Scope;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -27,9 +34,9 @@ final class Journal {
 
   /** How soon changes are committed, and which ones a loss of all unsynced data takes. */
   enum Mode {
-    /** Any sync commits, as on ext4 and XFS. Only a partial loss undoes changes of names. */
+    /** As on ext4 or XFS. Only a partial loss undoes changes of names. */
     USUAL,
-    /** A sync commits only up to the last change of its own file or directory, as on btrfs. */
+    /** Also as on btrfs, where a sync commits only up to the last change of its own inode. */
     STRICT,
     /** Each directory is synced, and lost, by itself. Sizes do not go through the journal. */
     POSIX
@@ -42,6 +49,12 @@ final class Journal {
 
     /** The files and directories that it changes. */
     final Set<Object> keys = new HashSet<>();
+
+    /** The files that got their first name or a new size with it, or new blocks right after it. */
+    final Set<Object> reshaped = new HashSet<>();
+
+    /** The file systems on which no sync has committed it. */
+    final Set<FileSystemKind> uncommitted = EnumSet.of(EXT4, XFS);
 
     /** What its loss amounts to, given the syncs that came after it. */
     Loss kind = Loss.LATEST_NAMES;
@@ -107,6 +120,7 @@ final class Journal {
     }
     if (!RunningCalls.hasFailed(result) && entry.name.after()) {
       entry.keys.addAll(entry.name.keys());
+      entry.name.created().ifPresent(entry.reshaped::add);
     } else {
       remove(List.of(entry));
     }
@@ -128,7 +142,15 @@ final class Journal {
       Entry entry = new Entry();
       entry.keepSize = keep;
       entry.keys.add(key);
+      entry.reshaped.add(key);
       add(entry);
+    }
+  }
+
+  /** Notes a write that needs a new size or block. Its sync commits all changes before it. */
+  void allocated(Object key) {
+    if (!entries.isEmpty()) {
+      entries.getLast().reshaped.add(key);
     }
   }
 
@@ -143,6 +165,9 @@ final class Journal {
       }
       commit(1);
     }
+    if (mode == Mode.STRICT) {
+      entry.uncommitted.add(BTRFS);
+    }
     entries.add(entry);
   }
 
@@ -151,26 +176,44 @@ final class Journal {
   }
 
   /** Notes that a file or a directory has been synced. */
-  void synced(Object key) {
+  void synced(Object key, boolean isDirectory, Scope scope) {
     overflowed.remove(key);
-    switch (mode) {
-      case USUAL -> commit();
-      case STRICT -> {
-        int count = entries.size();
-        while (count > 0 && !entries.get(count - 1).keys.contains(key)) {
-          count--;
-        }
-        if (count > 0) {
-          overflowed.clear();
-        }
-        commit(count);
-        entries.forEach(entry -> entry.kind = Loss.UNRELATED_NAMES);
+    if (mode == Mode.POSIX) {
+      remove(entries.stream().filter(each -> each.name.directories().contains(key)).toList());
+      for (Entry entry : entries) {
+        entry.kind = entry.keys.contains(key) ? Loss.SYNCED_FILE_NAME : entry.kind;
       }
-      case POSIX -> {
-        remove(entries.stream().filter(each -> each.name.directories().contains(key)).toList());
-        for (Entry entry : entries) {
-          entry.kind = entry.keys.contains(key) ? Loss.SYNCED_FILE_NAME : entry.kind;
-        }
+      return;
+    }
+    int own = countUpToLast(entry -> entry.keys.contains(key));
+    int reshaped = countUpToLast(entry -> entry.reshaped.contains(key));
+    int onXfs = Math.max(own, reshaped);
+    int onExt4 = isDirectory ? entries.size() : scope == Scope.DATA ? reshaped : onXfs;
+    commitOn(EXT4, onExt4);
+    commitOn(XFS, onXfs);
+    commitOn(BTRFS, own);
+    int count = countUpToLast(entry -> entry.uncommitted.isEmpty());
+    if (count > 0) {
+      overflowed.clear();
+    }
+    commit(count);
+  }
+
+  private int countUpToLast(Predicate<Entry> matches) {
+    int count = entries.size();
+    while (count > 0 && !matches.test(entries.get(count - 1))) {
+      count--;
+    }
+    return count;
+  }
+
+  private void commitOn(FileSystemKind kind, int count) {
+    for (Entry entry : entries.subList(0, count)) {
+      if (entry.uncommitted.remove(kind)) {
+        entry.kind =
+            entry.uncommitted.contains(EXT4)
+                ? Loss.DATA_SYNCED_NAME
+                : entry.uncommitted.contains(XFS) ? Loss.OTHER_DIRECTORY : Loss.UNRELATED_NAMES;
       }
     }
   }

@@ -12,8 +12,9 @@ import java.util.Set;
  * What a crash or a failed call can lose, likeliest first, and on which file systems. The crashes
  * of one command and the power losses of running clusters both draw from this list.
  *
- * <p>The list follows the source of Linux 6.12, with blocks of 4 KiB and a disk that honours
- * flushes. POSIX allows every loss.
+ * <p>The list assumes blocks of 4 KiB and a disk that honours flushes. {@code RealFileSystemsIT}
+ * checks it against copies of real images, and the reference says which losses those have shown.
+ * POSIX allows every loss.
  */
 public enum Loss {
   KILL("the process is killed between two calls", EXT4, XFS, BTRFS),
@@ -27,14 +28,23 @@ public enum Loss {
   LATEST_NAMES("the latest changes of names and sizes are lost, in order", EXT4, XFS, BTRFS),
   SOME_FILES("some files lose their unsynced data, and others keep it", EXT4, XFS, BTRFS),
   LATER_PAGES("a file is written only up to some page", EXT4, XFS, BTRFS),
-  /** ext4 raises the size on disk when it submits the data, not when the data has arrived. */
-  ZEROED_APPEND("an append has its size, but reads as zeros", EXT4),
+  /**
+   * ext4 raises the size on disk when it submits the data, not when the data has arrived. btrfs
+   * does when any other change of the file arrives.
+   */
+  ZEROED_APPEND("an append has its size, but reads as zeros", EXT4, BTRFS),
   /** XFS and btrfs need the parts of the append to complete out of order. */
   HOLE("an append has a hole", EXT4, XFS, BTRFS),
   /** On btrfs only if the pages are in separate extents. */
   OLD_PAGE("an overwritten page is old, and later ones are new", EXT4, XFS, BTRFS),
   /** Only on disks whose sectors are smaller than a page. btrfs never overwrites in place. */
   TORN_PAGE("an overwritten page tears between sectors", EXT4, XFS),
+  /** The zeros are written in place, and do not wait for the journal. */
+  ZEROED_TAIL("a truncation is lost, but has zeroed the rest of its page", EXT4, XFS),
+  /** For this, ext4 commits the journal only as far as the file's size and blocks need it. */
+  DATA_SYNCED_NAME("a change of a file's name is lost, although fdatasync followed", EXT4),
+  /** ext4 commits everything for the sync of any directory. */
+  OTHER_DIRECTORY("a change of a name is lost, although another directory was synced", XFS, BTRFS),
   /** btrfs logs the synced file with its own names and new parents, and nothing else. */
   UNRELATED_NAMES("a change of a name is lost, although another file was synced later", BTRFS),
   REORDERED_NAMES("a change of a name or size is lost, and a later one stays"),

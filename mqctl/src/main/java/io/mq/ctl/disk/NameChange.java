@@ -93,6 +93,18 @@ final class NameChange implements AutoCloseable {
     return names.stream().anyMatch(name -> !Objects.equals(name.before, name.after));
   }
 
+  /** Returns the file that has got its only name, once the call has returned. */
+  Optional<Object> created() {
+    Name name = names.getFirst();
+    try {
+      return names.size() == 1 && Files.getAttribute(name.path(), "unix:nlink", NOFOLLOW_LINKS).equals(1)
+          ? Optional.ofNullable(name.after)
+          : Optional.empty();
+    } catch (IOException e) {
+      return Optional.ofNullable(name.after); // Another thread has renamed or removed it.
+    }
+  }
+
   Set<Object> directories() {
     return new HashSet<>(names.stream().map(name -> name.directoryKey).toList());
   }

@@ -111,6 +111,20 @@ final class PageCache {
     }
   }
 
+  /** Returns false if {@code [from, to)} of a file is known to have had its blocks. */
+  boolean mayFillHole(Object key, long from, long to) {
+    CachedFile entry = entries.get(key);
+    return entry == null || entry.model.mayLackBlocks(from, to);
+  }
+
+  /** Returns true if a store to a mapping may have needed a new block. */
+  boolean mayStoreInHole(Object key, long from, long to) {
+    CachedFile entry = entries.get(key);
+    return entry != null
+        && entry.mappedTo > 0
+        && entry.model.mayLackBlocks(Math.max(from, entry.mappedFrom), Math.min(to, entry.mappedTo));
+  }
+
   void afterResize(Object key) throws IOException {
     CachedFile entry = entries.get(key);
     if (entry != null) {

@@ -8,6 +8,7 @@ import io.mq.ctl.disk.FileCall.MapShared;
 import io.mq.ctl.disk.FileCall.OnFile;
 import io.mq.ctl.disk.FileCall.RemoveDirectory;
 import io.mq.ctl.disk.FileCall.Resize;
+import io.mq.ctl.disk.FileCall.Scope;
 import io.mq.ctl.disk.FileCall.Shift;
 import io.mq.ctl.disk.FileCall.Sync;
 import io.mq.ctl.disk.FileCall.SyncAll;
@@ -137,13 +138,14 @@ final class RunningCalls {
           running.then(_ -> cache.afterResize(file.key()));
           unlessFailed(running, _ -> resized(file, size));
           if (isSynchronous) {
-            ifSynced(running, _ -> synced(file.key(), 0, Long.MAX_VALUE));
+            ifSynced(running, _ -> synced(file.key(), 0, Long.MAX_VALUE, Scope.INODE));
           }
         }
       }
       case Shift(Target file) -> {
         if (cache.beforeResize(caller, file, file.size())) {
           unlessFailed(running, _ -> cache.afterShift(file.key()));
+          unlessFailed(running, _ -> journal.allocated(file.key()));
         }
       }
       case MapShared map ->
@@ -159,10 +161,14 @@ final class RunningCalls {
           running.then(result -> remapped(caller, result));
         }
       }
-      case Sync(Target file, long from, long to) -> {
+      case Sync(Target file, long from, long to, Scope scope) -> {
+        boolean isDirectory = Files.isDirectory(file.path());
+        if (cache.mayStoreInHole(file.key(), from, to)) {
+          journal.allocated(file.key());
+        }
         Completion sync = cache.beginSync(file.key(), from, to);
         running.then(result -> sync.complete(running.isCutOff ? CUT_OFF : result));
-        ifSynced(running, _ -> journal.synced(file.key()));
+        ifSynced(running, _ -> journal.synced(file.key(), isDirectory, scope));
       }
       case SyncAll() ->
           ifSynced(
@@ -204,9 +210,9 @@ final class RunningCalls {
     }
   }
 
-  private void synced(Object key, long from, long to) throws IOException {
+  private void synced(Object key, long from, long to, Scope scope) throws IOException {
     cache.synced(key, from, to);
-    journal.synced(key);
+    journal.synced(key, false, scope);
   }
 
   private static void ifSynced(Running running, Completion completion) {
@@ -235,10 +241,15 @@ final class RunningCalls {
       return;
     }
     Object key = write.file().key();
+    if (write.extent() == Extent.WHOLE_RANGE
+        || to > write.file().size()
+        || cache.mayFillHole(key, write.from(), to)) {
+      journal.allocated(key);
+    }
     cache.afterWrite(key, write.from(), to);
     if (write.isSynchronous() && !running.isCutOff) {
       boolean isExact = write.extent() != Extent.AT_POSITION || running.isAlone();
-      synced(key, isExact ? write.from() : 0, isExact ? to : Long.MAX_VALUE);
+      synced(key, isExact ? write.from() : 0, isExact ? to : Long.MAX_VALUE, write.syncs());
     }
   }
 

@@ -538,8 +538,11 @@ public final class Supervisor implements AutoCloseable {
       if (!isBlind) {
         files.addAll(lastWrite.apply(kinds));
         boolean isAll = journal.cut(part) || part.isEmpty();
-        PageCache.Drop drop =
-            file -> isAll ? file.dropAll() : file.dropSome(part.get(), has(Job.POSIX), kinds::add);
+        PageCache.Drop partial =
+            isAll
+                ? file -> file.dropAll(part.get(), kinds::add)
+                : file -> file.dropSome(part.get(), has(Job.POSIX), kinds::add);
+        PageCache.Drop drop = part.isEmpty() ? UnsyncedFile::dropAll : partial;
         if (files.addAll(cache.loseAll(drop)) && isAll) {
           kinds.add(Loss.UNSYNCED_DATA);
         }

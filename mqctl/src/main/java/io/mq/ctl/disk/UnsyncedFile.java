@@ -111,6 +111,13 @@ final class UnsyncedFile {
     return Math.min(to, syncedSize) - from <= MAX_CHANGE_BYTES;
   }
 
+  /** Returns true unless each page that is saved of {@code [from, to)} had synced data. */
+  @SuppressWarnings("ReferenceEquality") // all pages of zeros are the shared one
+  boolean mayLackBlocks(long from, long to) {
+    return to > Math.ceilDiv(smallestSize, PAGE) * PAGE
+        || pages(from, to).values().stream().anyMatch(page -> page == ZEROS);
+  }
+
   /** Saves what a change of the size may cut off, unless that is more than the limit. */
   void beforeResize(long size) throws IOException {
     if (smallestSize - size <= MAX_CHANGE_BYTES) {
@@ -178,8 +185,8 @@ final class UnsyncedFile {
   }
 
   /**
-   * Counts the pages of {@code [from, to)} as synced. That syncs a new size too, and file systems
-   * differ in what they write along with it, so all of a resized file counts as synced.
+   * Counts the pages of {@code [from, to)} as synced. If that syncs a new size too, all of the file
+   * counts as synced, because file systems differ in what they write along with it.
    */
   void synced(long from, long to) throws IOException {
     if (isWhole(to)) {
@@ -193,7 +200,8 @@ final class UnsyncedFile {
   }
 
   private boolean isWhole(long to) throws IOException {
-    return to > syncedSize || isTruncated() || contents.size() != syncedSize;
+    boolean sparesAppend = to <= syncedSize / PAGE * PAGE && !resizes.hasAny;
+    return to > syncedSize || isTruncated() || (contents.size() != syncedSize && !sparesAppend);
   }
 
   private Map<Long, byte[]> pages(long from, long to) {
@@ -236,6 +244,18 @@ final class UnsyncedFile {
   /** Drops all that neither a sync nor the journal has kept, and returns the number of bytes. */
   long dropAll() throws IOException {
     return drop(_ -> true, resizes.ofKept.old(), resizes.ofKept.size());
+  }
+
+  /** Drops all that {@link #dropAll} does, but may keep the zeros that a lost truncation wrote. */
+  long dropAll(RandomGenerator random, Consumer<Loss> chosen) throws IOException {
+    long tail = resizes.ofAll.old();
+    long end = Math.min(resizes.ofKept.old(), Math.ceilDiv(tail, PAGE) * PAGE);
+    long dropped = dropAll();
+    int zeroed = tail < end && random.nextBoolean() ? replace(tail, new byte[(int) (end - tail)]) : 0;
+    if (zeroed > 0) {
+      chosen.accept(Loss.ZEROED_TAIL);
+    }
+    return dropped + zeroed;
   }
 
   /**

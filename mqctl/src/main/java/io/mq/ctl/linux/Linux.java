@@ -27,14 +27,19 @@ public final class Linux {
   public static final int ENOENT = 2;
   public static final int EINTR = 4;
   public static final int EIO = 5;
+  public static final int EBADF = 9;
+  public static final int EAGAIN = 11;
   public static final int ENOMEM = 12;
   public static final int EACCES = 13;
   public static final int EBUSY = 16;
   public static final int EXDEV = 18;
+  public static final int EINVAL = 22;
+  public static final int EFBIG = 27;
   public static final int ENOSPC = 28;
   public static final int EROFS = 30;
   public static final int ENOSYS = 38;
   public static final int EOVERFLOW = 75;
+  public static final int EOPNOTSUPP = 95;
   public static final int SIGKILL = 9;
   public static final int SIGCONT = 18;
   public static final int O_ACCMODE = 3;
@@ -43,11 +48,14 @@ public final class Linux {
   public static final int O_EXCL = 0x80;
   public static final int O_TRUNC = 0x200;
   public static final int O_APPEND = 0x400;
+  public static final int O_NONBLOCK = 0x800;
   public static final int O_CLOEXEC = 0x80000;
   public static final int O_PATH = 0x200000;
 
   /** {@code O_SYNC} includes this bit. */
   public static final int O_DSYNC = 0x1000;
+
+  public static final int O_SYNC = 0x101000;
 
   private static final int STATFS_BYTES = 120;
   private static final int ARGUMENTS = 6;

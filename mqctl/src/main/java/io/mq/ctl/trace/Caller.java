@@ -112,6 +112,15 @@ public final class Caller {
     return Long.parseLong(field(lines("status"), "TracerPid:"));
   }
 
+  /** Returns true if a signal is waiting, which would interrupt a call that blocks. */
+  public boolean hasSignal() throws IOException {
+    List<String> status = lines("status");
+    long pending =
+        Long.parseUnsignedLong(field(status, "SigPnd:"), 16)
+            | Long.parseUnsignedLong(field(status, "ShdPnd:"), 16);
+    return (pending & ~Long.parseUnsignedLong(field(status, "SigBlk:"), 16)) != 0;
+  }
+
   boolean ignores(int signal) throws IOException {
     List<String> status = lines("status");
     long ignored = Long.parseUnsignedLong(field(status, "SigIgn:"), 16);

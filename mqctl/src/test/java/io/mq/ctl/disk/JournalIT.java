@@ -2,8 +2,10 @@ package io.mq.ctl.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.disk.FileCall.Extent;
+import io.mq.ctl.disk.FileCall.Scope;
 import io.mq.ctl.disk.Supervisor.Job;
 import io.mq.ctl.trace.Caller;
 import io.mq.ctl.trace.Caller.Target;
@@ -114,6 +116,42 @@ final class JournalIT {
   }
 
   @Test
+  void fdatasync_saves_a_rename_only_along_with_a_new_size_or_block() throws IOException {
+    String renames = "put('a', 'old', True); rename('a', 'b'); fd = open('b', O_RDWR)";
+
+    assertEquals("a=new", afterLoss(STRICT, renames, "write(fd, b'new'); fdatasync(fd)"));
+    assertEquals(
+        "n1 had not synced the directory of `a`; 2 names were undone. As can happen on ext4, a"
+            + " change of a file's name is lost, although fdatasync followed.",
+        loss.describe("n1"));
+    assertEquals("a=new", afterLoss(STRICT, renames, "pwritev(fd, [b'new'], 0, RWF_DSYNC)"));
+    assertEquals("b=new", afterLoss(STRICT, renames, "write(open('b', O_RDWR | O_SYNC), b'new')"));
+    assertEquals("b=newer", afterLoss(STRICT, renames, "write(fd, b'newer'); fdatasync(fd)"));
+    assertEquals("b=new", afterLoss(STRICT, renames, "write(fd, b'new'); fsync(fd)"));
+  }
+
+  @Test
+  void a_rename_is_safe_once_each_file_system_has_had_a_sync_that_commits_it() throws IOException {
+    assertEquals(
+        "b=1",
+        afterLoss(
+            STRICT,
+            "mkdir('d'); put('a', '1', True); rename('a', 'b')",
+            "fdatasync(open('b', O_RDWR)); sync_dir('d')"));
+  }
+
+  @Test
+  void a_partial_loss_can_take_a_rename_although_another_directory_was_synced() throws IOException {
+    String[] lines = {"mkdir('d'); put('d/a', '1', True); rename('d/a', 'd/b'); sync_dir('.')"};
+    int seed = 0;
+    while (!afterLoss(USUAL, OptionalLong.of(seed), lines).equals("d/a=1")) {
+      assertTrue(++seed < 100, "the rename always stays");
+    }
+
+    assertEquals(List.of("other-directory"), loss.kinds());
+  }
+
+  @Test
   void what_was_renamed_replaced_swapped_or_deleted_comes_back() throws IOException {
     assertEquals(
         "a=a b=b c=c d=d e=e new=new",
@@ -160,10 +198,10 @@ final class JournalIT {
     RunningCalls calls = new RunningCalls(cache, new Journal(folder, Journal.Mode.USUAL, _ -> {}));
     int thread = (int) ProcessHandle.current().pid();
     Target file = Caller.target(path).orElseThrow();
-    calls.begin(thread, List.of(new FileCall.Write(file, 0, 5, Extent.AT_OFFSET, false)));
+    calls.begin(thread, List.of(new FileCall.Write(file, 0, 5, Extent.AT_OFFSET, Scope.NOTHING)));
     Files.writeString(path, "newer");
     calls.end(thread, OptionalLong.of(5));
-    calls.begin(thread, List.of(new FileCall.Sync(file, 0, Long.MAX_VALUE)));
+    calls.begin(thread, List.of(new FileCall.Sync(file, 0, Long.MAX_VALUE, Scope.INODE)));
 
     calls.cutOff();
     cache.loseAll(UnsyncedFile::dropAll);

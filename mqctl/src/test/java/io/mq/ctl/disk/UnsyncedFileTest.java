@@ -271,6 +271,32 @@ final class UnsyncedFileTest {
   }
 
   @Test
+  void a_lost_truncation_can_have_zeroed_the_rest_of_its_page() throws IOException {
+    SplittableRandom random = new SplittableRandom(1);
+    Set<String> states = new HashSet<>();
+    for (int i = 0; i < 20; i++) {
+      synced(filled(5000, 1));
+      resize(96);
+      file.dropAll(random, kind -> assertEquals(Loss.ZEROED_TAIL, kind));
+      states.add(runs());
+    }
+
+    assertEquals(Set.of("5000x1", "96x1 4000x0 904x1"), states);
+  }
+
+  @Test
+  void a_sync_of_an_overwritten_page_does_not_save_an_append() throws IOException {
+    synced(filled(PAGE, 1));
+    write(PAGE, filled(100, 2));
+    write(0, filled(PAGE, 3));
+    file.synced(0, PAGE);
+
+    file.dropAll();
+
+    assertEquals("4096x3", runs());
+  }
+
+  @Test
   void a_failed_fsync_loses_the_pages_but_not_the_size() throws IOException {
     synced(new byte[] {1, 1});
     write(1, new byte[] {2, 2});

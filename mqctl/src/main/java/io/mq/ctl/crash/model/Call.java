@@ -1,5 +1,7 @@
 package io.mq.ctl.crash.model;
 
+import static io.mq.ctl.disk.Loss.PAGE;
+
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -13,14 +15,26 @@ public sealed interface Call {
   /** Describes the call, as in "rename a.tmp to a". */
   String text();
 
+  /** A call that changes the bytes of a file from {@code offset} up to {@code end}. */
+  sealed interface OnBytes extends Call {
+    int inode();
+
+    String path();
+
+    long offset();
+
+    long end();
+  }
+
   /**
    * A write, or the stores to one page of a mapping since the previous call.
    *
    * @param room how many of the bytes needed no new block, so that a full disk would take them
    */
   record Write(int inode, String path, long offset, byte[] bytes, int room, boolean isStore)
-      implements Call {
+      implements OnBytes {
 
+    @Override
     public long end() {
       return offset + bytes.length;
     }
@@ -37,6 +51,33 @@ public sealed interface Call {
     @Override
     public String text() {
       return "truncate " + path + " to " + size + " bytes";
+    }
+  }
+
+  /**
+   * A call that changes which blocks a range of a file has, and so goes through the journal.
+   *
+   * @param end lies beyond the range if the rest of the file has moved
+   * @param result the whole file afterwards
+   */
+  record Remap(String verb, int inode, String path, long offset, long length, long end, Bytes result)
+      implements OnBytes {
+
+    public static final String CLONE = "clone";
+
+    /** Where there are no reflinks, programs copy the bytes instead, which then need a sync. */
+    boolean isClone() {
+      return verb.equals(CLONE);
+    }
+
+    /** Returns true if some of it is written like data: parts of blocks, or a copy. */
+    boolean needsSync() {
+      return isClone() || (offset | length) % PAGE != 0;
+    }
+
+    @Override
+    public String text() {
+      return verb + " " + length + " bytes in " + path + " at " + offset;
     }
   }
 

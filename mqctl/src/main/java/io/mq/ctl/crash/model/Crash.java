@@ -41,7 +41,7 @@ record Crash(
    */
   record Version(Bytes bytes, int earliest, int firstLost, long from, long to) {
 
-    boolean hasLost(int call, Call.Write write) {
+    boolean hasLost(int call, Call.OnBytes write) {
       return call >= firstLost && write.offset() < to && write.end() > from;
     }
 

@@ -135,12 +135,7 @@ public final class CrashStates {
     List<Crash> crashes = new ArrayList<>();
     points.forEach(point -> crashes.add(Crash.of(point, loss, Data.CACHED)));
     for (int point : loss == Loss.FAILED_SYNC ? points : List.<Integer>of()) {
-      crashes.add(Crash.of(point, loss, Data.WRITTEN));
-      Disk.Pending changes = Trie.get(replay.disk(point).pending, failed.inode());
-      if (Disk.Pending.calls(changes).contains(first)) {
-        crashes.add(
-            Crash.ofFile(point, loss, failed.inode(), replay.syncedVersion(point, failed.inode())));
-      }
+      crashes.addAll(Crashes.afterFailedSync(replay, point, first));
     }
     Set<CrashState.Key> seen = new HashSet<>();
     return crashes.stream().map(replay::state).filter(state -> seen.add(state.key())).toList();

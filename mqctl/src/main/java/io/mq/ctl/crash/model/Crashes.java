@@ -16,6 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -59,6 +61,28 @@ final class Crashes {
     }
   }
 
+  /** Returns the power losses at a point in which a failed sync makes a difference. */
+  static List<Crash> afterFailedSync(Replay replay, int point, int failure) {
+    int inode = ((Call.Failed) replay.call(failure)).inode();
+    Disk disk = replay.disk(point);
+    Crash written = Crash.of(point, Loss.FAILED_SYNC, Data.WRITTEN);
+    List<Crash> crashes = new ArrayList<>(List.of(written));
+    if (Disk.Pending.calls(Trie.get(disk.pending, inode)).contains(failure)) {
+      crashes.add(written.withFiles(Map.of(inode, replay.syncedVersion(point, inode))));
+    }
+    if (disk.written.inode(inode) instanceof Inode.File(Bytes bytes, _)) {
+      Bytes left = bytes.resize(replay.sizeAfterFailedSync(point, failure));
+      crashes.add(written.withFiles(Map.of(inode, new Version(left, point, point, 0, 0))));
+    }
+    // A command that went on to change the folder would have learned that the journal has failed.
+    if (IntStream.range(failure + 1, point).mapToObj(replay::call).noneMatch(Failure::needsJournal)) {
+      List<Integer> unsaved =
+          replay.journal(disk.commits.earliest(IN_PLACE), replay.disk(failure).changedUpTo(inode));
+      ends(unsaved, 1, 1).reversed().forEach(cut -> crashes.add(written.withCut(cut)));
+    }
+    return crashes;
+  }
+
   /** Returns where to try finer losses. In a long log, the kinds of points share the limit. */
   private static Set<Integer> finePoints(Replay replay) {
     List<Integer> points =
@@ -94,7 +118,7 @@ final class Crashes {
       cut(write);
       tear(write);
     }
-    crashes.add(Crash.of(point, Loss.UNSYNCED_DATA, Data.LOST));
+    loseAllData(Crash.of(point, Loss.UNSYNCED_DATA, Data.LOST));
     if (isFine) {
       loseJournal();
       loseNamesOutOfOrder();
@@ -106,6 +130,24 @@ final class Crashes {
       }
     }
     return crashes;
+  }
+
+  /** Adds a crash, and its like for each file system that would have written some of the files. */
+  private void loseAllData(Crash crash) {
+    crashes.add(crash);
+    int base = Math.min(crash.cut(), point);
+    Trie<Set<FileSystemKind>> onlyOn = replay.disk(base).syncedOnlyOn;
+    for (FileSystemKind kind : onlyOn == null ? List.<FileSystemKind>of() : List.of(FileSystemKind.values())) {
+      Map<Integer, Version> files = new HashMap<>(crash.files());
+      for (long inode : Trie.keys(onlyOn)) {
+        if (!Trie.get(onlyOn, inode).contains(kind) && disk.lastSync((int) inode) < base) {
+          files.putIfAbsent((int) inode, replay.writtenVersion(base, (int) inode));
+        }
+      }
+      if (crash.fileSystems().contains(kind)) {
+        crashes.add(crash.withFiles(files).on(Set.of(kind)));
+      }
+    }
   }
 
   private void cut(Call.Write write) {
@@ -148,10 +190,12 @@ final class Crashes {
   }
 
   private void loseJournal() {
-    for (int cut : ends(replay.journal(disk.committed, point), 3, 4)) {
+    SortedSet<Integer> cuts = new TreeSet<>();
+    IN_PLACE.forEach(kind -> cuts.addAll(ends(replay.journal(disk.commits.on(kind), point), 3, 4)));
+    for (int cut : cuts) {
       Crash written = Crash.of(point, Loss.LATEST_NAMES, Data.WRITTEN).withCut(cut);
       crashes.add(written);
-      crashes.add(Crash.of(point, Loss.LATEST_NAMES, Data.LOST).withCut(cut));
+      loseAllData(Crash.of(point, Loss.LATEST_NAMES, Data.LOST).withCut(cut));
       // An overwrite needs no journal, so it can overtake an earlier change of a name.
       Map<Integer, Version> overwritten = new HashMap<>();
       for (int inode : disk.recent) {
@@ -163,13 +207,26 @@ final class Crashes {
       if (!overwritten.isEmpty()) {
         crashes.add(written.withFiles(overwritten).on(IN_PLACE));
       }
+      if (replay.call(cut) instanceof Call.Resize resize) {
+        zeroTail(cut, resize);
+      }
+    }
+  }
+
+  /** A truncation zeroes the rest of its last page in place, which needs no journal either. */
+  private void zeroTail(int cut, Call.Resize resize) {
+    Bytes before = replay.disk(cut).written.bytes(resize.inode());
+    if (resize.size() % PAGE != 0 && resize.size() < before.size()) {
+      Bytes left = before.withPageOf(before.resize(resize.size()), resize.size() / PAGE);
+      Version version = new Version(left, cut + 1, cut, 0, Long.MAX_VALUE);
+      crashes.add(Crash.ofFile(point, Loss.ZEROED_TAIL, resize.inode(), version).withCut(cut));
     }
   }
 
   private void loseNamesOutOfOrder() {
     List<UnsyncedNames.Change> unlogged = disk.names.onBtrfs();
     for (UnsyncedNames.Change first : ends(unlogged, 1, 3)) {
-      crashes.add(
+      loseAllData(
           Crash.of(point, Loss.UNRELATED_NAMES, Data.LOST)
               .withNames(unlogged.subList(unlogged.indexOf(first), unlogged.size())));
     }
@@ -187,7 +244,7 @@ final class Crashes {
 
   private void loseFile(int inode) {
     crashes.add(Crash.ofFile(point, Loss.SOME_FILES, inode, replay.syncedVersion(point, inode)));
-    crashes.add(
+    loseAllData(
         Crash.of(point, Loss.SOME_FILES, Data.LOST)
             .withFiles(Map.of(inode, replay.writtenVersion(point, inode))));
     int last = Trie.get(disk.pending, inode).call();
@@ -207,7 +264,8 @@ final class Crashes {
     int earliest = replay.writtenVersion(point, inode).earliest();
     if (now.size() > oldSize) {
       Version zeroed = new Version(old, earliest, 0, 0, Long.MAX_VALUE);
-      crashes.add(Crash.ofFile(point, Loss.ZEROED_APPEND, inode, zeroed));
+      crashes.add(Crash.ofFile(point, Loss.ZEROED_APPEND, inode, zeroed).on(Set.of(EXT4)));
+      zeroLastAppend(inode);
     }
     List<Long> dirty = now.pagesChangedFrom(old);
     List<Integer> chosen =
@@ -234,6 +292,21 @@ final class Crashes {
                 ? Crash.ofFile(point, Loss.HOLE, inode, version)
                 : split(Crash.ofFile(point, Loss.OLD_PAGE, inode, version), dirty, i + 1));
       }
+    }
+  }
+
+  /** Once the earlier writes have arrived, btrfs too records the size that the last one set. */
+  private void zeroLastAppend(int inode) {
+    Disk.Pending last = Trie.get(disk.pending, inode);
+    Bytes before = replay.disk(last.call()).written.bytes(inode);
+    long size = disk.written.bytes(inode).size();
+    if (last.earlier() != null
+        && last.earlier().written() > 0
+        && last.call() > disk.settledAt(inode)
+        && before.size() < size) {
+      Version zeroed =
+          new Version(before.resize(size), last.call() + 1, last.call(), 0, Long.MAX_VALUE);
+      crashes.add(Crash.ofFile(point, Loss.ZEROED_APPEND, inode, zeroed));
     }
   }
 

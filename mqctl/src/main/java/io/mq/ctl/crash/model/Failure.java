@@ -16,8 +16,14 @@ import java.util.Set;
  * @param call its index in the log of the run without failures
  * @param earlier how many calls before it can fail with the same error, as {@link #errnoOf} tells.
  *     This finds the call again in a run whose temporary names differ.
+ * @param lasts whether later calls fail too: those that need space on a disk that stays full, and
+ *     all changes after the sync of a directory, since that fails only along with the journal
  */
-public record Failure(Errno errno, int call, int earlier) {
+public record Failure(Errno errno, int call, int earlier, boolean lasts) {
+
+  public Failure(Errno errno, int call, int earlier) {
+    this(errno, call, earlier, false);
+  }
 
   public enum Errno {
     /** A write is made short if it can be, and the next write to the file fails. */
@@ -48,7 +54,8 @@ public record Failure(Errno errno, int call, int earlier) {
 
   /**
    * Returns the calls to fail. Each costs a run, so of the calls with the same neighbours only a
-   * few are chosen, spread over the log. One of each kind comes before any second one.
+   * few are chosen, spread over the log. One of each kind comes before any second one. Last
+   * comes one failure of each kind that lasts, if that makes a difference.
    */
   public static List<Failure> choose(CallLog log) {
     List<Call> calls = log.calls();
@@ -72,6 +79,26 @@ public record Failure(Errno errno, int call, int earlier) {
           .values()
           .forEach(all -> chosen.add(all.get(Math.ceilDiv((all.size() - 1) * thirds, 3))));
     }
+    for (List<Failure> all : alike.values()) {
+      Failure one = all.get((all.size() - 1) / 3);
+      if (wouldFailLaterCall(log, one)) {
+        chosen.add(new Failure(one.errno(), one.call(), one.earlier(), true));
+      }
+    }
     return List.copyOf(chosen);
+  }
+
+  private static boolean wouldFailLaterCall(CallLog log, Failure failure) {
+    List<Call> later = log.calls().subList(failure.call() + 1, log.calls().size());
+    if (log.calls().get(failure.call()) instanceof Call.Sync sync) {
+      return log.initial().inode(sync.inode()) instanceof Inode.Directory
+          && later.stream().anyMatch(Failure::needsJournal);
+    }
+    return later.stream().anyMatch(call -> errnoOf(call) == Errno.ENOSPC);
+  }
+
+  /** Returns true for a call that a file system refuses once it could not write its journal. */
+  static boolean needsJournal(Call call) {
+    return !(call instanceof Call.Print || (call instanceof Call.Write write && write.isStore()));
   }
 }

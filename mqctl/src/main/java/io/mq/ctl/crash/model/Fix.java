@@ -69,7 +69,7 @@ final class Fix {
     List<Integer> lost = state.lost().stream().map(index -> moved[index]).toList();
     Map<Integer, Crash.Version> files = new HashMap<>();
     for (int index : lost) {
-      if (fixed.call(index) instanceof Call.Write write
+      if (fixed.call(index) instanceof Call.OnBytes write
           && !files.containsKey(write.inode())
           && Disk.Pending.calls(Trie.get(disk.pending, write.inode())).contains(index)) {
         files.put(
@@ -81,7 +81,7 @@ final class Fix {
     }
     Crash crash = Crash.of(point, state.loss(), Crash.Data.WRITTEN);
     if (state.crash().cut() != Crash.WHOLE) {
-      int first = Math.max(disk.committed, moved[state.crash().cut()]);
+      int first = Math.max(disk.commits.earliest(state.fileSystems()), moved[state.crash().cut()]);
       List<Integer> journal = fixed.journal(first, point);
       if (!journal.isEmpty()) {
         return fixed.state(crash.withCut(journal.getFirst()));
@@ -115,7 +115,7 @@ final class Fix {
 
   private List<Call.Sync> syncsAfter(int index) {
     return switch (replay.call(index)) {
-      case Call.Write write -> List.of(Call.Sync.fsync(write.inode(), write.path()));
+      case Call.OnBytes write -> List.of(Call.Sync.fsync(write.inode(), write.path()));
       case Call.Resize resize -> List.of(Call.Sync.fsync(resize.inode(), resize.path()));
       case Call.Chmod chmod -> List.of(Call.Sync.fsync(chmod.inode(), chmod.path()));
       case Call.Names names -> {

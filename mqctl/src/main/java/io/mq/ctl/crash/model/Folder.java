@@ -86,6 +86,10 @@ public final class Folder {
     return paths;
   }
 
+  boolean hasName(int number) {
+    return !Trie.get(nodes, number).links().isEmpty();
+  }
+
   /** Returns an inode and all directories above any of its names. */
   List<Integer> withParents(int number) {
     List<Integer> inodes = new ArrayList<>(List.of(number));
@@ -127,6 +131,7 @@ public final class Folder {
           withBytes(write.inode(), bytes(write.inode()).write(write.offset(), write.bytes()));
       case Call.Resize resize ->
           withBytes(resize.inode(), bytes(resize.inode()).resize(resize.size()));
+      case Call.Remap remap -> withBytes(remap.inode(), remap.result());
       case Call.Chmod chmod -> withMode(chmod.inode(), chmod.mode());
       case Call.Names names -> {
         Folder result = this;

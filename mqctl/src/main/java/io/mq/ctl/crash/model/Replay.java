@@ -1,10 +1,13 @@
 package io.mq.ctl.crash.model;
 
+import static io.mq.ctl.disk.Loss.PAGE;
+
 import io.mq.ctl.crash.model.Crash.Data;
 import io.mq.ctl.crash.model.Crash.Version;
 import io.mq.ctl.disk.FileSystemKind;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -26,7 +29,7 @@ final class Replay {
     for (int i = 0; i < calls.size(); i++) {
       disks.add(disks.getLast().after(calls, i));
       switch (calls.get(i)) {
-        case Call.Names _, Call.Resize _, Call.Chmod _ -> journal.add(i);
+        case Call.Names _, Call.Resize _, Call.Remap _, Call.Chmod _ -> journal.add(i);
         case Call.Failed _ -> failures.add(i);
         default -> {}
       }
@@ -104,6 +107,24 @@ final class Replay {
     return new Version(disk.written.bytes(inode), last + 1, point, 0, 0);
   }
 
+  /**
+   * Returns the size that XFS has for a file whose sync has failed, once all is written back. It
+   * records a size only when the data has arrived, so no later sync makes up for a failed append.
+   */
+  long sizeAfterFailedSync(int point, int failure) {
+    int inode = ((Call.Failed) call(failure)).inode();
+    long size = disk(failure).synced.bytes(inode).size();
+    for (int index = failure; index < point; index++) {
+      long now = disk(index + 1).running.bytes(inode).size();
+      if (call(index) instanceof Call.Write write && write.inode() == inode) {
+        size = Math.max(size, Math.min(now, Math.ceilDiv(write.end(), PAGE) * PAGE));
+      } else if (now != disk(index).running.bytes(inode).size()) {
+        size = now;
+      }
+    }
+    return size;
+  }
+
   CrashState state(Crash crash) {
     Disk now = disk(crash.point());
     Disk base = disk(Math.min(crash.cut(), crash.point()));
@@ -127,25 +148,32 @@ final class Replay {
     for (var file : crash.files().entrySet()) {
       folder = folder.withBytes(file.getKey(), file.getValue().bytes());
     }
-    boolean needsExt4 =
-        crash.data() == Data.LOST
-            ? base.zeroed != null
-            : crash.files().entrySet().stream()
-                .anyMatch(
-                    file ->
-                        Trie.get(base.zeroed, file.getKey()) != null
-                            && file.getValue().firstLost() == 0);
-    Set<FileSystemKind> kinds = crash.fileSystems();
-    if (needsExt4) {
-      kinds = kinds.contains(FileSystemKind.EXT4) ? Set.of(FileSystemKind.EXT4) : Set.of();
+    return new CrashState(this, crash, folder, fileSystems(crash, base));
+  }
+
+  /** Returns those of a crash's file systems that can lose all that it loses. */
+  private Set<FileSystemKind> fileSystems(Crash crash, Disk base) {
+    if (crash.cut() == Crash.WHOLE && base.syncedOnlyOn == null) {
+      return crash.fileSystems();
     }
-    return new CrashState(this, crash, folder, kinds);
+    Set<FileSystemKind> kinds = EnumSet.noneOf(FileSystemKind.class);
+    kinds.addAll(crash.fileSystems());
+    kinds.removeIf(kind -> crash.cut() < disk(crash.point()).commits.on(kind));
+    for (long inode : Trie.keys(base.syncedOnlyOn)) {
+      Version version = crash.files().get((int) inode);
+      boolean isSyncedLater = disk(crash.point()).lastSync((int) inode) > crash.cut();
+      if (version == null ? crash.data() == Data.LOST && !isSyncedLater : version.firstLost() == 0) {
+        kinds.retainAll(Trie.get(base.syncedOnlyOn, inode));
+      }
+    }
+    return kinds;
   }
 
   private Folder undo(Folder folder, UnsyncedNames.Change change) {
     Folder before = disk(change.call()).synced;
     return switch (call(change.call())) {
       case Call.Resize resize -> folder.withBytes(resize.inode(), before.bytes(resize.inode()));
+      case Call.Remap remap -> folder.withBytes(remap.inode(), before.bytes(remap.inode()));
       case Call.Chmod chmod -> folder.withMode(chmod.inode(), before.mode(chmod.inode()));
       case Call.Names names -> {
         Folder result = folder;
@@ -174,7 +202,8 @@ final class Replay {
       }
       Version version = crash.files().get(inode);
       for (int call : Disk.Pending.calls(Trie.get(disk.pending, inode))) {
-        if (call(call) instanceof Call.Write write
+        if (call(call) instanceof Call.OnBytes write
+            && !(write instanceof Call.Remap remap && !remap.needsSync())
             && (version == null
                 ? crash.data() == Data.LOST || call >= crash.cut()
                 : version.hasLost(call, write))) {

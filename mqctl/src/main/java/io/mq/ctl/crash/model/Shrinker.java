@@ -96,7 +96,7 @@ final class Shrinker {
     }
     List<Integer> files =
         best.lost().reversed().stream()
-            .map(call -> ((Call.Write) replay.call(call)).inode())
+            .map(call -> ((Call.OnBytes) replay.call(call)).inode())
             .distinct()
             .limit(16)
             .toList();

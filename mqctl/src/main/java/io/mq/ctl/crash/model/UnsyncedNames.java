@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -25,14 +26,21 @@ record UnsyncedNames(List<Change> onBtrfs, List<Change> underPosix) {
    *
    * @param inodes those that it changes, names or takes a name from
    * @param before what its names stood for
+   * @param created the inode that gets its first name
    */
-  record Change(int call, List<Integer> inodes, List<Call.Name> before, boolean movesDirectory) {
+  record Change(
+      int call,
+      List<Integer> inodes,
+      List<Call.Name> before,
+      boolean movesDirectory,
+      OptionalInt created) {
 
     static Change of(Call call, int index, Folder folder) {
       List<Integer> inodes = new ArrayList<>();
       List<Call.Name> before = new ArrayList<>();
       switch (call) {
         case Call.Resize resize -> inodes.add(resize.inode());
+        case Call.Remap remap -> inodes.add(remap.inode());
         case Call.Chmod chmod -> inodes.add(chmod.inode());
         case Call.Names names -> {
           for (Call.Name name : names.changes()) {
@@ -46,7 +54,11 @@ record UnsyncedNames(List<Change> onBtrfs, List<Change> underPosix) {
       boolean movesDirectory =
           before.size() > 1
               && inodes.stream().anyMatch(n -> folder.inode(n) instanceof Inode.Directory);
-      return new Change(index, inodes, before, movesDirectory);
+      OptionalInt created =
+          before.size() == 1 && !folder.hasName(inodes.getLast())
+              ? OptionalInt.of(inodes.getLast())
+              : OptionalInt.empty();
+      return new Change(index, inodes, before, movesDirectory, created);
     }
 
     boolean isIn(int directory) {
@@ -68,15 +80,16 @@ record UnsyncedNames(List<Change> onBtrfs, List<Change> underPosix) {
 
   /** btrfs logs the inode with its names, its new parents, and all that those depend on. */
   UnsyncedNames afterSync(int inode, Folder folder) {
-    Set<Integer> logged = new HashSet<>(folder.withParents(inode));
+    Set<Integer> needed = new HashSet<>(folder.withParents(inode));
     Set<String> slots = new HashSet<>();
     List<Change> left = new ArrayList<>();
     for (Change change : onBtrfs.reversed()) {
       if (change.isIn(inode)
-          || !Collections.disjoint(logged, change.inodes())
+          || change.inodes().contains(inode)
+          || change.created().stream().anyMatch(needed::contains)
           || (!slots.isEmpty() && !Collections.disjoint(slots, change.slots()))) {
-        logged.addAll(change.inodes());
-        change.before().forEach(name -> logged.add(name.directory()));
+        needed.addAll(change.inodes());
+        change.before().forEach(name -> needed.add(name.directory()));
         slots.addAll(change.slots());
       } else {
         left.add(change);
@@ -84,6 +97,11 @@ record UnsyncedNames(List<Change> onBtrfs, List<Change> underPosix) {
     }
     return new UnsyncedNames(
         left.reversed(), underPosix.stream().filter(change -> !change.isIn(inode)).toList());
+  }
+
+  /** Returns the last call that is among the changes before a sync, but not after it, or -1. */
+  static int lastLogged(List<Change> before, List<Change> after) {
+    return before.stream().filter(each -> !after.contains(each)).mapToInt(Change::call).max().orElse(-1);
   }
 
   private static List<Change> append(List<Change> changes, Change change) {

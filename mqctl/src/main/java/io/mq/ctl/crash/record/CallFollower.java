@@ -2,11 +2,13 @@ package io.mq.ctl.crash.record;
 
 import static io.mq.ctl.crash.model.Failure.Errno.EIO;
 import static io.mq.ctl.crash.model.Failure.Errno.ENOSPC;
+import static java.lang.Integer.MAX_VALUE;
 
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.record.LiveFolder.Node;
 import io.mq.ctl.disk.CallDecoder;
+import io.mq.ctl.disk.FailedSyncs;
 import io.mq.ctl.disk.FileCall;
 import io.mq.ctl.disk.PinnedFile;
 import io.mq.ctl.linux.Linux;
@@ -26,6 +28,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Turns the system calls of a command into those of the log, and fails the one that is to fail. */
@@ -45,6 +48,12 @@ final class CallFollower {
   /** The folder is thrown away, so its syncs succeed without running. */
   private static final Answer SKIP = new Answer.Fail(0);
 
+  /** Stands for the step of a call that would block. It stays held, and keeps no other waiting. */
+  static final Step WAIT =
+      () -> {
+        throw new IllegalStateException("the call must wait");
+      };
+
   /** The decoder needs a folder only for {@code syncfs}, which is decoded here. */
   private static final Path ROOT = Path.of("/");
 
@@ -56,19 +65,30 @@ final class CallFollower {
   private final Set<Node> mapped = new LinkedHashSet<>();
   private final Set<Node> writable = new LinkedHashSet<>();
   private final Set<String> refused = new LinkedHashSet<>();
+  private final Supplier<Set<Long>> processes;
+  private final FailedSyncs failedSyncs = new FailedSyncs();
   private Completion completion;
   private boolean hasFailed;
+  private boolean isErrorUnseenBySyncfs;
 
-  /** The file whose write was made short. The disk stays full for its next write. */
-  private Node full;
+  /** A file system that could not write its journal refuses all further changes. */
+  private boolean isReadOnly;
+
+  /** Null until a write has failed or was made short. */
+  private FullDisk full;
 
   CallFollower(
-      LiveFolder folder, Surroundings surroundings, PinnedFile output, Optional<Failure> failure)
+      LiveFolder folder,
+      Surroundings surroundings,
+      PinnedFile output,
+      Optional<Failure> failure,
+      Supplier<Set<Long>> processes)
       throws IOException {
     this.folder = folder;
     this.surroundings = surroundings;
     this.output = output;
     this.failure = failure;
+    this.processes = processes;
     outputKey = Caller.target(output.path()).orElseThrow().key();
   }
 
@@ -104,7 +124,7 @@ final class CallFollower {
   Optional<Step> stepOf(Held held) throws IOException {
     Syscall call = held.call().orElse(null);
     if (call == Syscall.SYNCFS) {
-      return syncFileSystem(held);
+      return unlessReadOnly(syncFileSystem(held));
     }
     boolean isLink = call == Syscall.LINK || call == Syscall.LINKAT;
     List<Surroundings.Name> names = Surroundings.namesOf(CallDecoder.pathsOf(held), isLink);
@@ -143,6 +163,9 @@ final class CallFollower {
   private Answer watch(Optional<Step> step, String verb, List<Surroundings.Name> names)
       throws IOException {
     Answer answer = step.isPresent() ? step.get().begin() : then(_ -> {});
+    if (answer instanceof Answer.Fail) {
+      return answer;
+    }
     Completion inFolder = completion;
     completion =
         result -> {
@@ -164,35 +187,45 @@ final class CallFollower {
     return Optional.of(
         () -> {
           folder.syncedFileSystem();
-          return SKIP;
+          boolean reportsError = isErrorUnseenBySyncfs;
+          isErrorUnseenBySyncfs = false;
+          return reportsError ? new Answer.Fail(Linux.EIO) : SKIP;
         });
   }
 
   private Optional<Step> stepInFolder(Held held) throws IOException {
     Optional<Target> chmod = CallDecoder.targetOfChmod(held);
     if (chmod.isPresent()) {
-      return folder.find(chmod.get()).map(node -> () -> then(_ -> folder.followMode(node)));
+      return unlessReadOnly(
+          folder.find(chmod.get()).map(node -> () -> then(_ -> folder.followMode(node))));
     }
     List<FileCall> calls = CallDecoder.decode(held, ROOT, this::fileOf);
-    if (calls.isEmpty()) {
-      return Optional.empty();
-    }
+    return switch (calls.isEmpty() ? null : calls.getFirst()) {
+      case null -> Optional.empty();
+      case FileCall.Write write when write.file().key().equals(outputKey) ->
+          Optional.of(CopySource.available(held).isEmpty() ? WAIT : () -> print(write));
+      case FileCall.AsynchronousIo(String name) -> Optional.of(() -> refuse(name, held));
+      default -> unlessReadOnly(stepOfChange(calls, held));
+    };
+  }
+
+  private Optional<Step> unlessReadOnly(Optional<Step> step) {
+    return isReadOnly ? step.map(_ -> () -> new Answer.Fail(Linux.EROFS)) : step;
+  }
+
+  private Optional<Step> stepOfChange(List<FileCall> calls, Held held) throws IOException {
     Syscall call = held.call().orElseThrow();
     return switch (calls.getFirst()) {
-      case FileCall.Write write when write.file().key().equals(outputKey) ->
-          Optional.of(() -> print(write));
-      case FileCall.Write write ->
-          folder.findChanged(write.file()).map(file -> () -> write(file, write));
+      case FileCall.Write write -> stepOfWrite(write, held);
       case FileCall.Resize resize ->
           folder.findChanged(resize.file()).map(file -> () -> resize(file, resize, held));
       case FileCall.Shift(Target target) ->
-          folder.findChanged(target).map(file -> () -> then(_ -> compare(file)));
+          folder.findChanged(target).map(file -> () -> changeRange(file, held));
       case FileCall.Sync _ when call == Syscall.MSYNC -> Optional.of(() -> syncMappings(calls));
-      case FileCall.Sync sync -> folder.find(sync.file()).map(node -> () -> sync(node, call));
+      case FileCall.Sync sync -> folder.find(sync.file()).map(node -> () -> sync(node, sync, held));
       case FileCall.SyncAll() -> Optional.of(this::syncAll);
       case FileCall.ChangeNames(List<Path> paths) -> changeNames(verb(call), paths);
       case FileCall.RemoveDirectory(Path path) -> changeNames("rmdir", List.of(path));
-      case FileCall.AsynchronousIo(String name) -> Optional.of(() -> refuse(name, held));
       case FileCall.MapShared map -> {
         folder.findChanged(map.file()).ifPresent(file -> noteMapping(file, map.isWritable()));
         yield Optional.empty();
@@ -203,7 +236,7 @@ final class CallFollower {
         }
         yield Optional.empty();
       }
-      case FileCall.Trace() -> Optional.empty();
+      case FileCall.AsynchronousIo _, FileCall.Trace _ -> Optional.empty();
     };
   }
 
@@ -221,31 +254,52 @@ final class CallFollower {
         });
   }
 
-  private Answer write(Node file, FileCall.Write write) throws IOException {
-    if (write.extent() == FileCall.Extent.WHOLE_RANGE) {
-      return then(_ -> compare(file));
+  private Optional<Step> stepOfWrite(FileCall.Write write, Held held) throws IOException {
+    Node file = folder.findChanged(write.file()).orElse(null);
+    if (file == null) {
+      return Optional.empty();
+    } else if (write.extent() == FileCall.Extent.WHOLE_RANGE) {
+      return Optional.of(() -> changeRange(file, held));
     }
-    int length = (int) Math.min(write.to() - write.from(), Integer.MAX_VALUE);
+    OptionalLong available = CopySource.available(held);
+    long length = Math.min(write.to() - write.from(), available.orElse(0));
+    return Optional.of(
+        available.isEmpty() ? WAIT : () -> write(file, write, Math.clamp(length, 0, MAX_VALUE)));
+  }
+
+  private Answer write(Node file, FileCall.Write write, int length) throws IOException {
     int room = folder.room(file, write.from(), length);
-    if (room < length && file.equals(full)) {
-      full = null;
+    if (room < length && isRefused(file)) {
       return new Answer.Fail(Linux.ENOSPC);
     }
     if (room == length || !isDue(ENOSPC)) {
       return then(result -> written(file, write, result));
     }
+    full = new FullDisk(file.number, failure.orElseThrow().lasts());
     int fitting = Failure.shortLength(write.from(), length, room);
-    if (fitting == 0) {
+    if (fitting == 0 && isRefused(file)) {
       fail(ENOSPC, file);
       return new Answer.Fail(Linux.ENOSPC);
     }
     completion =
         result -> {
           written(file, write, result);
-          full = file;
           fail(ENOSPC, file);
         };
     return new Answer.Shorten(fitting);
+  }
+
+  /** Returns true if the disk is full for a call that needs space. Each file is logged once. */
+  private boolean isRefused(Node file) throws IOException {
+    if (full == null) {
+      return false;
+    }
+    boolean isLogged = full.hasHit(file.number);
+    boolean isRefused = full.refuses(file.number, System.nanoTime());
+    if (isRefused && !isLogged) {
+      fail(ENOSPC, file);
+    }
+    return isRefused;
   }
 
   private void written(Node file, FileCall.Write write, OptionalLong result) throws IOException {
@@ -254,11 +308,25 @@ final class CallFollower {
     } else if (result.getAsLong() > 0) {
       folder.wrote(file, write.from(), result.getAsLong());
       if (write.isSynchronous()) {
+        boolean isDataOnly = write.syncs() == FileCall.Scope.DATA;
+        String verb = isDataOnly ? "O_DSYNC" : "O_SYNC";
         long end = write.from() + result.getAsLong();
         folder.add(
-            new Call.Sync("O_DSYNC", file.number, folder.path(file), write.from(), end, true));
+            new Call.Sync(verb, file.number, folder.path(file), write.from(), end, isDataOnly));
       }
     }
+  }
+
+  private Answer changeRange(Node file, Held held) throws IOException {
+    Caller.OpenFile open = new Caller(held.thread()).openFile(held.argument(0));
+    if ((open.flags() & Linux.O_ACCMODE) == 0) {
+      return new Answer.Fail(Linux.EBADF);
+    }
+    int errno = new RangeCalls(folder, surroundings, file, held).run();
+    if (errno == 0 && open.isSynchronous()) {
+      folder.add(new Call.Sync("O_DSYNC", file.number, folder.path(file), 0, Long.MAX_VALUE, true));
+    }
+    return new Answer.Fail(errno);
   }
 
   /** Logs the effect of a call whose result does not tell what it has changed. */
@@ -267,8 +335,12 @@ final class CallFollower {
     folder.followPages(file, false);
   }
 
-  private Answer resize(Node file, FileCall.Resize resize, Held held) {
+  private Answer resize(Node file, FileCall.Resize resize, Held held) throws IOException {
     boolean allocates = held.call().orElseThrow() == Syscall.FALLOCATE;
+    int length = Math.clamp(held.argument(3), 0, MAX_VALUE);
+    if (allocates && folder.room(file, held.argument(2), length) < length && isRefused(file)) {
+      return new Answer.Fail(Linux.ENOSPC);
+    }
     return then(
         result -> {
           folder.followSize(file);
@@ -282,14 +354,21 @@ final class CallFollower {
         });
   }
 
-  private Answer sync(Node node, Syscall call) throws IOException {
+  private Answer sync(Node node, FileCall.Sync sync, Held held) throws IOException {
     if (isDue(EIO)) {
       fail(EIO, node);
+      isReadOnly = failure.orElseThrow().lasts();
+      isErrorUnseenBySyncfs = true;
+      failedSyncs.add(sync.file().key(), processes.get());
+      var _ = failedSyncs.report(new Caller(held.thread()), sync.file());
+      return new Answer.Fail(Linux.EIO);
+    }
+    if (failedSyncs.report(new Caller(held.thread()), sync.file())) {
       return new Answer.Fail(Linux.EIO);
     }
     String path = folder.path(node);
     folder.add(
-        call == Syscall.FSYNC
+        sync.syncs() == FileCall.Scope.INODE
             ? Call.Sync.fsync(node.number, path)
             : Call.Sync.fdatasync(node.number, path));
     return SKIP;
@@ -302,7 +381,7 @@ final class CallFollower {
 
   private Answer syncMappings(List<FileCall> calls) throws IOException {
     for (FileCall call : calls) {
-      if (call instanceof FileCall.Sync(Target target, long from, long to)) {
+      if (call instanceof FileCall.Sync(Target target, long from, long to, _)) {
         Node file = folder.find(target).orElseThrow();
         folder.add(new Call.Sync("msync", file.number, folder.path(file), from, to, true));
       }

@@ -315,7 +315,7 @@ final class LiveFolder implements AutoCloseable {
     addWrite(file, offset, file.pin.read(offset, (int) length), false);
   }
 
-  private void requireRoom(long offset, long length) throws IOException {
+  void requireRoom(long offset, long length) throws IOException {
     written += length;
     Limits.require(offset + length, Limits.FOLDER_BYTES, "a file grew to", "bytes");
     Limits.require(written, Limits.WRITTEN_BYTES, "the command wrote", "bytes");
@@ -327,6 +327,24 @@ final class LiveFolder implements AutoCloseable {
     file.lastWrite = FileTime.from(Instant.now());
     add(new Call.Write(file.number, path(file), offset, bytes, room, isStore));
     file.allocated.set((int) (offset / PAGE), pages(offset + bytes.length));
+  }
+
+  /** Returns what a file holds according to the log. */
+  Bytes bytes(Node file) {
+    return now.bytes(file.number);
+  }
+
+  /** Logs a call that has not run, and changes the real file as it would have. */
+  void remapped(Node file, Call.Remap remap) throws IOException {
+    file.pin.resize(remap.result().size());
+    for (long page : remap.result().pagesChangedFrom(bytes(file))) {
+      ByteBuffer buffer = remap.result().page(page);
+      byte[] bytes = new byte[buffer.remaining()];
+      buffer.get(bytes);
+      file.pin.write(page * PAGE, bytes);
+    }
+    file.lastWrite = FileTime.from(Instant.now());
+    add(remap);
   }
 
   void printed(PinnedFile output, long offset, long length) throws IOException {

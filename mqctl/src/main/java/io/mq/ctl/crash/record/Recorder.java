@@ -37,6 +37,7 @@ public final class Recorder implements Tracer.Handler {
   private final Surroundings surroundings;
   private final CallFollower follower;
   private final int killAt;
+  private Tracer tracer;
   private volatile boolean isKillDue;
   private volatile String gap;
 
@@ -51,7 +52,7 @@ public final class Recorder implements Tracer.Handler {
           case Intervention.Fail fail -> Optional.of(fail.failure());
           case Intervention.Kill kill -> kill.failure();
         };
-    follower = new CallFollower(folder, surroundings, output, failure);
+    follower = new CallFollower(folder, surroundings, output, failure, () -> tracer.processes());
     killAt = intervention instanceof Intervention.Kill kill ? kill.calls() : Integer.MAX_VALUE;
   }
 
@@ -80,7 +81,7 @@ public final class Recorder implements Tracer.Handler {
   private Recording run(ProcessBuilder command, long deadline)
       throws IOException, InterruptedException {
     Architecture architecture = Architecture.named(System.getProperty("os.arch")).orElseThrow();
-    Tracer tracer = new Tracer(command, architecture, this, Optional.empty());
+    tracer = new Tracer(command, architecture, this, Optional.empty());
     Process process = tracer.start(Syscall.filter(architecture, true));
     End end;
     try {
@@ -154,7 +155,7 @@ public final class Recorder implements Tracer.Handler {
       if (step.isEmpty()) {
         return new Answer.Run(false);
       }
-      if (follower.isBusy() || isKillDue) {
+      if (follower.isBusy() || isKillDue || step.get().equals(CallFollower.WAIT)) {
         return later;
       }
       follower.followStores();

@@ -32,6 +32,7 @@ final class Surroundings {
 
   private static final int MAX_WRITTEN_THROUGH = 1_000;
   private static final Path PROC = Path.of("/proc");
+  private static final Set<String> WITH_REFLINKS = Set.of("xfs", "btrfs", "bcachefs", "zfs");
 
   /**
    * A name in a call.
@@ -202,6 +203,11 @@ final class Surroundings {
   /** Returns the file system that holds a path on this machine. */
   String deviceOf(Path path) {
     return setting.mounts().holding(path).device();
+  }
+
+  /** Returns true if the file system that holds a path on this machine can clone files. */
+  boolean hasReflinks(Path path) {
+    return WITH_REFLINKS.contains(setting.mounts().holding(path).type());
   }
 
   /** Returns the file systems that hold the tested folders. */

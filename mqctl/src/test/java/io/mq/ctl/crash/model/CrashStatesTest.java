@@ -12,6 +12,7 @@ import io.mq.ctl.disk.FileSystemKind;
 import io.mq.ctl.disk.Loss;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -109,8 +110,117 @@ class CrashStatesTest {
     Program program = new Program().given("f", A + A).store("f", 0, B).store("f", 4096, B);
     program.msync("f", 4096, 8192).print("ok");
 
-    assertEquals(EVERYWHERE, atEnd(program, Map.of("f", A + B)));
+    assertEquals(Optional.of(Set.of(EXT4, XFS)), atEnd(program, Map.of("f", A + B)));
     assertEquals(NOWHERE, atEnd(program, Map.of("f", B + A)));
+  }
+
+  @Test
+  void a_sync_of_a_range_does_not_save_an_append_outside_it() {
+    Program program = new Program().given("f", A).append("f", B).store("f", 0, B);
+    program.msync("f", 0, 4096).print("ok");
+
+    assertEquals(Optional.of(Set.of(EXT4, XFS)), atEnd(program, Map.of("f", B)));
+  }
+
+  @Test
+  void on_ext4_fdatasync_commits_a_rename_only_along_with_a_new_size_or_block() {
+    String hole = ZEROS + "x";
+    Program overwrites = new Program().given("a", A).rename("a", "b").write("b", 0, B);
+    Program appends = new Program().given("a", A).rename("a", "b").append("b", B);
+    Program fillsHole = new Program().given("a", hole).rename("a", "b").write("b", 0, B);
+    Program recycles = new Program().create("a").append("a", hole).fsync("a").rename("a", "b");
+    recycles.write("b", 0, B);
+    List.of(overwrites, appends, fillsHole, recycles).forEach(it -> it.fdatasync("b").print("ok"));
+
+    assertEquals(Optional.of(Set.of(EXT4)), atEnd(overwrites, Map.of("a", B)));
+    assertEquals(Optional.of(Set.of(EXT4)), atEnd(recycles, Map.of("a", B + "x")));
+    assertEquals(ONLY_POSIX, atEnd(appends, Map.of("a", A + B)));
+    assertEquals(ONLY_POSIX, atEnd(fillsHole, Map.of("a", B + "x")));
+    assertEquals(ONLY_POSIX, atEnd(overwrites.fsync("b").print("ok"), Map.of("a", B)));
+  }
+
+  @Test
+  void only_on_ext4_does_the_sync_of_another_directory_commit_a_rename() {
+    Program program = new Program().mkdir("d").create("d/a").fsync("d").fsync(".");
+    program.rename("d/a", "d/b").fsync(".").print("ok");
+
+    assertEquals(Optional.of(Set.of(XFS, BTRFS)), atEnd(program, Map.of("d", "/", "d/a", "")));
+  }
+
+  @Test
+  void on_btrfs_a_sync_saves_a_new_parent_but_not_a_renamed_one() {
+    Program program = new Program().mkdir("d").create("d/f").fsync("d/f").print("ok");
+    assertEquals(ONLY_POSIX, atEnd(program, Map.of()));
+
+    program.rename("d", "e").append("e/f", "1").fsync("e/f").print("ok");
+    assertEquals(Optional.of(Set.of(BTRFS)), atEnd(program, Map.of("d", "/", "d/f", "1")));
+  }
+
+  @Test
+  void a_lost_truncation_can_leave_zeros_in_its_last_page() {
+    Program program = new Program().given("f", A + B).truncate("f", 96).print("ok");
+    String left = A.substring(0, 96) + ZEROS.substring(96) + B;
+
+    assertEquals(Optional.of(Set.of(EXT4, XFS)), atEnd(program, Map.of("f", left)));
+  }
+
+  @Test
+  void on_btrfs_an_append_reads_as_zeros_only_after_another_write_has_arrived() {
+    Program program = new Program().given("f", "").append("f", A).append("f", B).print("ok");
+
+    assertEquals(Optional.of(Set.of(EXT4, BTRFS)), atEnd(program, Map.of("f", A + ZEROS)));
+    assertEquals(Optional.of(Set.of(EXT4)), atEnd(program, Map.of("f", ZEROS + ZEROS)));
+  }
+
+  @Test
+  void a_file_that_one_file_system_would_have_written_hides_no_loss_of_another_file() {
+    Program program = new Program().given("f", "").given("g", "").given("h", "");
+    program.append("f", "12").truncate("f", 1).append("g", "1").append("h", "1").print("ok");
+
+    assertTrue(
+        CrashStates.of(program.log(), Set.of(XFS), false).stream()
+            .filter(state -> state.said() > 0 && state.loss() == Loss.UNSYNCED_DATA)
+            .anyMatch(it -> Program.texts(it.folder()).equals(Map.of("f", "1", "g", "", "h", ""))));
+  }
+
+  @Test
+  void a_range_is_removed_in_one_step_which_the_journal_can_lose() {
+    Program program = new Program().given("f", A + B + A).removeFirstPage("f").print("ok");
+
+    assertEquals(
+        Set.of(Map.of("f", A + B + A), Map.of("f", B + A)),
+        states(program).stream().map(it -> Program.texts(it.folder())).collect(Collectors.toSet()));
+    assertEquals(EVERYWHERE, atEnd(program, Map.of("f", A + B + A)));
+    assertEquals(NOWHERE, atEnd(program.fdatasync("f").print("ok"), Map.of("f", A + B + A)));
+  }
+
+  @Test
+  void a_failed_append_can_be_missing_even_after_a_sync_that_succeeds() {
+    Program program = new Program().given("f", A).append("f", B).fail(Errno.EIO, "f");
+    program.fsync("f").print("ok");
+
+    assertEquals(
+        List.of(Map.of("f", A + B), Map.of("f", A + ZEROS), Map.of("f", A)),
+        states(program).stream().map(state -> Program.texts(state.folder())).toList());
+  }
+
+  @Test
+  void the_failed_sync_of_a_directory_loses_its_names_unless_the_command_could_go_on() {
+    Program ignores = new Program().given("a", "1").rename("a", "b").fail(Errno.EIO, ".");
+    Program goesOn = new Program().given("a", "1").rename("a", "b").fail(Errno.EIO, ".");
+
+    assertEquals(EVERYWHERE, atEnd(ignores.print("ok"), Map.of("a", "1")));
+    assertEquals(NOWHERE, atEnd(goesOn.create("c").print("ok"), Map.of("a", "1")));
+  }
+
+  @Test
+  void a_failure_lasts_in_a_further_run_only_if_a_later_call_would_notice() {
+    Program program = new Program().given("f", "").given("g", "").append("f", "1").fsync("f");
+    program.fsync(".").append("g", "1").fsync(".").print("ok");
+
+    assertEquals(
+        List.of(new Failure(Errno.ENOSPC, 0, 0, true), new Failure(Errno.EIO, 2, 1, true)),
+        Failure.choose(program.log()).stream().filter(Failure::lasts).toList());
   }
 
   @Test
@@ -146,7 +256,7 @@ class CrashStatesTest {
             new Failure(Errno.EIO, 101, 33),
             new Failure(Errno.ENOSPC, 302, 100)),
         chosen.subList(0, 3));
-    assertEquals(9, chosen.size());
+    assertEquals(9, chosen.stream().filter(failure -> !failure.lasts()).count());
   }
 
   @Test
@@ -192,7 +302,10 @@ class CrashStatesTest {
               && folders.get(call).inode(sync.inode()) instanceof Inode.File file
               && isLeftAlone(sync.inode(), folders.subList(call, state.point() + 1))) {
             String text = Program.texts(state.folder()).get(sync.path());
-            assertEquals(Program.text(file), text, "seed " + seed + ": " + state);
+            if (!mayLoseItsPath(sync, log.calls().subList(0, call))) {
+              assertEquals(Program.text(file), text, "seed " + seed + ": " + state);
+            }
+            assertEquals(file, state.folder().inode(sync.inode()), "seed " + seed + ": " + state);
             judged++;
           }
         }
@@ -202,17 +315,24 @@ class CrashStatesTest {
   }
 
   @Test
-  void ext4_and_xfs_leave_the_names_of_some_moment_since_the_last_sync_of_a_directory() {
+  void ext4_and_xfs_leave_the_names_of_some_moment_since_a_sync_of_a_directory_has_committed() {
     for (int seed = 0; seed < 60; seed++) {
       CallLog log = Program.random(seed, 40).log();
       List<Folder> folders = history(log);
       List<Map<String, Integer>> names = folders.stream().map(CrashStatesTest::names).toList();
       for (CrashState state : CrashStates.of(log, Set.of(EXT4, XFS), false)) {
-        int since = state.point();
-        while (since > 0
-            && !(log.calls().get(since - 1) instanceof Call.Sync sync
-                && folders.get(since).inode(sync.inode()) instanceof Inode.Directory)) {
-          since--;
+        int since = 0;
+        Map<Integer, Integer> changed = new HashMap<>();
+        for (int call = 0; call < state.point(); call++) {
+          if (log.calls().get(call) instanceof Call.Names change) {
+            for (Call.Name name : change.changes()) {
+              changed.put(name.directory(), call + 1);
+            }
+          } else if (log.calls().get(call) instanceof Call.Sync sync
+              && folders.get(call).inode(sync.inode()) instanceof Inode.Directory) {
+            boolean isOnExt4 = state.fileSystems().contains(EXT4);
+            since = isOnExt4 ? call : Math.max(since, changed.getOrDefault(sync.inode(), 0));
+          }
         }
         assertTrue(
             names.subList(since, state.point() + 1).contains(names(state.folder())),
@@ -247,6 +367,18 @@ class CrashStatesTest {
     assertEquals(List.of(500L), large.write(500 * 4096, new byte[] {1}).pagesChangedFrom(large));
     assertEquals(List.of(1L << 28), sparse.pagesChangedFrom(large));
     assertEquals(large, sparse.resize(large.size()));
+  }
+
+  /** A later name needs more than fdatasync on ext4, and a moved parent its own sync on btrfs. */
+  private static boolean mayLoseItsPath(Call.Sync sync, List<Call> earlier) {
+    List<Call.Names> names =
+        earlier.stream().filter(Call.Names.class::isInstance).map(Call.Names.class::cast).toList();
+    long namings =
+        names.stream()
+            .filter(call -> call.changes().stream().anyMatch(name -> name.inode() == sync.inode()))
+            .count();
+    return (sync.isDataOnly() && namings > 1)
+        || (sync.path().contains("/") && names.stream().anyMatch(call -> call.text().matches("rename .*d\\d")));
   }
 
   private static boolean isLeftAlone(int inode, List<Folder> folders) {

@@ -3,6 +3,7 @@ package io.mq.ctl.crash.model;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -126,6 +127,12 @@ final class Program {
         : call(
             new Call.Resize(inodeAt(path), path, size),
             "os.truncate('%s', %d)".formatted(path, size));
+  }
+
+  Program removeFirstPage(String path) {
+    byte[] all = now.bytes(inodeAt(path)).toArray();
+    Bytes rest = Bytes.of(Arrays.copyOfRange(all, 4096, all.length));
+    return call(new Call.Remap("remove", inodeAt(path), path, 0, 4096, Long.MAX_VALUE, rest), null);
   }
 
   Program fsync(String path) {
