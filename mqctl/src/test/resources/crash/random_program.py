@@ -204,7 +204,9 @@ class Program:
         elif how == "sendfile":
             os.sendfile(descriptor, source, 0, 65536)
         else:
-            os.copy_file_range(source, descriptor, 65536, 0)
+            os.lseek(source, 0, os.SEEK_SET)
+            while os.copy_file_range(source, descriptor, 65536):  # With reflinks, it first clones the whole blocks.
+                pass
 
     def store(self):
         how = self.pick(["mmap", "mprotect", "pkey_mprotect", "mremap", "remap_file_pages"])

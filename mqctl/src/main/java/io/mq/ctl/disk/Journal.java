@@ -50,7 +50,7 @@ final class Journal {
     /** The files and directories that it changes. */
     final Set<Object> keys = new HashSet<>();
 
-    /** The files that got their first name or a new size with it, or new blocks right after it. */
+    /** The files that were made or got a new size with it, or new blocks right after it. */
     final Set<Object> reshaped = new HashSet<>();
 
     /** The file systems on which no sync has committed it. */

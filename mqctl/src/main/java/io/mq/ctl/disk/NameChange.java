@@ -93,15 +93,15 @@ final class NameChange implements AutoCloseable {
     return names.stream().anyMatch(name -> !Objects.equals(name.before, name.after));
   }
 
-  /** Returns the file that has got its only name, once the call has returned. */
+  /** Returns the file that the call has made. One with contents has only been given a name. */
   Optional<Object> created() {
     Name name = names.getFirst();
     try {
-      return names.size() == 1 && Files.getAttribute(name.path(), "unix:nlink", NOFOLLOW_LINKS).equals(1)
-          ? Optional.ofNullable(name.after)
+      return names.size() == 1 && name.after != null && Files.size(name.path()) == 0
+          ? Optional.of(name.after)
           : Optional.empty();
     } catch (IOException e) {
-      return Optional.ofNullable(name.after); // Another thread has renamed or removed it.
+      return Optional.of(name.after); // Another thread has renamed or removed it.
     }
   }
 

@@ -96,6 +96,11 @@ public sealed interface Call {
     public Names {
       changes = List.copyOf(changes);
     }
+
+    /** Returns true if it makes a new file, and does not just name one, as after O_TMPFILE. */
+    boolean createsFile() {
+      return text.startsWith("create ");
+    }
   }
 
   /**

@@ -157,8 +157,9 @@ final class Disk {
     for (Call.Name name : change.before()) {
       journaled = Trie.put(journaled, name.directory(), index + 1);
     }
-    change.created().ifPresent(inode -> reshaped = Trie.put(reshaped, inode, index + 1));
     switch (call) {
+      case Call.Names each when each.createsFile() ->
+          reshaped = Trie.put(reshaped, change.inodes().getLast(), index + 1);
       case Call.Resize resize -> reshape(resize.inode(), resize.size(), index, before);
       case Call.Remap remap -> reshape(remap.inode(), remap.offset(), index, before);
       default -> {}
@@ -225,9 +226,9 @@ final class Disk {
 
   private void sync(Call.Sync sync, int index, List<Call> calls) {
     int inode = sync.inode();
-    List<UnsyncedNames.Change> unlogged = names.onBtrfs();
-    names = names.afterSync(inode, running);
-    int logged = UnsyncedNames.lastLogged(unlogged, names.onBtrfs()) + 1;
+    UnsyncedNames unsynced = names;
+    names = unsynced.afterSync(inode, index, running);
+    int logged = unsynced.lastLoggedBefore(names) + 1;
     int changed = changedUpTo(inode);
     if (!(written.inode(inode) instanceof Inode.File)) {
       commit(new Commits(index, changed, logged));

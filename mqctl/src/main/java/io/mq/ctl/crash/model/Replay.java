@@ -143,7 +143,7 @@ final class Replay {
       }
     }
     for (UnsyncedNames.Change change : crash.names().reversed()) {
-      folder = undo(folder, change);
+      folder = isBlocked(folder, change, crash) ? folder : undo(folder, change);
     }
     for (var file : crash.files().entrySet()) {
       folder = folder.withBytes(file.getKey(), file.getValue().bytes());
@@ -169,16 +169,27 @@ final class Replay {
     return kinds;
   }
 
+  /** btrfs keeps a rename if another file has its old name, unless it never had that name. */
+  private static boolean isBlocked(Folder folder, UnsyncedNames.Change change, Crash crash) {
+    if (!change.isRenameOfFile() || crash.loss().isOnlyPosix()) {
+      return false;
+    }
+    Call.Name source = change.before().getFirst();
+    return folder.lookUp(source.directory(), source.name()) != Folder.NONE
+        && crash.names().stream()
+            .noneMatch(other -> other.call() < change.call() && other.after().contains(source));
+  }
+
   private Folder undo(Folder folder, UnsyncedNames.Change change) {
     Folder before = disk(change.call()).synced;
     return switch (call(change.call())) {
       case Call.Resize resize -> folder.withBytes(resize.inode(), before.bytes(resize.inode()));
       case Call.Remap remap -> folder.withBytes(remap.inode(), before.bytes(remap.inode()));
       case Call.Chmod chmod -> folder.withMode(chmod.inode(), before.mode(chmod.inode()));
-      case Call.Names names -> {
+      case Call.Names _ -> {
         Folder result = folder;
-        for (int i = 0; i < names.changes().size(); i++) {
-          Call.Name name = names.changes().get(i);
+        for (int i = 0; i < change.after().size(); i++) {
+          Call.Name name = change.after().get(i);
           // Under POSIX, a later change of the same name may have stayed.
           if (folder.lookUp(name.directory(), name.name()) == name.inode()) {
             result = result.link(name.directory(), name.name(), change.before().get(i).inode());

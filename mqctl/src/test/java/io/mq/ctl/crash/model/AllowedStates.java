@@ -7,7 +7,7 @@ import io.mq.ctl.crash.model.Crash.Data;
 import io.mq.ctl.disk.FileSystemKind;
 import io.mq.ctl.disk.Loss;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -164,9 +163,19 @@ final class AllowedStates {
       List<Integer> calls = Disk.Pending.calls(Trie.get(replay.disk(failure).pending, inode));
       int first = calls.isEmpty() ? failure : calls.getLast();
       for (int each = first; each <= point; each++) {
+        if (replay.call(each - 1) instanceof Call.Remap remap && remap.inode() == inode && remap.end() == Long.MAX_VALUE) {
+          long pages = (remap.result().size() - replay.disk(each - 1).running.bytes(inode).size()) / PAGE;
+          failed.addAll(failed.stream().map(old -> shifted(old, pages)).toList());
+        }
         failed.add(replay.disk(each).running.bytes(inode));
         ends.add(each > failure ? replay.sizeAfterFailedSync(each, failure) : failed.getLast().size());
       }
+    }
+
+    private static Bytes shifted(Bytes bytes, long pages) {
+      byte[] all = bytes.toArray();
+      int dropped = Math.clamp(-pages * PAGE, 0, all.length);
+      return Bytes.EMPTY.write(Math.max(0, pages * PAGE), Arrays.copyOfRange(all, dropped, all.length));
     }
 
     /** Applies a call that the journal has kept to a version from before it. */
