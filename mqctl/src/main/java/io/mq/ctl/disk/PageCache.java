@@ -122,7 +122,8 @@ final class PageCache {
     CachedFile entry = entries.get(key);
     return entry != null
         && entry.mappedTo > 0
-        && entry.model.mayLackBlocks(Math.max(from, entry.mappedFrom), Math.min(to, entry.mappedTo));
+        && entry.model.mayLackBlocks(
+            Math.max(from, entry.mappedFrom), Math.min(to, entry.mappedTo));
   }
 
   void afterResize(Object key) throws IOException {

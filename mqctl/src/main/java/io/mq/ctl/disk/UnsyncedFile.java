@@ -251,7 +251,8 @@ final class UnsyncedFile {
     long tail = resizes.ofAll.old();
     long end = Math.min(resizes.ofKept.old(), Math.ceilDiv(tail, PAGE) * PAGE);
     long dropped = dropAll();
-    int zeroed = tail < end && random.nextBoolean() ? replace(tail, new byte[(int) (end - tail)]) : 0;
+    int zeroed =
+        tail < end && random.nextBoolean() ? replace(tail, new byte[(int) (end - tail)]) : 0;
     if (zeroed > 0) {
       chosen.accept(Loss.ZEROED_TAIL);
     }

@@ -48,6 +48,10 @@ public final class Bytes {
     return ByteBuffer.wrap(bytesOf(index), 0, length).asReadOnlyBuffer();
   }
 
+  public byte[] copyOfPage(long index) {
+    return Arrays.copyOf(bytesOf(index), page(index).remaining());
+  }
+
   byte at(long offset) {
     return bytesOf(offset / PAGE)[(int) (offset % PAGE)];
   }

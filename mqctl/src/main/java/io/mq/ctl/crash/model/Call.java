@@ -60,7 +60,8 @@ public sealed interface Call {
    * @param end lies beyond the range if the rest of the file has moved
    * @param result the whole file afterwards
    */
-  record Remap(String verb, int inode, String path, long offset, long length, long end, Bytes result)
+  record Remap(
+      String verb, int inode, String path, long offset, long length, long end, Bytes result)
       implements OnBytes {
 
     public static final String CLONE = "clone";
@@ -68,6 +69,10 @@ public sealed interface Call {
     /** Where there are no reflinks, programs copy the bytes instead, which then need a sync. */
     boolean isClone() {
       return verb.equals(CLONE);
+    }
+
+    boolean movesRest() {
+      return end == Long.MAX_VALUE;
     }
 
     /** Returns true if some of it is written like data: parts of blocks, or a copy. */

@@ -75,7 +75,9 @@ final class Crashes {
       crashes.add(written.withFiles(Map.of(inode, new Version(left, point, point, 0, 0))));
     }
     // A command that went on to change the folder would have learned that the journal has failed.
-    if (IntStream.range(failure + 1, point).mapToObj(replay::call).noneMatch(Failure::needsJournal)) {
+    if (IntStream.range(failure + 1, point)
+        .mapToObj(replay::call)
+        .noneMatch(Failure::needsJournal)) {
       List<Integer> unsaved =
           replay.journal(disk.commits.earliest(IN_PLACE), replay.disk(failure).changedUpTo(inode));
       ends(unsaved, 1, 1).reversed().forEach(cut -> crashes.add(written.withCut(cut)));
@@ -137,7 +139,8 @@ final class Crashes {
     crashes.add(crash);
     int base = Math.min(crash.cut(), point);
     Trie<Set<FileSystemKind>> onlyOn = replay.disk(base).syncedOnlyOn;
-    for (FileSystemKind kind : onlyOn == null ? List.<FileSystemKind>of() : List.of(FileSystemKind.values())) {
+    for (FileSystemKind kind :
+        onlyOn == null ? List.<FileSystemKind>of() : List.of(FileSystemKind.values())) {
       Map<Integer, Version> files = new HashMap<>(crash.files());
       for (long inode : Trie.keys(onlyOn)) {
         if (!Trie.get(onlyOn, inode).contains(kind) && disk.lastSync((int) inode) < base) {
@@ -207,28 +210,41 @@ final class Crashes {
       if (!overwritten.isEmpty()) {
         crashes.add(written.withFiles(overwritten).on(IN_PLACE));
       }
-      if (replay.call(cut) instanceof Call.Resize resize) {
-        zeroTail(cut, resize);
-      }
+      LostResize.of(replay, cut).ifPresent(this::overtake);
     }
   }
 
-  /** A truncation zeroes the rest of its last page in place, which needs no journal either. */
-  private void zeroTail(int cut, Call.Resize resize) {
-    Bytes before = replay.disk(cut).written.bytes(resize.inode());
-    if (resize.size() % PAGE != 0 && resize.size() < before.size()) {
-      Bytes left = before.withPageOf(before.resize(resize.size()), resize.size() / PAGE);
-      Version version = new Version(left, cut + 1, cut, 0, Long.MAX_VALUE);
-      crashes.add(Crash.ofFile(point, Loss.ZEROED_TAIL, resize.inode(), version).withCut(cut));
+  private void overtake(LostResize lost) {
+    int cut = lost.call();
+    Bytes tail = lost.withZeroedTail();
+    if (!tail.equals(replay.disk(cut).written.bytes(lost.inode()))) {
+      Version version = new Version(tail, cut + 1, cut, 0, Long.MAX_VALUE);
+      crashes.add(Crash.ofFile(point, Loss.ZEROED_TAIL, lost.inode(), version).withCut(cut));
+    }
+    if (disk.settledAt(lost.inode()) == cut && Trie.get(disk.pending, lost.inode()).call() > cut) {
+      Version version = new Version(lost.withOverwrites(point), point, point, 0, 0);
+      crashes.add(
+          Crash.ofFile(point, Loss.LATEST_NAMES, lost.inode(), version).withCut(cut).on(IN_PLACE));
     }
   }
 
   private void loseNamesOutOfOrder() {
     List<UnsyncedNames.Change> unlogged = disk.names.onBtrfs();
     for (UnsyncedNames.Change first : ends(unlogged, 1, 3)) {
-      loseAllData(
+      Crash crash =
           Crash.of(point, Loss.UNRELATED_NAMES, Data.LOST)
-              .withNames(unlogged.subList(unlogged.indexOf(first), unlogged.size())));
+              .withNames(unlogged.subList(unlogged.indexOf(first), unlogged.size()));
+      loseAllData(crash);
+      if (first.call() < disk.commits.btrfs()) {
+        LostResize.of(replay, first.call())
+            .ifPresent(
+                lost -> {
+                  Version version =
+                      new Version(
+                          lost.withSizeOfLastName(point), point, lost.call(), 0, Long.MAX_VALUE);
+                  loseAllData(crash.withFiles(Map.of(lost.inode(), version)));
+                });
+      }
     }
     List<UnsyncedNames.Change> unsynced = disk.names.underPosix();
     for (UnsyncedNames.Change change : ends(unsynced, 0, 5)) {

@@ -184,7 +184,9 @@ final class Disk {
     long from = Math.ceilDiv(remap.offset(), PAGE) * PAGE;
     synced =
         synced.withBytes(
-            inode, withPages(resizes ? old.resize(now.size()) : old, now, from, remap.end() / PAGE * PAGE));
+            inode,
+            withPages(
+                resizes ? old.resize(now.size()) : old, now, from, remap.end() / PAGE * PAGE));
   }
 
   /** Takes a call that has left the blocks of a file as they were only up to some byte. */
@@ -253,7 +255,8 @@ final class Disk {
     long from = sync.from() / PAGE * PAGE;
     long to = sync.to() >= now.size() ? Long.MAX_VALUE : Math.ceilDiv(sync.to(), PAGE) * PAGE;
     long size = Math.max(old.size(), Math.min(to, now.size()));
-    Bytes durable = from == 0 && to >= now.size() ? now : withPages(old.resize(size), now, from, to);
+    Bytes durable =
+        from == 0 && to >= now.size() ? now : withPages(old.resize(size), now, from, to);
     synced = synced.withBytes(inode, durable);
     pending = Trie.put(pending, inode, null);
     List<Pending> all = new ArrayList<>();
@@ -267,7 +270,11 @@ final class Disk {
           allocated = each.call() + 1;
         }
         if (!durable.equals(now) && (write.offset() < from || write.end() > to)) {
-          addPending(inode, each.call(), Math.min(write.end(), now.size()) - write.offset(), each.allocates());
+          addPending(
+              inode,
+              each.call(),
+              Math.min(write.end(), now.size()) - write.offset(),
+              each.allocates());
         }
       }
     }
@@ -312,7 +319,8 @@ final class Disk {
     Pending added =
         old == null
             ? new Pending(call, null, length, allocates, allocates)
-            : new Pending(call, old, old.written() + length, old.needsCommit() || allocates, allocates);
+            : new Pending(
+                call, old, old.written() + length, old.needsCommit() || allocates, allocates);
     pending = Trie.put(pending, inode, added);
     if (recent.isEmpty() || recent.getFirst() != inode) {
       List<Integer> files = new ArrayList<>(List.of(inode));

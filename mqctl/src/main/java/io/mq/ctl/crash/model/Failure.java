@@ -54,8 +54,8 @@ public record Failure(Errno errno, int call, int earlier, boolean lasts) {
 
   /**
    * Returns the calls to fail. Each costs a run, so of the calls with the same neighbours only a
-   * few are chosen, spread over the log. One of each kind comes before any second one. Last
-   * comes one failure of each kind that lasts, if that makes a difference.
+   * few are chosen, spread over the log. One of each kind comes before any second one. Last comes
+   * one failure of each kind that lasts, if that makes a difference.
    */
   public static List<Failure> choose(CallLog log) {
     List<Call> calls = log.calls();

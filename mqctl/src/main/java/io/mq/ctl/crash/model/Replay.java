@@ -162,7 +162,9 @@ final class Replay {
     for (long inode : Trie.keys(base.syncedOnlyOn)) {
       Version version = crash.files().get((int) inode);
       boolean isSyncedLater = disk(crash.point()).lastSync((int) inode) > crash.cut();
-      if (version == null ? crash.data() == Data.LOST && !isSyncedLater : version.firstLost() == 0) {
+      if (version == null
+          ? crash.data() == Data.LOST && !isSyncedLater
+          : version.firstLost() == 0) {
         kinds.retainAll(Trie.get(base.syncedOnlyOn, inode));
       }
     }

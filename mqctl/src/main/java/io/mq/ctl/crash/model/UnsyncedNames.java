@@ -108,7 +108,13 @@ record UnsyncedNames(
     private Optional<Change> removalOf(Call.Name old) {
       Call.Name none = new Call.Name(old.directory(), old.name(), Folder.NONE);
       return Optional.of(
-              new Change(call, List.of(old.inode()), List.of(old), List.of(none), false, OptionalInt.empty()))
+              new Change(
+                  call,
+                  List.of(old.inode()),
+                  List.of(old),
+                  List.of(none),
+                  false,
+                  OptionalInt.empty()))
           .filter(_ -> old.inode() != Folder.NONE);
     }
 
@@ -122,7 +128,10 @@ record UnsyncedNames(
   UnsyncedNames with(Change change) {
     boolean canBeLostAlone = !change.before().isEmpty() && !change.movesDirectory();
     return new UnsyncedNames(
-        append(onBtrfs, change), covered, syncedAt, canBeLostAlone ? append(underPosix, change) : underPosix);
+        append(onBtrfs, change),
+        covered,
+        syncedAt,
+        canBeLostAlone ? append(underPosix, change) : underPosix);
   }
 
   /**
@@ -144,13 +153,16 @@ record UnsyncedNames(
         Optional<Change> rest =
             change.removalOfSource().filter(it -> !concerns(it, inode) && !makesRoom(it, taken));
         rest.ifPresent(left::add);
-        (change.isRemoval() && makesRoom(change, taken) ? Optional.of(change) : change.removalOfTarget())
+        (change.isRemoval() && makesRoom(change, taken)
+                ? Optional.of(change)
+                : change.removalOfTarget())
             .ifPresent(hidden::add);
         needed.addAll(change.inodes());
         change.before().forEach(name -> needed.add(name.directory()));
         change.slots().stream().skip(rest.isPresent() ? 1 : 0).forEach(taken::add);
       } else if (change.removalOfTarget().isPresent()
-          && lastSync(change.before().getLast(), synced) > lastSync(change.before().getFirst(), synced)) {
+          && lastSync(change.before().getLast(), synced)
+              > lastSync(change.before().getFirst(), synced)) {
         // What is in the log already is removed from it at once, but the new file is not added.
         left.addAll(List.of(change.ontoFreeName(), change.removalOfTarget().get()));
       } else {
@@ -177,7 +189,9 @@ record UnsyncedNames(
   /** The sync of a file that a rename has replaced says nothing about the one that replaced it. */
   private static boolean concerns(Change change, int inode) {
     return change.isIn(inode)
-        || (change.isRenameOfFile() ? change.names(Set.of(inode)) : change.inodes().contains(inode));
+        || (change.isRenameOfFile()
+            ? change.names(Set.of(inode))
+            : change.inodes().contains(inode));
   }
 
   /** Returns true if a logged name is free only through this change, even if all before is lost. */
@@ -190,7 +204,10 @@ record UnsyncedNames(
     }
     return taken.contains(slots.getFirst())
         && onBtrfs.stream()
-            .noneMatch(other -> other.call() < change.call() && other.after().contains(change.before().getFirst()));
+            .noneMatch(
+                other ->
+                    other.call() < change.call()
+                        && other.after().contains(change.before().getFirst()));
   }
 
   private static int lastSync(Call.Name name, Trie<Integer> synced) {
@@ -209,7 +226,8 @@ record UnsyncedNames(
   int lastLoggedBefore(UnsyncedNames next) {
     return onBtrfs.reversed().stream()
         .filter(change -> !next.onBtrfs().contains(change))
-        .filter(change -> !change.isRenameOfFile() || !next.onBtrfs().contains(change.ontoFreeName()))
+        .filter(
+            change -> !change.isRenameOfFile() || !next.onBtrfs().contains(change.ontoFreeName()))
         .mapToInt(Change::call)
         .findFirst()
         .orElse(-1);

@@ -65,7 +65,8 @@ final class CopySource {
         if (copied == -Linux.EAGAIN) {
           return OptionalLong.empty();
         }
-        boolean isKnown = copied >= 0 && Linux.call("ioctl", pipe, FIONREAD, numbers.address()) == 0;
+        boolean isKnown =
+            copied >= 0 && Linux.call("ioctl", pipe, FIONREAD, numbers.address()) == 0;
         return OptionalLong.of(isKnown ? numbers.get(JAVA_INT, 0) : Long.MAX_VALUE);
       } finally {
         for (int each : new int[] {pipe, spare[0], spare[1]}) {

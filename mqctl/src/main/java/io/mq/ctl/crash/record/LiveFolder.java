@@ -338,10 +338,7 @@ final class LiveFolder implements AutoCloseable {
   void remapped(Node file, Call.Remap remap) throws IOException {
     file.pin.resize(remap.result().size());
     for (long page : remap.result().pagesChangedFrom(bytes(file))) {
-      ByteBuffer buffer = remap.result().page(page);
-      byte[] bytes = new byte[buffer.remaining()];
-      buffer.get(bytes);
-      file.pin.write(page * PAGE, bytes);
+      file.pin.write(page * PAGE, remap.result().copyOfPage(page));
     }
     file.lastWrite = FileTime.from(Instant.now());
     add(remap);

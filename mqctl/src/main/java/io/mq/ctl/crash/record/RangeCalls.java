@@ -87,7 +87,8 @@ final class RangeCalls {
         if (!isAligned || from >= size) {
           return Linux.EINVAL;
         }
-        Source earlier = (at, count) -> at < to ? new byte[count] : file.pin.read(at - length, count);
+        Source earlier =
+            (at, count) -> at < to ? new byte[count] : file.pin.read(at - length, count);
         change("insert", from, to, Long.MAX_VALUE, size + length, earlier);
       }
       default -> {
@@ -159,7 +160,8 @@ final class RangeCalls {
         after = next;
       }
     }
-    file.allocated.set(LiveFolder.pages(from + 1) - 1, LiveFolder.pages(Math.max(to, Math.min(end, size))));
+    file.allocated.set(
+        LiveFolder.pages(from + 1) - 1, LiveFolder.pages(Math.max(to, Math.min(end, size))));
     if (!after.equals(before)) {
       folder.remapped(
           file, new Call.Remap(verb, file.number, folder.path(file), from, to - from, end, after));

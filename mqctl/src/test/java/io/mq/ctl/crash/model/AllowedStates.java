@@ -56,7 +56,11 @@ final class AllowedStates {
     List<UnsyncedNames.Change> unlogged = kind == BTRFS ? disk.names.onBtrfs() : List.of();
     Stream<Crash> outOfOrder =
         IntStream.range(1, 1 << unlogged.size())
-            .mapToObj(bits -> unlogged.stream().filter(each -> (bits >> unlogged.indexOf(each) & 1) != 0).toList())
+            .mapToObj(
+                bits ->
+                    unlogged.stream()
+                        .filter(each -> (bits >> unlogged.indexOf(each) & 1) != 0)
+                        .toList())
             .filter(lost -> movesStayInOrder(unlogged, lost))
             .map(lost -> Crash.of(point, Loss.UNRELATED_NAMES, Data.LOST).withNames(lost));
     return Stream.concat(Stream.concat(Stream.of(none), inOrder), outOfOrder);
@@ -108,7 +112,8 @@ final class AllowedStates {
 
   /** Names the sync that the loss has outlasted, by the file system on which it would not have. */
   private Loss lossOfJournal(Crash crash) {
-    if (crash.cut() == Crash.WHOLE || crash.cut() >= Math.max(disk.commits.ext4(), disk.commits.xfs())) {
+    if (crash.cut() == Crash.WHOLE
+        || crash.cut() >= Math.max(disk.commits.ext4(), disk.commits.xfs())) {
       return crash.loss();
     }
     return crash.cut() < disk.commits.xfs() ? Loss.DATA_SYNCED_NAME : Loss.OTHER_DIRECTORY;
@@ -138,11 +143,24 @@ final class AllowedStates {
       least = bare.folder().bytes(inode);
       whole.add(least);
       boolean isLost = false;
+      List<Long> shifts = new ArrayList<>(List.of(0L));
       for (int call : Disk.Pending.calls(Trie.get(disk.pending, inode)).reversed()) {
         Bytes version = replay.disk(call + 1).written.bytes(inode);
-        isLost |= call >= bare.crash().cut() || bare.crash().names().stream().anyMatch(each -> each.call() == call);
+        isLost |=
+            call >= bare.crash().cut()
+                || bare.crash().names().stream().anyMatch(each -> each.call() == call);
         if (isLost) {
-          (replay.call(call) instanceof Call.Resize ? truncated : later).add(version);
+          long shift = pagesMovedBy(call);
+          shifts.addAll(
+              shift == 0 ? List.of() : shifts.stream().map(each -> each - shift).toList());
+          shifts.forEach(
+              each ->
+                  (replay.call(call) instanceof Call.Resize ? truncated : later)
+                      .add(shifted(version, each)));
+          if (kind == BTRFS) {
+            LostResize.of(replay, call)
+                .ifPresent(lost -> ends.add(lost.withSizeOfLastName(point).size()));
+          }
         } else {
           whole.replaceAll(old -> old.equals(least) ? old : keep(call, old));
           whole.add(version);
@@ -158,24 +176,49 @@ final class AllowedStates {
       }
     }
 
-    /** Any of the pages of a failed sync may have been written before it. */
+    /**
+     * Any of the pages of a failed sync may have been written before it. On btrfs, the others can
+     * even hold what a synced truncation had cut off.
+     */
     private void addFailed(int failure) {
       List<Integer> calls = Disk.Pending.calls(Trie.get(replay.disk(failure).pending, inode));
       int first = calls.isEmpty() ? failure : calls.getLast();
+      Bytes dirty = replay.disk(failure).running.bytes(inode);
+      for (int each = 0; kind == BTRFS && each < first; each++) {
+        Bytes stale = dirty;
+        for (int call : calls) {
+          if (replay.call(call) instanceof Call.Write write) {
+            for (long page = write.offset() / PAGE; page * PAGE < write.end(); page++) {
+              stale = stale.withPageOf(replay.disk(each).running.bytes(inode), page);
+            }
+          }
+        }
+        failed.add(stale);
+      }
       for (int each = first; each <= point; each++) {
-        if (replay.call(each - 1) instanceof Call.Remap remap && remap.inode() == inode && remap.end() == Long.MAX_VALUE) {
-          long pages = (remap.result().size() - replay.disk(each - 1).running.bytes(inode).size()) / PAGE;
+        long pages = pagesMovedBy(each - 1);
+        if (pages != 0) {
           failed.addAll(failed.stream().map(old -> shifted(old, pages)).toList());
         }
         failed.add(replay.disk(each).running.bytes(inode));
-        ends.add(each > failure ? replay.sizeAfterFailedSync(each, failure) : failed.getLast().size());
+        ends.add(
+            each > failure ? replay.sizeAfterFailedSync(each, failure) : failed.getLast().size());
       }
+    }
+
+    private long pagesMovedBy(int call) {
+      return replay.call(call) instanceof Call.Remap remap
+              && remap.inode() == inode
+              && remap.movesRest()
+          ? (remap.result().size() - replay.disk(call).running.bytes(inode).size()) / PAGE
+          : 0;
     }
 
     private static Bytes shifted(Bytes bytes, long pages) {
       byte[] all = bytes.toArray();
       int dropped = Math.clamp(-pages * PAGE, 0, all.length);
-      return Bytes.EMPTY.write(Math.max(0, pages * PAGE), Arrays.copyOfRange(all, dropped, all.length));
+      return Bytes.EMPTY.write(
+          Math.max(0, pages * PAGE), Arrays.copyOfRange(all, dropped, all.length));
     }
 
     /** Applies a call that the journal has kept to a version from before it. */
@@ -212,7 +255,10 @@ final class AllowedStates {
         return false;
       }
       Bytes intended =
-          whole.reversed().stream().filter(version -> version.size() == size).findFirst().orElse(latest.resize(size));
+          whole.reversed().stream()
+              .filter(version -> version.size() == size)
+              .findFirst()
+              .orElse(latest.resize(size));
       losses.add(isOfVersion ? Loss.UNSYNCED_DATA : Loss.LATER_PAGES);
       if (real.equals(least)) {
         Set<FileSystemKind> onlyOn = Trie.get(disk.syncedOnlyOn, inode);
@@ -224,14 +270,17 @@ final class AllowedStates {
     private boolean explainPages(Bytes real, Bytes intended, Set<Loss> losses) {
       boolean isLaterOneWritten = false;
       for (long page = Math.ceilDiv(real.size(), PAGE) - 1; page >= 0; page--) {
-        if (hasPage(List.of(intended), real, page) || (hasPage(later, real, page) && !hasPage(whole, real, page))) {
-          isLaterOneWritten |= !hasPage(List.of(least), real, page);
-        } else if (!failed.isEmpty() && (hasPage(whole, real, page) || hasPage(failed, real, page))) {
+        if (hasPage(List.of(intended), real, page)
+            || (hasPage(later, real, page) && !hasPage(whole, real, page))) {
+          isLaterOneWritten |= page * PAGE >= least.size() || !hasPage(List.of(least), real, page);
+        } else if (!failed.isEmpty()
+            && (hasPage(whole, real, page) || hasPage(failed, real, page))) {
           losses.add(Loss.FAILED_SYNC);
         } else if (hasPage(whole, real, page)) {
           long end = page * PAGE + real.page(page).remaining();
           boolean isAppended =
-              !hasPage(whole.stream().filter(version -> version.size() >= end).toList(), real, page);
+              !hasPage(
+                  whole.stream().filter(version -> version.size() >= end).toList(), real, page);
           if (isLaterOneWritten) {
             losses.add(isAppended ? Loss.HOLE : Loss.OLD_PAGE);
           } else {

@@ -157,6 +157,57 @@ class CrashStatesTest {
   }
 
   @Test
+  void on_btrfs_a_moved_file_keeps_its_old_name_too_if_only_the_new_directory_is_synced() {
+    Program program = new Program().given("a", "1").givenDirectory("d").rename("a", "d/a");
+    Map<String, String> both = Map.of("a", "1", "d", "/", "d/a", "1");
+
+    assertEquals(Optional.of(Set.of(BTRFS)), atEnd(program.fsync("d").print("ok"), both));
+    assertEquals(NOWHERE, atEnd(program.fsync(".").print("ok"), both));
+  }
+
+  @Test
+  void on_btrfs_a_replaced_file_returns_if_the_new_one_moves_on() {
+    Program program = new Program().given("a", "old").given("t", "new").rename("t", "a").fsync("a");
+    program.rename("a", "b").fsync("b").print("ok");
+
+    assertEquals(Optional.of(Set.of(BTRFS)), atEnd(program, Map.of("a", "old", "b", "new")));
+  }
+
+  @Test
+  void on_btrfs_a_rename_can_remove_a_synced_file_without_putting_the_other_in_its_place() {
+    Program program = new Program().given("a", "old").given("t", "new").given("other", "");
+    program.fsync("a").rename("t", "a").fsync("other").print("ok");
+
+    assertEquals(Optional.of(Set.of(BTRFS)), atEnd(program, Map.of("t", "new", "other", "")));
+  }
+
+  @Test
+  void on_btrfs_a_file_is_not_lost_because_a_synced_one_has_taken_its_former_name() {
+    Program program = new Program().given("a", "kept").rename("a", "s").rename("s", "t");
+    program.create("s").fsync("s").print("ok");
+
+    assertTrue(
+        CrashStates.of(program.log(), LINUX, false).stream()
+            .allMatch(state -> Program.texts(state.folder()).containsValue("kept")));
+  }
+
+  @Test
+  void an_overwrite_can_reach_its_block_although_the_journal_loses_that_it_has_moved() {
+    String c = "c".repeat(4096);
+    Program program = new Program().given("f", A + B).removeFirstPage("f").write("f", 0, c);
+
+    assertEquals(Optional.of(Set.of(EXT4, XFS)), atEnd(program.print("ok"), Map.of("f", A + c)));
+  }
+
+  @Test
+  void on_btrfs_a_new_name_can_come_with_the_new_size_and_the_old_contents() {
+    Program program = new Program().given("a", "older").fsync("a").truncate("a", 0);
+    program.append("a", "new").rename("a", "b").fsync(".").print("ok");
+
+    assertEquals(Optional.of(Set.of(BTRFS)), atEnd(program, Map.of("b", "old")));
+  }
+
+  @Test
   void a_lost_truncation_can_leave_zeros_in_its_last_page() {
     Program program = new Program().given("f", A + B).truncate("f", 96).print("ok");
     String left = A.substring(0, 96) + ZEROS.substring(96) + B;
@@ -378,7 +429,8 @@ class CrashStatesTest {
             .filter(call -> call.changes().stream().anyMatch(name -> name.inode() == sync.inode()))
             .count();
     return (sync.isDataOnly() && namings > 1)
-        || (sync.path().contains("/") && names.stream().anyMatch(call -> call.text().matches("rename .*d\\d")));
+        || (sync.path().contains("/")
+            && names.stream().anyMatch(call -> call.text().matches("rename .*d\\d")));
   }
 
   private static boolean isLeftAlone(int inode, List<Folder> folders) {

@@ -97,6 +97,13 @@ final class Program {
         "rename " + from + " to " + to, code, name(from, Folder.NONE), name(to, inodeAt(from)));
   }
 
+  /** Adds a directory that is there before the program starts. */
+  Program givenDirectory(String path) {
+    initial = initial.with(inodes, new Inode.Directory(0755)).link(Folder.ROOT, path, inodes++);
+    now = initial;
+    return this;
+  }
+
   Program link(String from, String to) {
     return names("link " + to, "os.link('%s', '%s')".formatted(from, to), name(to, inodeAt(from)));
   }

@@ -45,7 +45,8 @@ final class RealDisk implements AutoCloseable {
    * @param story its steps, and what the kernel was made to do between them
    * @param crashes what the copies of the image hold, by the points in the log
    */
-  record Run(long seed, String story, boolean hasShortWrite, CallLog log, Map<Integer, Folder> crashes) {}
+  record Run(
+      long seed, String story, boolean hasShortWrite, CallLog log, Map<Integer, Folder> crashes) {}
 
   private final String kind;
   private final Path home;
@@ -122,8 +123,15 @@ final class RealDisk implements AutoCloseable {
     if (real.number("failedAt") > 0) {
       int sync = points(log).get((int) real.number("failedAt") - 1) - 2;
       long earlier =
-          log.calls().stream().limit(sync).filter(call -> Failure.errnoOf(call) == Failure.Errno.EIO).count();
-      log = record(seed, real, new Intervention.Fail(new Failure(Failure.Errno.EIO, sync, (int) earlier)));
+          log.calls().stream()
+              .limit(sync)
+              .filter(call -> Failure.errnoOf(call) == Failure.Errno.EIO)
+              .count();
+      log =
+          record(
+              seed,
+              real,
+              new Intervention.Fail(new Failure(Failure.Errno.EIO, sync, (int) earlier)));
     }
     Assertions.assertEquals(
         String.join("\n", lines),
@@ -176,7 +184,9 @@ final class RealDisk implements AutoCloseable {
       int slash = path.lastIndexOf('/');
       byPath.put(path, number);
       folder = folder.with(number, inode(entry));
-      folder = folder.link(byPath.get(path.substring(0, Math.max(slash, 0))), path.substring(slash + 1), number);
+      folder =
+          folder.link(
+              byPath.get(path.substring(0, Math.max(slash, 0))), path.substring(slash + 1), number);
     }
     return folder;
   }
@@ -202,7 +212,8 @@ final class RealDisk implements AutoCloseable {
     for (Folder.Change change : folder.changesFrom(other)) {
       String found = describe(change.after());
       if (!found.equals(describe(change.before()))) {
-        text.append("  %s: %s, not %s%n".formatted(change.path(), found, describe(change.before())));
+        text.append(
+            "  %s: %s, not %s%n".formatted(change.path(), found, describe(change.before())));
       }
     }
     return text.toString();

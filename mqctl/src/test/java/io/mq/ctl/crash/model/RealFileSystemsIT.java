@@ -57,8 +57,12 @@ class RealFileSystemsIT {
       List<Call> calls = new ArrayList<>();
       int changed = Folder.ROOT;
       for (Call call : log.calls()) {
-        changed = call instanceof Call.Names names ? names.changes().getFirst().directory() : changed;
-        calls.add(call instanceof Call.Sync sync && sync.inode() != Folder.NONE ? believed(sync, log, changed) : call);
+        changed =
+            call instanceof Call.Names names ? names.changes().getFirst().directory() : changed;
+        calls.add(
+            call instanceof Call.Sync sync && sync.inode() != Folder.NONE
+                ? believed(sync, log, changed)
+                : call);
       }
       return new CallLog(log.initial(), calls);
     }
@@ -123,7 +127,8 @@ class RealFileSystemsIT {
   void the_programs_know_each_call_that_the_recorder_follows() throws IOException {
     String source = RealDisk.script("random_program.py");
     Set<Syscall> unused = EnumSet.allOf(Syscall.class);
-    unused.removeIf(call -> source.matches("(?s).*[\"']" + call.name().toLowerCase(Locale.ROOT) + "[\"'].*"));
+    unused.removeIf(
+        call -> source.matches("(?s).*[\"']" + call.name().toLowerCase(Locale.ROOT) + "[\"'].*"));
 
     assertEquals(Set.of(Syscall.PTRACE, Syscall.IO_SETUP, Syscall.IO_URING_SETUP), unused);
   }

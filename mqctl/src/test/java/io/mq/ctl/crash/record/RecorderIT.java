@@ -55,12 +55,14 @@ class RecorderIT {
   }
 
   private String calls(String program, Intervention intervention) throws Exception {
-    Path home = Files.createTempDirectory(temporary == null ? folder : temporary, "run").toRealPath();
+    Path home =
+        Files.createTempDirectory(temporary == null ? folder : temporary, "run").toRealPath();
     Path data = Files.createDirectory(home.resolve("data"));
     Files.writeString(data.resolve("f"), "a".repeat(4096) + "b".repeat(4096) + "c".repeat(4096));
     Path errors = Files.createFile(home.resolve("errors"));
     ProcessBuilder command =
-        new ProcessBuilder(RequiredProgram.find("python3").toString(), "-IS", "-c", PRELUDE + program)
+        new ProcessBuilder(
+                RequiredProgram.find("python3").toString(), "-IS", "-c", PRELUDE + program)
             .directory(data.toFile())
             .redirectOutput(Redirect.appendTo(Files.createFile(home.resolve("output")).toFile()))
             .redirectError(errors.toFile());
@@ -89,8 +91,8 @@ class RecorderIT {
     temporary = inMemory;
 
     assertEquals(
-        "remove 4096 bytes in f at 0; print \"bc\"; insert 8192 bytes in f at 4096;"
-            + " zero 5000 bytes in f at 14000; punch a hole of 4096 bytes in f at 0; print \"refused\"",
+        "remove 4096 bytes in f at 0; print \"bc\"; insert 8192 bytes in f at 4096; zero 5000 bytes"
+            + " in f at 14000; punch a hole of 4096 bytes in f at 0; print \"refused\"",
         calls(
             """
             fallocate(f, 8, 0, 4096); write(1, pread(f, 2, 4095))
@@ -138,14 +140,17 @@ class RecorderIT {
   @Test
   void a_copy_at_the_end_of_its_source_needs_no_space() throws Exception {
     assertEquals(
-        "create g; write 12288 bytes to g at 0; create h; write to h fails with ENOSPC; print \"ENOSPC\"",
+        "create g; write 12288 bytes to g at 0; create h; write to h fails with ENOSPC; print"
+            + " \"ENOSPC\"",
         calls(
             """
             g = new('g')
             while sendfile(g, f, None, 1 << 20): pass
             attempt(write, new('h'), b'x')
             """,
-            Errno.ENOSPC, 1, false));
+            Errno.ENOSPC,
+            1,
+            false));
   }
 
   @Test
@@ -171,7 +176,9 @@ class RecorderIT {
             early = new('f'); write(f, b'x'); attempt(fsync, f); late = new('f')
             for each in f, early, early, late: attempt(fsync, each)
             """,
-            Errno.EIO, 0, false));
+            Errno.EIO,
+            0,
+            false));
   }
 
   @Test
@@ -180,6 +187,8 @@ class RecorderIT {
         "sync of . fails with EIO; print \"EIO\"; print \"EROFS\"; print \"EROFS\"",
         calls(
             "attempt(fsync, open('.', O_RDONLY)); attempt(unlink, 'f'); attempt(write, f, b'x')",
-            Errno.EIO, 0, true));
+            Errno.EIO,
+            0,
+            true));
   }
 }
