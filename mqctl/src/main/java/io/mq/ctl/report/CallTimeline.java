@@ -99,7 +99,7 @@ final class CallTimeline {
 
   private static Lane lane(Call call) {
     return switch (call) {
-      case Call.Write write -> new Lane(write.path(), true);
+      case Call.OnBytes write -> new Lane(write.path(), true);
       case Call.Resize resize -> new Lane(resize.path(), true);
       case Call.Chmod chmod -> new Lane(chmod.path(), true);
       case Call.Failed failed -> new Lane(failed.path(), true);

@@ -7,6 +7,10 @@
  * chooses the calls that further runs should fail, and {@code Finding}s explain the states that a
  * check rejects.
  *
+ * <p>{@code Disk} has the rules of what a sync makes durable, with {@code Commits} for the journals
+ * of ext4 and XFS and {@code UnsyncedNames} for the log of btrfs. {@code RealFileSystemsIT} checks
+ * them against the real ones.
+ *
  * <p>A {@code Folder} is immutable, and shares all that is unchanged with the one it was made from.
  * So a state costs time and memory in proportion to what differs, and so does comparing two.
  *
