@@ -111,7 +111,7 @@ final class CallTimeline {
 
   private static String style(Call call) {
     return switch (call) {
-      case Call.Write _, Call.Resize _, Call.Chmod _ -> "write";
+      case Call.OnBytes _, Call.Resize _, Call.Chmod _ -> "write";
       case Call.Names _ -> "name";
       case Call.Sync _ -> "sync";
       case Call.Print _ -> "print";
