@@ -137,6 +137,10 @@ class Program:
             self.kept.append((f"{path}@{self.number}", self.opened.pop()))
         return path, descriptor
 
+    def reopen(self, descriptor, flags=0):
+        """Returns a new descriptor of the same file, to which no earlier failed sync is reported."""
+        return self.open(f"/proc/self/fd/{descriptor}", os.O_RDWR | flags)
+
     def data(self, length):
         return bytes([0 if self.random.random() < 0.1 else self.number]) * length
 
@@ -169,8 +173,8 @@ class Program:
         how = "pwritev2" if "RWF" in flag else self.pick(["write", "pwrite64", "writev", "pwritev", "pwritev2"])
         path, descriptor = self.open_file()
         offset, data = self.offset(descriptor), self.data(self.length())
-        if flag.startswith("O_"):
-            descriptor = self.open(f"/proc/self/fd/{descriptor}", os.O_RDWR | getattr(os, flag))
+        if flag:
+            descriptor = self.reopen(descriptor, getattr(os, flag) if flag.startswith("O_") else 0)
         if flag == "O_DIRECT":
             offset, data = offset // PAGE * PAGE, data[:1] * -(-len(data) // PAGE) * PAGE
         self.say(how, path, len(data), "of", data[0], "at", offset, flag)
@@ -218,7 +222,8 @@ class Program:
         data = bytes([self.number]) * min(self.length(), size - start)
         synced = self.pick([None, 0, start // PAGE * PAGE, (start + len(data) - 1) // PAGE * PAGE])
         self.say(how, path, len(data), "at", start, *([] if synced is None else ["and msync of the page at", synced]))
-        address = call("mmap", 0, PAGE if how == "mremap" else size, 1 if "protect" in how else 3, 1, descriptor, 0)
+        protection = 1 if "protect" in how else 3
+        address = call("mmap", 0, PAGE if how == "mremap" else size, protection, 1, self.reopen(descriptor), 0)
         if "protect" in how:
             call(how, address, size, 3, -1)
         elif how == "mremap":

@@ -122,6 +122,10 @@ final class Journal {
       entry.keys.addAll(entry.name.keys());
       entry.name.created().ifPresent(entry.reshaped::add);
     } else {
+      int index = entries.indexOf(entry);
+      if (index > 0) {
+        entries.get(index - 1).reshaped.addAll(entry.reshaped); // What others wrote meanwhile.
+      }
       remove(List.of(entry));
     }
   }

@@ -41,6 +41,8 @@ public enum Loss {
   TORN_PAGE("an overwritten page tears between sectors", EXT4, XFS),
   /** The zeros are written in place, and do not wait for the journal. */
   ZEROED_TAIL("a truncation is lost, but has zeroed the rest of its page", EXT4, XFS),
+  /** btrfs writes those zeros like other data, and a commit does not wait for them. */
+  STALE_TAIL("a file is truncated and grows again, and the rest of that page is back", BTRFS),
   /** For this, ext4 commits the journal only as far as the file's size and blocks need it. */
   DATA_SYNCED_NAME("a change of a file's name is lost, although fdatasync followed", EXT4),
   /** ext4 commits everything for the sync of any directory. */

@@ -114,7 +114,7 @@ final class PageCache {
   /** Returns false if {@code [from, to)} of a file is known to have had its blocks. */
   boolean mayFillHole(Object key, long from, long to) {
     CachedFile entry = entries.get(key);
-    return entry == null || entry.model.mayLackBlocks(from, to);
+    return entry == null || entry.doubt != null || entry.model.mayLackBlocks(from, to);
   }
 
   /** Returns true if a store to a mapping may have needed a new block. */

@@ -121,7 +121,7 @@ final class JournalIT {
 
     assertEquals("a=new", afterLoss(STRICT, renames, "write(fd, b'new'); fdatasync(fd)"));
     assertEquals(
-        "n1 had not synced the directory of `a`; 2 names were undone. As can happen on ext4, a"
+        "n1 had not synced the directory of `b`; 2 names were undone. As can happen on ext4, a"
             + " change of a file's name is lost, although fdatasync followed.",
         loss.describe("n1"));
     assertEquals("a=new", afterLoss(STRICT, renames, "pwritev(fd, [b'new'], 0, RWF_DSYNC)"));

@@ -75,6 +75,22 @@ public sealed interface Call {
       return end == Long.MAX_VALUE;
     }
 
+    /** Returns a version of the file with the whole blocks of the range as the call left them. */
+    Bytes withBlocks(Bytes version) {
+      Bytes changed = version;
+      long last = Math.min(end / PAGE, Math.ceilDiv(result.size(), PAGE));
+      for (long page = Math.ceilDiv(offset, PAGE); page < last; page++) {
+        changed = changed.withPageOf(result, page);
+      }
+      return changed;
+    }
+
+    /** Returns false if it has only zeroed parts of blocks, which is no more than an overwrite. */
+    boolean changesBlocksOf(Folder before) {
+      Bytes old = before.bytes(inode);
+      return isClone() || old.size() != result.size() || !withBlocks(old).equals(old);
+    }
+
     /** Returns true if some of it is written like data: parts of blocks, or a copy. */
     boolean needsSync() {
       return isClone() || (offset | length) % PAGE != 0;

@@ -39,7 +39,7 @@ public final class CrashStates {
     Replay replay = new Replay(log);
     return replay.failures().isEmpty()
         ? inTurns(distinct(replay, wanted, withPosix))
-        : afterFailure(replay);
+        : afterFailure(replay, wanted);
   }
 
   static List<CrashState> distinct(Replay replay, Set<FileSystemKind> wanted, boolean withPosix) {
@@ -121,7 +121,7 @@ public final class CrashStates {
     return items.stream().sorted(order).toList();
   }
 
-  private static List<CrashState> afterFailure(Replay replay) {
+  private static List<CrashState> afterFailure(Replay replay, Set<FileSystemKind> wanted) {
     int first = replay.failures().getFirst();
     Call.Failed failed = (Call.Failed) replay.call(first);
     Loss loss = failed.errno() == Failure.Errno.EIO ? Loss.FAILED_SYNC : Loss.SHORT_WRITE;
@@ -138,6 +138,10 @@ public final class CrashStates {
       crashes.addAll(Crashes.afterFailedSync(replay, point, first));
     }
     Set<CrashState.Key> seen = new HashSet<>();
-    return crashes.stream().map(replay::state).filter(state -> seen.add(state.key())).toList();
+    return crashes.stream()
+        .map(replay::state)
+        .filter(state -> !Collections.disjoint(state.fileSystems(), wanted))
+        .filter(state -> seen.add(state.key()))
+        .toList();
   }
 }

@@ -1,5 +1,6 @@
 package io.mq.ctl.crash.model;
 
+import static io.mq.ctl.disk.FileSystemKind.BTRFS;
 import static io.mq.ctl.disk.FileSystemKind.EXT4;
 import static io.mq.ctl.disk.FileSystemKind.XFS;
 import static io.mq.ctl.disk.Loss.PAGE;
@@ -40,6 +41,8 @@ final class Crashes {
   /** btrfs writes a shorter run of adjacent pages as one extent, which stays whole. */
   private static final int PAGES_OF_LARGE_WRITE = 32;
 
+  private static final int MAX_CALLS_AFTER_TRUNCATION = 64;
+
   private final Replay replay;
   private final int point;
   private final Disk disk;
@@ -72,14 +75,20 @@ final class Crashes {
     }
     if (disk.written.inode(inode) instanceof Inode.File(Bytes bytes, _)) {
       Bytes left = bytes.resize(replay.sizeAfterFailedSync(point, failure));
-      crashes.add(written.withFiles(Map.of(inode, new Version(left, point, point, 0, 0))));
+      Version version = new Version(left, point, point, 0, 0);
+      crashes.add(written.withFiles(Map.of(inode, version)).on(Set.of(XFS, BTRFS)));
     }
     // A command that went on to change the folder would have learned that the journal has failed.
     if (IntStream.range(failure + 1, point)
         .mapToObj(replay::call)
         .noneMatch(Failure::needsJournal)) {
+      // What was promised before the sync is for the run without a failure to judge.
+      int said = replay.disk(failure).said;
       List<Integer> unsaved =
-          replay.journal(disk.commits.earliest(IN_PLACE), replay.disk(failure).changedUpTo(inode));
+          replay.journal(disk.commits.earliest(IN_PLACE), failure).stream()
+              .filter(call -> replay.disk(call).said == said)
+              .filter(call -> replay.disk(call + 1).changedUpTo(inode) == call + 1)
+              .toList();
       ends(unsaved, 1, 1).reversed().forEach(cut -> crashes.add(written.withCut(cut)));
     }
     return crashes;
@@ -147,7 +156,7 @@ final class Crashes {
           files.putIfAbsent((int) inode, replay.writtenVersion(base, (int) inode));
         }
       }
-      if (crash.fileSystems().contains(kind)) {
+      if (crash.fileSystems().contains(kind) && crash.cut() >= disk.commits.on(kind)) {
         crashes.add(crash.withFiles(files).on(Set.of(kind)));
       }
     }
@@ -283,6 +292,7 @@ final class Crashes {
       crashes.add(Crash.ofFile(point, Loss.ZEROED_APPEND, inode, zeroed).on(Set.of(EXT4)));
       zeroLastAppend(inode);
     }
+    keepTail(inode, old, earliest);
     List<Long> dirty = now.pagesChangedFrom(old);
     List<Integer> chosen =
         new ArrayList<>(ends(IntStream.range(0, dirty.size()).boxed().toList(), 4, 3));
@@ -307,6 +317,21 @@ final class Crashes {
             start + PAGE > oldSize
                 ? Crash.ofFile(point, Loss.HOLE, inode, version)
                 : split(Crash.ofFile(point, Loss.OLD_PAGE, inode, version), dirty, i + 1));
+      }
+    }
+  }
+
+  /** Looks among the file's latest changes for a truncation after which it has grown again. */
+  private void keepTail(int inode, Bytes lost, int earliest) {
+    Disk.Pending each = Trie.get(disk.pending, inode);
+    for (int i = 0; each != null && i < MAX_CALLS_AFTER_TRUNCATION; i++, each = each.earlier()) {
+      Bytes before = replay.disk(each.call()).synced.bytes(inode);
+      if (replay.call(each.call()) instanceof Call.Resize(_, _, long size) && size < before.size()) {
+        if (size % PAGE != 0 && size < lost.size()) {
+          Version version = new Version(lost.withPageOf(before, size / PAGE), earliest, 0, 0, Long.MAX_VALUE);
+          crashes.add(Crash.ofFile(point, Loss.STALE_TAIL, inode, version));
+        }
+        return;
       }
     }
   }

@@ -151,6 +151,10 @@ final class Disk {
     }
     UnsyncedNames.Change change = UnsyncedNames.Change.of(call, index, before.running);
     names = names.with(change);
+    if (call instanceof Call.Remap remap && !remap.changesBlocksOf(before.running)) {
+      addPending(remap.inode(), index, remap.length(), false);
+      return;
+    }
     for (int inode : change.inodes()) {
       journaled = Trie.put(journaled, inode, index + 1);
     }
@@ -181,12 +185,7 @@ final class Disk {
     }
     Bytes old = synced.bytes(inode);
     boolean resizes = now.size() != before.running.bytes(inode).size();
-    long from = Math.ceilDiv(remap.offset(), PAGE) * PAGE;
-    synced =
-        synced.withBytes(
-            inode,
-            withPages(
-                resizes ? old.resize(now.size()) : old, now, from, remap.end() / PAGE * PAGE));
+    synced = synced.withBytes(inode, remap.withBlocks(resizes ? old.resize(now.size()) : old));
   }
 
   /** Takes a call that has left the blocks of a file as they were only up to some byte. */

@@ -143,7 +143,10 @@ final class Replay {
       }
     }
     for (UnsyncedNames.Change change : crash.names().reversed()) {
-      folder = isBlocked(folder, change, crash) ? folder : undo(folder, change);
+      boolean isOnBtrfs = !crash.loss().isOnlyPosix();
+      if (!isOnBtrfs || !isBlocked(folder, change, crash)) {
+        folder = undo(folder, change, isOnBtrfs);
+      }
     }
     for (var file : crash.files().entrySet()) {
       folder = folder.withBytes(file.getKey(), file.getValue().bytes());
@@ -173,7 +176,7 @@ final class Replay {
 
   /** btrfs keeps a rename if another file has its old name, unless it never had that name. */
   private static boolean isBlocked(Folder folder, UnsyncedNames.Change change, Crash crash) {
-    if (!change.isRenameOfFile() || crash.loss().isOnlyPosix()) {
+    if (!change.isRenameOfFile()) {
       return false;
     }
     Call.Name source = change.before().getFirst();
@@ -182,7 +185,7 @@ final class Replay {
             .noneMatch(other -> other.call() < change.call() && other.after().contains(source));
   }
 
-  private Folder undo(Folder folder, UnsyncedNames.Change change) {
+  private Folder undo(Folder folder, UnsyncedNames.Change change, boolean isOnBtrfs) {
     Folder before = disk(change.call()).synced;
     return switch (call(change.call())) {
       case Call.Resize resize -> folder.withBytes(resize.inode(), before.bytes(resize.inode()));
@@ -194,7 +197,12 @@ final class Replay {
           Call.Name name = change.after().get(i);
           // Under POSIX, a later change of the same name may have stayed.
           if (folder.lookUp(name.directory(), name.name()) == name.inode()) {
-            result = result.link(name.directory(), name.name(), change.before().get(i).inode());
+            int old = change.before().get(i).inode();
+            // btrfs does not log what is synced of a file that has no name.
+            if (old != Folder.NONE && !folder.hasName(old) && before.inode(old) instanceof Inode.File file && isOnBtrfs) {
+              result = result.withBytes(old, file.bytes());
+            }
+            result = result.link(name.directory(), name.name(), old);
           }
         }
         yield result;

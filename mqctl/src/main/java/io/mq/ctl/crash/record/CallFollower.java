@@ -22,9 +22,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -67,6 +69,10 @@ final class CallFollower {
   private final Set<String> refused = new LinkedHashSet<>();
   private final Supplier<Set<Long>> processes;
   private final FailedSyncs failedSyncs = new FailedSyncs();
+
+  /** The processes that had a file mapped when its sync failed, until their next msync of it. */
+  private final Map<Long, Node> unreportedToMappings = new HashMap<>();
+
   private Completion completion;
   private boolean hasFailed;
   private boolean isErrorUnseenBySyncfs;
@@ -221,7 +227,7 @@ final class CallFollower {
           folder.findChanged(resize.file()).map(file -> () -> resize(file, resize, held));
       case FileCall.Shift(Target target) ->
           folder.findChanged(target).map(file -> () -> changeRange(file, held));
-      case FileCall.Sync _ when call == Syscall.MSYNC -> Optional.of(() -> syncMappings(calls));
+      case FileCall.Sync _ when call == Syscall.MSYNC -> Optional.of(() -> syncMappings(calls, held));
       case FileCall.Sync sync -> folder.find(sync.file()).map(node -> () -> sync(node, sync, held));
       case FileCall.SyncAll() -> Optional.of(this::syncAll);
       case FileCall.ChangeNames(List<Path> paths) -> changeNames(verb(call), paths);
@@ -360,6 +366,7 @@ final class CallFollower {
       isReadOnly = failure.orElseThrow().lasts();
       isErrorUnseenBySyncfs = true;
       failedSyncs.add(sync.file().key(), processes.get());
+      noteFailedMappings(node);
       var _ = failedSyncs.report(new Caller(held.thread()), sync.file());
       return new Answer.Fail(Linux.EIO);
     }
@@ -374,15 +381,35 @@ final class CallFollower {
     return SKIP;
   }
 
+  private void noteFailedMappings(Node file) throws IOException {
+    for (long process : mapped.contains(file) ? processes.get() : Set.<Long>of()) {
+      Caller caller = new Caller(process);
+      try {
+        for (Mapping mapping : caller.sharedMappings()) {
+          folder.find(mapping, List.of(file)).ifPresent(it -> unreportedToMappings.put(process, it));
+        }
+      } catch (IOException e) {
+        if (!caller.isEnding()) {
+          throw e;
+        }
+      }
+    }
+  }
+
   private Answer syncAll() throws IOException {
     folder.add(Call.Sync.all());
     return SKIP;
   }
 
-  private Answer syncMappings(List<FileCall> calls) throws IOException {
+  private Answer syncMappings(List<FileCall> calls, Held held) throws IOException {
+    long process = unreportedToMappings.isEmpty() ? 0 : new Caller(held.thread()).process();
     for (FileCall call : calls) {
       if (call instanceof FileCall.Sync(Target target, long from, long to, _)) {
         Node file = folder.find(target).orElseThrow();
+        if (file.equals(unreportedToMappings.get(process))) {
+          unreportedToMappings.remove(process);
+          return new Answer.Fail(Linux.EIO);
+        }
         folder.add(new Call.Sync("msync", file.number, folder.path(file), from, to, true));
       }
     }

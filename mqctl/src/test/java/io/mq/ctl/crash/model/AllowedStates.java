@@ -133,6 +133,7 @@ final class AllowedStates {
 
     private final List<Bytes> truncated = new ArrayList<>();
 
+    private final List<Bytes> tails = new ArrayList<>();
     private final List<Bytes> failed = new ArrayList<>();
 
     /** Further sizes: ext4 records the end of a zeroed range within an unsynced append. */
@@ -162,6 +163,11 @@ final class AllowedStates {
                 .ifPresent(lost -> ends.add(lost.withSizeOfLastName(point).size()));
           }
         } else {
+          if (replay.call(call) instanceof Call.Resize resize && resize.size() % PAGE != 0) {
+            for (Bytes old : Stream.concat(Stream.of(replay.disk(call).synced.bytes(inode)), whole.stream()).toList()) {
+              tails.add(version.resize(old.size()).withPageOf(old, resize.size() / PAGE));
+            }
+          }
           whole.replaceAll(old -> old.equals(least) ? old : keep(call, old));
           whole.add(version);
           if (replay.call(call) instanceof Call.Remap remap && remap.end() > least.size()) {
@@ -229,13 +235,7 @@ final class AllowedStates {
         case Call.Remap remap when remap.isClone() -> now;
         case Call.Remap remap -> {
           boolean resizes = now.size() != replay.disk(call).written.bytes(inode).size();
-          Bytes result = resizes ? old.resize(now.size()) : old;
-          for (long page = Math.ceilDiv(remap.offset(), PAGE);
-              page < Math.min(remap.end() / PAGE, Math.ceilDiv(now.size(), PAGE));
-              page++) {
-            result = result.withPageOf(now, page);
-          }
-          yield result;
+          yield remap.withBlocks(resizes ? old.resize(now.size()) : old);
         }
         default -> old;
       };
@@ -288,6 +288,8 @@ final class AllowedStates {
           }
         } else if (hasPage(truncated, real, page)) {
           losses.add(Loss.ZEROED_TAIL);
+        } else if (hasPage(tails, real, page)) {
+          losses.add(Loss.STALE_TAIL);
         } else {
           return false;
         }

@@ -208,6 +208,13 @@ class CrashStatesTest {
   }
 
   @Test
+  void on_btrfs_what_a_truncation_has_cut_off_a_page_can_return_when_the_file_grows() {
+    Program program = new Program().given("f", "older").truncate("f", 1).append("f", "ne");
+
+    assertEquals(Optional.of(Set.of(BTRFS)), atEnd(program.print("ok"), Map.of("f", "old")));
+  }
+
+  @Test
   void a_lost_truncation_can_leave_zeros_in_its_last_page() {
     Program program = new Program().given("f", A + B).truncate("f", 96).print("ok");
     String left = A.substring(0, 96) + ZEROS.substring(96) + B;

@@ -39,9 +39,9 @@ class RealFileSystemsIT {
 
   /** A wrong belief about syncs, planted by giving the model the sync that it would amount to. */
   enum Mistake {
-    FDATASYNC_COMMITS_A_RENAME(FileSystemKind.EXT4, "1"),
-    ANY_DIRECTORY_COMMITS_A_RENAME(FileSystemKind.XFS, "1"),
-    ANY_FILE_COMMITS_A_RENAME(FileSystemKind.BTRFS, "1");
+    FDATASYNC_COMMITS_A_RENAME(FileSystemKind.EXT4, "51 79 141"),
+    ANY_DIRECTORY_COMMITS_A_RENAME(FileSystemKind.XFS, "10 28 46"),
+    ANY_FILE_COMMITS_A_RENAME(FileSystemKind.BTRFS, "9 10 12");
 
     final FileSystemKind kind;
 

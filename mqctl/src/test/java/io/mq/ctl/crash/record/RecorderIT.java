@@ -182,6 +182,19 @@ class RecorderIT {
   }
 
   @Test
+  void a_mapping_of_another_descriptor_learns_of_a_failed_sync_too() throws Exception {
+    assertEquals(
+        "sync of f fails with EIO; print \"EIO\"; print \"EIO\"; msync f",
+        calls(
+            """
+            import mmap
+            mapping = mmap.mmap(new('f'), 4096)
+            attempt(fsync, f); attempt(mapping.flush); attempt(mapping.flush)
+            """,
+            Errno.EIO, 0, false));
+  }
+
+  @Test
   void after_a_failure_of_the_journal_no_change_succeeds() throws Exception {
     assertEquals(
         "sync of . fails with EIO; print \"EIO\"; print \"EROFS\"; print \"EROFS\"",
