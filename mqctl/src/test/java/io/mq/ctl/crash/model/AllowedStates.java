@@ -145,7 +145,7 @@ final class AllowedStates {
       whole.add(least);
       boolean isLost = false;
       List<Long> shifts = new ArrayList<>(List.of(0L));
-      for (int call : Disk.Pending.calls(Trie.get(disk.pending, inode)).reversed()) {
+      for (int call : unsyncedCalls()) {
         Bytes version = replay.disk(call + 1).written.bytes(inode);
         isLost |=
             call >= bare.crash().cut()
@@ -180,6 +180,15 @@ final class AllowedStates {
           addFailed(failure);
         }
       }
+    }
+
+    /** Includes the syncs of ranges, which may have saved later writes and left earlier ones. */
+    private List<Integer> unsyncedCalls() {
+      List<Integer> pending = Disk.Pending.calls(Trie.get(disk.pending, inode));
+      return IntStream.range(pending.isEmpty() ? point : pending.getLast(), point)
+          .filter(call -> pending.contains(call) || (replay.call(call) instanceof Call.Sync sync && sync.inode() == inode))
+          .boxed()
+          .toList();
     }
 
     /**
