@@ -326,9 +326,11 @@ final class Crashes {
     Disk.Pending each = Trie.get(disk.pending, inode);
     for (int i = 0; each != null && i < MAX_CALLS_AFTER_TRUNCATION; i++, each = each.earlier()) {
       Bytes before = replay.disk(each.call()).synced.bytes(inode);
-      if (replay.call(each.call()) instanceof Call.Resize(_, _, long size) && size < before.size()) {
+      if (replay.call(each.call()) instanceof Call.Resize(_, _, long size)
+          && size < before.size()) {
         if (size % PAGE != 0 && size < lost.size()) {
-          Version version = new Version(lost.withPageOf(before, size / PAGE), earliest, 0, 0, Long.MAX_VALUE);
+          Version version =
+              new Version(lost.withPageOf(before, size / PAGE), earliest, 0, 0, Long.MAX_VALUE);
           crashes.add(Crash.ofFile(point, Loss.STALE_TAIL, inode, version));
         }
         return;

@@ -199,7 +199,10 @@ final class Replay {
           if (folder.lookUp(name.directory(), name.name()) == name.inode()) {
             int old = change.before().get(i).inode();
             // btrfs does not log what is synced of a file that has no name.
-            if (old != Folder.NONE && !folder.hasName(old) && before.inode(old) instanceof Inode.File file && isOnBtrfs) {
+            if (old != Folder.NONE
+                && !folder.hasName(old)
+                && before.inode(old) instanceof Inode.File file
+                && isOnBtrfs) {
               result = result.withBytes(old, file.bytes());
             }
             result = result.link(name.directory(), name.name(), old);

@@ -227,7 +227,8 @@ final class CallFollower {
           folder.findChanged(resize.file()).map(file -> () -> resize(file, resize, held));
       case FileCall.Shift(Target target) ->
           folder.findChanged(target).map(file -> () -> changeRange(file, held));
-      case FileCall.Sync _ when call == Syscall.MSYNC -> Optional.of(() -> syncMappings(calls, held));
+      case FileCall.Sync _ when call == Syscall.MSYNC ->
+          Optional.of(() -> syncMappings(calls, held));
       case FileCall.Sync sync -> folder.find(sync.file()).map(node -> () -> sync(node, sync, held));
       case FileCall.SyncAll() -> Optional.of(this::syncAll);
       case FileCall.ChangeNames(List<Path> paths) -> changeNames(verb(call), paths);
@@ -386,7 +387,9 @@ final class CallFollower {
       Caller caller = new Caller(process);
       try {
         for (Mapping mapping : caller.sharedMappings()) {
-          folder.find(mapping, List.of(file)).ifPresent(it -> unreportedToMappings.put(process, it));
+          folder
+              .find(mapping, List.of(file))
+              .ifPresent(it -> unreportedToMappings.put(process, it));
         }
       } catch (IOException e) {
         if (!caller.isEnding()) {

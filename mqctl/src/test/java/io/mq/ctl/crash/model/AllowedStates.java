@@ -164,7 +164,9 @@ final class AllowedStates {
           }
         } else {
           if (replay.call(call) instanceof Call.Resize resize && resize.size() % PAGE != 0) {
-            for (Bytes old : Stream.concat(Stream.of(replay.disk(call).synced.bytes(inode)), whole.stream()).toList()) {
+            for (Bytes old :
+                Stream.concat(Stream.of(replay.disk(call).synced.bytes(inode)), whole.stream())
+                    .toList()) {
               tails.add(version.resize(old.size()).withPageOf(old, resize.size() / PAGE));
             }
           }
@@ -186,7 +188,10 @@ final class AllowedStates {
     private List<Integer> unsyncedCalls() {
       List<Integer> pending = Disk.Pending.calls(Trie.get(disk.pending, inode));
       return IntStream.range(pending.isEmpty() ? point : pending.getLast(), point)
-          .filter(call -> pending.contains(call) || (replay.call(call) instanceof Call.Sync sync && sync.inode() == inode))
+          .filter(
+              call ->
+                  pending.contains(call)
+                      || (replay.call(call) instanceof Call.Sync sync && sync.inode() == inode))
           .boxed()
           .toList();
     }

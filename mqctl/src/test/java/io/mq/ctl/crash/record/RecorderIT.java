@@ -191,7 +191,9 @@ class RecorderIT {
             mapping = mmap.mmap(new('f'), 4096)
             attempt(fsync, f); attempt(mapping.flush); attempt(mapping.flush)
             """,
-            Errno.EIO, 0, false));
+            Errno.EIO,
+            0,
+            false));
   }
 
   @Test
