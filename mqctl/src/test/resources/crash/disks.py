@@ -1,8 +1,8 @@
 """Runs random programs on a real file system, and reports what copies of its image hold.
 
-disks.py KIND FOLDER reads lines with a seed, and answers each with a line of JSON. It needs root. Its mounts exist only in
-a mount namespace of its own, its images are in memory, and its loop devices detach when their last user is gone. So the
-kernel removes all of it when this process ends, however that happens.
+disks.py KIND FOLDER reads lines with a seed, and answers each with a line of JSON. It needs root. Its mounts exist
+only in a mount namespace of its own, its images are in memory, and its loop devices detach when their last user is
+gone. So the kernel removes all of it when this process ends, however that happens.
 """
 import contextlib
 import errno
