@@ -1,25 +1,41 @@
 package io.mq.ctl.disk;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** What POSIX promises about one file, the simple way: all its versions since the last sync. */
 final class Promise {
 
+  /** Counts the changes of the sizes of all files, and how many of them are committed. */
+  static final class Commits {
+    private int changes;
+    private int atLeast;
+    private int atMost;
+
+    void commitAll() {
+      atLeast = changes;
+      atMost = changes;
+    }
+  }
+
+  private final Commits commits;
   private final List<byte[]> versions = new ArrayList<>();
   private boolean isPartlySynced;
 
-  /** The synced bytes after all changes of the size, and after those that the journal has kept. */
-  private byte[] resized;
+  /** The synced bytes, and what each later change of the size makes of them, by its number. */
+  private final NavigableMap<Integer, byte[]> resized = new TreeMap<>();
 
-  private byte[] committed;
+  /** How many changes there were when this file last got a new size. */
+  private int needed;
 
-  Promise(byte[] synced) {
+  Promise(byte[] synced, Commits commits) {
+    this.commits = commits;
     versions.add(synced.clone());
     sync();
   }
@@ -33,29 +49,37 @@ final class Promise {
   }
 
   void write(int position, byte[] bytes) {
+    needed = position + bytes.length > size() ? commits.changes : needed;
     versions.add(patched(current(), position, bytes));
   }
 
   void resize(int size) {
-    resized = size == size() ? resized : Arrays.copyOf(resized, size);
+    if (size != size()) {
+      needed = ++commits.changes;
+      resized.put(needed, Arrays.copyOf(resized.lastEntry().getValue(), size));
+    }
     versions.add(Arrays.copyOf(current(), size));
   }
 
   void sync() {
     versions.subList(0, versions.size() - 1).clear();
     isPartlySynced = false;
-    resized = current();
+    resized.clear();
+    resized.put(0, current());
     commit();
   }
 
-  void commit() {
-    committed = resized;
+  /** A sync commits up to the file's last new size, and further if a write has filled a hole. */
+  private void commit() {
+    commits.atLeast = Math.max(commits.atLeast, needed);
+    commits.atMost = commits.changes;
   }
 
   void sync(int from, int to) {
     byte[] bytes = Arrays.copyOfRange(current(), from, to);
     versions.replaceAll(version -> patched(version, from, bytes));
     isPartlySynced = true;
+    commit();
   }
 
   private static byte[] patched(byte[] old, int position, byte[] bytes) {
@@ -85,7 +109,13 @@ final class Promise {
       }
     }
     if (isAllDropped && !isPartlySynced) {
-      assertArrayEquals(committed, found, context);
+      assertTrue(
+          resized
+              .subMap(resized.floorKey(commits.atLeast), true, commits.atMost, true)
+              .values()
+              .stream()
+              .anyMatch(committed -> Arrays.equals(committed, found)),
+          () -> context + ": no commit of the journal leaves these " + found.length + " bytes");
     }
   }
 }

@@ -34,6 +34,7 @@ final class RandomOperationsIT {
   @TempDir Path root;
 
   private final Map<String, Promise> promises = new TreeMap<>();
+  private Promise.Commits commits;
   private SupervisedPython program;
   private SplittableRandom random;
 
@@ -85,11 +86,12 @@ final class RandomOperationsIT {
   private long runAndCheck(int seed, Path folder) throws IOException {
     random = new SplittableRandom(seed);
     promises.clear();
+    commits = new Promise.Commits();
     for (int i = 0; i < FILES; i++) {
       byte[] bytes = new byte[random.nextInt(MAX_POSITION)];
       random.nextBytes(bytes);
       Files.write(folder.resolve("f" + i), bytes);
-      promises.put("f" + i, new Promise(bytes));
+      promises.put("f" + i, new Promise(bytes, commits));
     }
     try (SupervisedPython started = new SupervisedPython(folder, false)) {
       program = started;
@@ -138,14 +140,14 @@ final class RandomOperationsIT {
       case 11, 12, 13 -> fail();
       case 14 -> writeShort(file, at, bytes);
       case 9 -> {
-        // The file may be changed while it is outside the folder.
+        // The file may be changed while it is outside. Such a rename commits all before it.
         program.run("rename(n, '../outside'); n = '../outside'");
-        commit();
+        commits.commitAll();
         if (random.nextBoolean()) {
           write(file, at, bytes);
         }
         program.run("rename(n, 'r%d')".formatted(step));
-        commit();
+        commits.commitAll();
         promises.put("r" + step, promises.remove(name));
       }
       default -> sync(file);
@@ -204,7 +206,6 @@ final class RandomOperationsIT {
     file.write(at, bytes);
     if (isSynchronous) {
       file.sync(at, at + bytes.length);
-      commit();
     }
   }
 
@@ -218,7 +219,6 @@ final class RandomOperationsIT {
     }
     file.write(at, bytes);
     file.sync(at, at + bytes.length);
-    commit();
   }
 
   private void resize(Promise file, int at, int length) throws IOException {
@@ -254,7 +254,6 @@ final class RandomOperationsIT {
       file.write(at, bytes);
       if (isSynced) {
         file.sync(at, at + bytes.length);
-        commit();
       }
     }
   }
@@ -271,13 +270,7 @@ final class RandomOperationsIT {
               "c('fdatasync', fd)",
               "waitpid(fork() or _exit(fsync(fd) or 0), 0)"));
       file.sync();
-      commit();
     }
-  }
-
-  /** Any sync, and a rename that cannot be undone, commits the changes of sizes before it. */
-  private void commit() {
-    promises.values().forEach(Promise::commit);
   }
 
   private void call(String flags, String statement) throws IOException {

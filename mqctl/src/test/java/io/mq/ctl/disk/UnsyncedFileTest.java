@@ -88,7 +88,7 @@ final class UnsyncedFileTest {
     for (int seed = 0; seed < Cases.of(2_000); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       synced(filled(random.nextInt(3 * PAGE), 100));
-      Promise promise = new Promise(disk.bytes);
+      Promise promise = new Promise(disk.bytes, new Promise.Commits());
       for (int step = random.nextInt(12); step > 0; step--) {
         operate(random, promise, step);
       }
