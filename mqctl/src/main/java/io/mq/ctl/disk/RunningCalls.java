@@ -161,15 +161,7 @@ final class RunningCalls {
           running.then(result -> remapped(caller, result));
         }
       }
-      case Sync(Target file, long from, long to, Scope scope) -> {
-        boolean isDirectory = Files.isDirectory(file.path());
-        if (cache.mayStoreInHole(file.key(), from, to)) {
-          journal.allocated(file.key());
-        }
-        Completion sync = cache.beginSync(file.key(), from, to);
-        running.then(result -> sync.complete(running.isCutOff ? CUT_OFF : result));
-        ifSynced(running, _ -> journal.synced(file.key(), isDirectory, scope));
-      }
+      case Sync sync -> beginSync(running, sync);
       case SyncAll() ->
           ifSynced(
               running,
@@ -187,6 +179,17 @@ final class RunningCalls {
           running.then(journal::commitUnlessFailed);
       case RemoveDirectory _, AsynchronousIo _, Trace _ -> {}
     }
+  }
+
+  private void beginSync(Running running, Sync sync) throws IOException {
+    Object key = sync.file().key();
+    boolean isDirectory = Files.isDirectory(sync.file().path());
+    if (cache.mayStoreInHole(key, sync.from(), sync.to())) {
+      journal.allocated(key);
+    }
+    Completion ofData = cache.beginSync(key, sync.from(), sync.to());
+    running.then(result -> ofData.complete(running.isCutOff ? CUT_OFF : result));
+    ifSynced(running, _ -> journal.synced(key, isDirectory, sync.syncs()));
   }
 
   private void created(Path name) {
