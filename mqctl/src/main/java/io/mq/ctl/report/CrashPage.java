@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.Finding.Line;
+import io.mq.ctl.crash.run.CrashPlan;
 import io.mq.ctl.crash.run.CrashResult;
 import io.mq.ctl.crash.run.CrashResult.Found;
 import io.mq.ctl.crash.run.CrashText;
@@ -62,11 +63,20 @@ public final class CrashPage {
     addCode(
         "Command",
         String.join(" ", result.plan().command().stream().map(RunSpec::quoted).toList()));
-    addCode("Check", result.plan().check());
-    if (result.coverage().states().total() > 0) {
-      add("p", "soft", "The test " + result.coverage().text() + ". " + CrashText.scope(result));
+    CrashPlan.Criterion criterion = result.plan().criterion();
+    if (!criterion.line().isEmpty()) {
+      addCode(criterion.isCheck() ? "Check" : "Read", criterion.line());
     }
-    CrashText.untested(result).ifPresent(sentence -> add("p", "", sentence));
+    if (!result.coverage().isEmpty()) {
+      html.append("<table class=\"events\">\n");
+      for (List<String> row : CrashText.table(result)) {
+        html.append(row.contains("VIOLATION") ? "<tr class=\"bad\">" : "<tr>");
+        row.forEach(cell -> add("td", "", cell));
+        html.append("</tr>\n");
+      }
+      html.append("</table>\n");
+    }
+    CrashText.summary(result).forEach(sentence -> add("p", "soft", sentence));
     result.doubts().stream()
         .filter(doubt -> !doubt.equals(result.reason()))
         .forEach(doubt -> add("p", "", "Also, " + doubt + "."));
@@ -95,7 +105,7 @@ public final class CrashPage {
     }
     addCalls(calls, listed, remarks, lost, point);
     add("p", "named", found.finding().advice());
-    found.realKill().ifPresent(kill -> add("p", "", CrashText.sentence(kill)));
+    CrashText.remarks(found).forEach(sentence -> add("p", "", sentence));
     if (number <= SavedStates.MAX_STATES) {
       addCode("Debug", "mqctl chaos rebuild " + RunSpec.quoted(folder.toString()) + " " + number);
     }

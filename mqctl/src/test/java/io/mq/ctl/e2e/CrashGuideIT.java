@@ -28,7 +28,7 @@ class CrashGuideIT {
 
   @Test
   void the_commands_of_the_guide_have_its_verdicts() throws Exception {
-    assertVerdicts("docs/testing/crashes.md", "check.sh", List.of(4, 4, 0));
+    assertVerdicts("docs/testing/crashes.md", "check.sh", List.of(4, 4, 0, 0, 4));
   }
 
   @Test
@@ -43,7 +43,7 @@ class CrashGuideIT {
     try (Tool mqctl = new Tool()) {
       mqctl.runProgram(SHELL, "-c", find("`(mkdir .*?)`", guide).getFirst().group(1)).done();
       Files.writeString(
-          mqctl.state().resolve(script), find("```sh\n(.*?)```", guide).getFirst().group(1));
+          mqctl.state().resolve(script), find("```sh\n(.*?)```", guide).getLast().group(1));
 
       for (MatchResult block : find("```console\n\\$ mqctl ([^\n]*)\n(\\w+) ", guide)) {
         Ended run =

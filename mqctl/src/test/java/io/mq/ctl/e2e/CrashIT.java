@@ -76,7 +76,7 @@ class CrashIT {
     return crash(RequiredProgram.find("python3") + " -IS " + file, check);
   }
 
-  private static void assertSays(int status, String pattern, Ended ended) {
+  static void assertSays(int status, String pattern, Ended ended) {
     assertEquals(status, ended.status(), ended.toString());
     assertTrue(
         Pattern.compile(pattern, Pattern.DOTALL).matcher(ended.out() + ended.err()).find(),
@@ -290,7 +290,7 @@ class CrashIT {
 
     assertSays(
         0, "^OK checked \\d+ states of 5 calls", crash(save.formatted("sync t &&"), OLD_OR_NEW));
-    assertSays(4, "Fix: sync the file `../new\\d+/t`", crash(save.formatted(""), OLD_OR_NEW));
+    assertSays(4, "Fix: sync the file that becomes `f`", crash(save.formatted(""), OLD_OR_NEW));
   }
 
   @Test
@@ -366,7 +366,7 @@ class CrashIT {
         test "$(echo $(cat tree/sub/x; stat -c %h mine; ls data))" = 'old 1 f'
         """;
 
-    assertSays(0, "Fix: sync the file `[^\n]*mq-staged-", withoutRoot(script));
+    assertSays(0, "mq-staged-.*Fix: sync the file that becomes `f`", withoutRoot(script));
   }
 
   private Ended withoutRoot(String script) throws Exception {

@@ -7,11 +7,15 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.crash.run.CrashPlan;
+import io.mq.ctl.crash.run.CrashPlan.Criterion;
+import io.mq.ctl.crash.run.CrashPlan.Events;
+import io.mq.ctl.crash.run.CrashPlan.Kind;
 import io.mq.ctl.crash.run.CrashResult;
 import io.mq.ctl.crash.run.CrashResult.Found;
 import io.mq.ctl.crash.run.CrashResult.Verdict;
 import io.mq.ctl.crash.run.CrashRun;
 import io.mq.ctl.crash.run.CrashText;
+import io.mq.ctl.crash.run.Event;
 import io.mq.ctl.crash.run.Places;
 import io.mq.ctl.crash.run.SavedStates;
 import io.mq.ctl.disk.FileSystemKind;
@@ -34,6 +38,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,15 +53,16 @@ import picocli.CommandLine.Parameters;
     description = {
       "Check every state that a crash of one command can leave",
       "",
-      "Runs the command once and records its calls. Then runs the check on each state",
-      "that a kill, a power loss, a full disk or a failed sync can leave in DIR, with",
-      "what the command had printed until then in the file $MQ_SAID. All of them see a",
-      "copy at DIR, and what they write elsewhere is discarded. Needs no cluster and",
-      "no root. Exit code 4 for a violation, 5 if undecided."
+      "Runs the command on a copy of DIR, and builds each state that a kill, a full",
+      "disk, a power loss or a failed sync can leave. In each, every file that exists",
+      "before and after must be old or new, unless --read or --check decides. What is",
+      "written elsewhere is discarded. If time runs out, the same command continues.",
+      "Needs no cluster and no root. Exit code 4 for a violation, 5 if undecided."
     },
     footer = {
-      "  mqctl chaos crash --data db --check ./verify -- ./load db",
-      "  mqctl chaos crash --data d --check 'test -s d/f' -- sh -c 'date > d/f'"
+      "  mqctl chaos crash --data . -- black code.py",
+      "  mqctl chaos crash --data db --read './dump db' --skip power-loss -- ./load db",
+      "  mqctl chaos crash --data db --check ./verify -- ./load db"
     })
 final class ChaosCrashCommand extends BaseCommand {
 
@@ -102,10 +111,19 @@ final class ChaosCrashCommand extends BaseCommand {
   String setup;
 
   @Option(
-      names = "--check",
-      required = true,
+      names = "--read",
       paramLabel = "CMD",
-      description = "Shell command that exits with 0 if a state is good")
+      description = "Shell command that prints the data; its output must be old or new")
+  String read;
+
+  @Option(names = "--durable", description = "Require the new data once the command has succeeded")
+  boolean isDurable;
+
+  @Option(
+      names = "--check",
+      paramLabel = "CMD",
+      description =
+          "Shell command that exits with 0 if a state is good; it gets $MQ_SAID and $MQ_EXIT")
   String check;
 
   @Option(
@@ -120,6 +138,16 @@ final class ChaosCrashCommand extends BaseCommand {
       paramLabel = "TIME",
       description = "When a check hangs (default: 20 times its usual time, at least 10s)")
   TimeSpan checkTimeout;
+
+  @Option(
+      names = "--only",
+      paramLabel = "EVENT",
+      split = ",",
+      description = "Events to test: ${COMPLETION-CANDIDATES} (default: all)")
+  List<Event> only = new ArrayList<>();
+
+  @Option(names = "--skip", paramLabel = "EVENT", split = ",", description = "Events to leave out")
+  List<Event> skip = new ArrayList<>();
 
   @Option(
       names = "--fs",
@@ -142,6 +170,9 @@ final class ChaosCrashCommand extends BaseCommand {
       description = "Parent of the folder of the results (default: runs)")
   Path runs;
 
+  @Option(names = "--fresh", description = "Start again instead of continuing an unfinished test")
+  boolean isFresh;
+
   @Mixin JunitOption junit;
 
   @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "Command to test, after --")
@@ -156,25 +187,53 @@ final class ChaosCrashCommand extends BaseCommand {
   }
 
   private ExitCode test() throws IOException, InterruptedException {
-    CrashPlan plan = plan();
+    Places places = places();
     Path parent = parentOfResults();
+    CrashPlan plan = plan(places, parent);
     CrashResult result;
     try (ShutdownGuard _ = new ShutdownGuard()) {
       result = CrashRun.run(plan, progress());
+      Path folder =
+          RunFolder.create(parent, "crash", LocalDateTime.now(ZoneId.systemDefault())).path();
+      new SavedStates(folder).write(result);
+      CrashPage.write(result, folder);
+      print(result, folder);
+      addCases(result, folder);
+      out().flush();
     }
-    Path folder =
-        RunFolder.create(parent, "crash", LocalDateTime.now(ZoneId.systemDefault())).path();
-    new SavedStates(folder).write(result);
-    CrashPage.write(result, folder);
-    print(result, folder);
-    addCases(result, folder);
+    if (result.wasInterrupted()) {
+      throw new InterruptedException();
+    }
     return ExitCode.valueOf(result.verdict().name());
   }
 
-  private CrashPlan plan() throws IOException {
-    Places places = places();
-    if (check.isBlank()) {
+  private Criterion criterion() {
+    if (check != null && read != null) {
+      throw ClusterException.usage("--check and --read exclude each other; give one of them.");
+    } else if (check == null && checkStays) {
+      throw ClusterException.usage("--check-stays needs --check.");
+    } else if (check != null && isDurable) {
+      throw ClusterException.usage(
+          "--durable does not apply to --check; let the check require the new data if $MQ_EXIT is"
+              + " 0.");
+    } else if (check != null && check.isBlank()) {
       throw ClusterException.usage("--check is empty; give a command that fails on a bad state.");
+    } else if (read != null && read.isBlank()) {
+      throw ClusterException.usage(
+          "--read is empty; give a command that prints the program's data.");
+    } else if (check != null) {
+      return new Criterion(checkStays ? Kind.STAYING_CHECK : Kind.CHECK, check, false);
+    }
+    return new Criterion(
+        read == null ? Kind.OLD_OR_NEW : Kind.READ,
+        Objects.requireNonNullElse(read, ""),
+        isDurable);
+  }
+
+  private CrashPlan plan(Places places, Path parent) {
+    Events events = new Events(new TreeSet<>(only), new TreeSet<>(skip));
+    if (Stream.of(Event.values()).noneMatch(events::isChosen)) {
+      throw ClusterException.usage("--skip leaves no event to test; take one out of it.");
     }
     int cores = Math.min(Runtime.getRuntime().availableProcessors(), MAX_DEFAULT_JOBS);
     int workers = Objects.requireNonNullElse(jobs, cores);
@@ -183,13 +242,14 @@ final class ChaosCrashCommand extends BaseCommand {
         places,
         Optional.ofNullable(setup),
         command,
-        check,
-        checkStays,
+        criterion(),
         Optional.ofNullable(checkTimeout).map(span -> duration("--check-timeout", span)),
+        events,
         fileSystems.kinds(),
         fileSystems == FileSystems.POSIX,
         duration("--time", time),
         workers,
+        Optional.of(parent).filter(_ -> !isFresh),
         context().environment());
   }
 
@@ -298,17 +358,26 @@ final class ChaosCrashCommand extends BaseCommand {
       lines.add((found.isNote() ? "Note: " : "VIOLATION ") + found.title());
       details(found, i + 1, folder).forEach(line -> lines.add("  " + line));
     }
-    lines.addAll(result.findings().isEmpty() ? List.of() : List.of(""));
-    result.doubts().stream().skip(isViolation ? 0 : 1).forEach(d -> lines.add("Also, " + d + "."));
-    if (result.coverage().states().total() > 0) {
-      if (isViolation || !result.doubts().isEmpty()) {
-        lines.add("The test " + result.coverage().text() + ".");
-      }
-      lines.add(CrashText.scope(result));
+    if (!result.coverage().isEmpty()) {
+      lines.add("");
+      lines.addAll(aligned(CrashText.table(result)));
+      lines.add("");
     }
-    CrashText.untested(result).ifPresent(lines::add);
+    result.doubts().stream().skip(isViolation ? 0 : 1).forEach(d -> lines.add("Also, " + d + "."));
+    lines.addAll(CrashText.summary(result));
     lines.add("Report: " + folder.resolve("report.html"));
     return lines;
+  }
+
+  private static List<String> aligned(List<List<String>> rows) {
+    String format =
+        IntStream.range(0, rows.getFirst().size())
+            .map(
+                column ->
+                    rows.stream().mapToInt(row -> row.get(column).length()).max().orElseThrow())
+            .mapToObj(width -> "%-" + width + "s")
+            .collect(Collectors.joining("  "));
+    return rows.stream().map(row -> format.formatted(row.toArray()).stripTrailing()).toList();
   }
 
   private static List<String> details(Found found, int number, Path folder) {

@@ -20,9 +20,9 @@ import picocli.CommandLine.Parameters;
       "Rebuild the state of a finding of chaos crash",
       "",
       "Runs a shell, or a command such as a debugger, that sees a fresh copy of the",
-      "state at the path of the tested folder, with $MQ_DATA and $MQ_SAID set. The real",
-      "folder is not changed, but files outside it are. Exit code 1 if the command",
-      "fails."
+      "state at the path of the tested folder, with $MQ_DATA, $MQ_SAID and $MQ_EXIT",
+      "set. The real folder is not changed, but files outside it are. Exit code 1 if",
+      "the command fails."
     },
     footer = {
       "  mqctl chaos rebuild runs/latest 1 -- gdb --args ./check data",
@@ -64,7 +64,9 @@ final class ChaosRebuildCommand extends BaseCommand {
     // Ctrl-C is meant for the debugger.
     Object handler = Signals.register("INT", () -> {});
     try {
-      return states.enter(finding, words, environment) == 0 ? ExitCode.OK : ExitCode.FAILED;
+      return states.enter(finding, words, environment, this::warn) == 0
+          ? ExitCode.OK
+          : ExitCode.FAILED;
     } finally {
       Signals.unregister("INT", handler);
     }
@@ -74,7 +76,7 @@ final class ChaosRebuildCommand extends BaseCommand {
     if (command != null) {
       throw ClusterException.usage("--into and a command exclude each other.");
     }
-    states.copy(finding, into);
+    states.copy(finding, into, this::warn);
     String said = states.said(finding).toString();
     if (isTable()) {
       note("Wrote the state to %s. What the command had printed is in %s.".formatted(into, said));

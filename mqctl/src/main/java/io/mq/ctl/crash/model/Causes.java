@@ -40,7 +40,7 @@ final class Causes {
   }
 
   /** Returns the first lost change of a name, else the last lost write, else the last call. */
-  private static int culprit(CrashState state) {
+  static int culprit(CrashState state) {
     Crash crash = state.crash();
     if (crash.losesNames()) {
       return crash.names().isEmpty() ? crash.cut() : crash.names().getFirst().call();

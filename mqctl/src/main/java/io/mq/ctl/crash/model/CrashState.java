@@ -9,7 +9,7 @@ import java.util.Set;
 public final class CrashState {
 
   /** All that a check can see of a state. */
-  record Key(long identity, int said) {}
+  record Key(long identity, int promised) {}
 
   private final Replay replay;
   private final Crash crash;
@@ -40,6 +40,28 @@ public final class CrashState {
   /** Returns how many bytes the command had printed. */
   public int said() {
     return replay.disk(point()).said;
+  }
+
+  /** Returns true if the command had ended. */
+  public boolean isAtEnd() {
+    return point() == replay.end() && loss() != Loss.CUT_WRITE;
+  }
+
+  /** Returns a measure of what the command had promised. Its end promises more than any output. */
+  int promised() {
+    return said() + (isAtEnd() ? 1 : 0);
+  }
+
+  /** Returns what a kill leaves of the same run, after some number of calls. */
+  public CrashState killedAt(int point) {
+    return replay.state(Crash.kill(point));
+  }
+
+  /** Returns the last path of the file on which a call is lost or fails, or an empty text. */
+  public String file() {
+    return replay
+        .roles()
+        .fileOf(replay.failures().isEmpty() ? Causes.culprit(this) : replay.failures().getFirst());
   }
 
   public Loss loss() {
@@ -81,7 +103,7 @@ public final class CrashState {
   }
 
   Key key() {
-    return new Key(folder.identity(), said());
+    return new Key(folder.identity(), promised());
   }
 
   CrashState on(Set<FileSystemKind> kinds) {

@@ -62,7 +62,7 @@ public final class CrashStates {
   /** Adds a state to those with the same folder, none of which has more output. */
   private static void add(List<CrashState> same, CrashState state) {
     CrashState added = state;
-    if (!same.isEmpty() && same.getLast().said() == state.said()) {
+    if (!same.isEmpty() && same.getLast().promised() == state.promised()) {
       CrashState other = same.removeLast();
       Set<FileSystemKind> kinds = EnumSet.noneOf(FileSystemKind.class);
       kinds.addAll(other.fileSystems());
@@ -91,7 +91,7 @@ public final class CrashStates {
     Map<String, Integer> ofShape = new HashMap<>();
     List<Place> rounds = new ArrayList<>();
     for (CrashState state : sorted(states, Comparator.comparingLong(s -> s.folder().identity()))) {
-      int round = ofShape.merge(shape(state), 1, Integer::sum);
+      int round = ofShape.merge(neighbours(state), 1, Integer::sum);
       rounds.add(new Place(state, round + (state.isBeforeOutput() ? DELAY_BEFORE_OUTPUT : 0)));
     }
     Map<Loss, Integer> ofLoss = new HashMap<>();
@@ -106,7 +106,8 @@ public final class CrashStates {
     return turns.stream().map(Place::state).toList();
   }
 
-  private static String shape(CrashState state) {
+  /** Returns the loss of a state, and the shapes of the calls around it. */
+  static String neighbours(CrashState state) {
     Replay replay = state.replay();
     Crash crash = state.crash();
     return String.join(

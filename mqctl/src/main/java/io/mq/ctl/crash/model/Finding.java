@@ -1,6 +1,7 @@
 package io.mq.ctl.crash.model;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * One cause of failing states.
@@ -30,6 +31,51 @@ public record Finding(
   /** Returns true if the command had promised nothing yet. */
   public boolean isBeforeOutput() {
     return state.isBeforeOutput();
+  }
+
+  /** Returns a key that is equal for findings that differ only in files of one type. */
+  public String pattern() {
+    Stream<String> calls =
+        lines.stream()
+            .filter(line -> !line.remark().isEmpty())
+            .map(line -> line.text().split(" ", 2)[0])
+            .distinct();
+    return String.join(
+        "\n",
+        event,
+        calls.toList().toString(),
+        advice.replaceAll("(that becomes )?`.*`|\".*\"|\\d+", ""),
+        Roles.extension(state.file()));
+  }
+
+  /**
+   * Returns the finding with other advice, to which the calls that were not reached add nothing.
+   */
+  public Finding withAdvice(String sentence) {
+    List<Line> made = lines.stream().filter(line -> line.call() < state.point()).toList();
+    return new Finding(state, reason, states, cause, event, made, sentence, false);
+  }
+
+  /** Returns the finding of a kill as that of a power loss, which can leave the same state. */
+  public Finding asPowerLoss() {
+    List<Line> reworded =
+        lines.stream()
+            .map(
+                line ->
+                    new Line(
+                        line.call(),
+                        line.text(),
+                        line.remark().replace("the command is killed", "the power fails")))
+            .toList();
+    return new Finding(
+        state,
+        reason,
+        states,
+        cause,
+        event.replace("a kill", "a power loss"),
+        reworded,
+        advice,
+        isFixTried);
   }
 
   Finding withStates(int count) {

@@ -4,10 +4,12 @@ import io.mq.ctl.disk.Loss;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Groups failing states by their cause, and explains each cause.
@@ -40,7 +42,9 @@ public final class Findings {
   }
 
   /** Each fix that is tried replays the whole log, and keeps its states. */
-  private static final int MAX_FIXES = 24;
+  private static final int MAX_FIXES = 48;
+
+  private static final int MAX_PLACES = 8;
 
   private static final int MAX_REPLAYED_CALLS = 50_000;
 
@@ -132,7 +136,7 @@ public final class Findings {
   private boolean isRemoved(Group group, CrashState state) {
     Optional<CrashState> left = group.fix.orElseThrow().remainder(state);
     return left.isEmpty()
-        || (left.get().said() < state.said()
+        || (left.get().promised() < state.promised()
             && group.passesEarlier.computeIfAbsent(state.loss(), _ -> !fails(left.get())));
   }
 
@@ -149,17 +153,34 @@ public final class Findings {
     if (known != null && Causes.isTorn(smallest)) {
       return known;
     }
-    for (int call : placesForSync(smallest)) {
+    Optional<Fix> partial = Optional.empty();
+    List<Integer> places = placesForSync(smallest);
+    for (int call : places.subList(0, Math.min(places.size(), MAX_PLACES))) {
       if (fixes >= MAX_FIXES || fixes * smallest.replay().end() > MAX_REPLAYED_CALLS) {
         return add(wording.unfinished("Too many causes to try a fix for each."), null);
       }
       fixes++;
       Fix fix = new Fix(smallest.replay(), call);
-      if (!fails(fix.again(smallest)) && passesWith(fix, state) && passesWith(fix, smallest)) {
-        return add(isOutOfTime ? wording.outOfTime() : wording.ofFix(fix), fix);
+      if (!fails(fix.again(smallest)) && passesWith(fix, smallest)) {
+        if (passesWith(fix, state)) {
+          return add(isOutOfTime ? wording.outOfTime() : wording.ofFix(fix), fix);
+        }
+        partial = partial.or(() -> Optional.of(fix));
       }
     }
-    return add(isOutOfTime ? wording.outOfTime() : wording.withoutFix(), null);
+    if (isOutOfTime) {
+      return add(wording.outOfTime(), null);
+    } else if (partial.isPresent()) {
+      // The larger state has a second cause, which its own smaller states show.
+      return add(wording.ofFix(partial.get()), partial.get());
+    }
+    return add(
+        places.size() > MAX_PLACES
+            ? wording.unfinished(
+                "A sync was tried at %d of %d places, and helps at none of those."
+                    .formatted(MAX_PLACES, places.size()))
+            : wording.withoutFix(),
+        null);
   }
 
   private Group add(Finding finding, Fix fix) {
@@ -172,20 +193,22 @@ public final class Findings {
   }
 
   /**
-   * Returns the last lost change of a name and the last lost write. A crash right after such a call
-   * is left out, since it would come before the sync.
+   * Returns the lost calls after which a sync can come: the changes of names and then the writes,
+   * each the latest first, and one for each line of the program. No sync comes between a call and a
+   * crash right after it, unless the command had ended by then.
    */
   private static List<Integer> placesForSync(CrashState state) {
-    List<Integer> places = new ArrayList<>();
-    List<Integer> lost = state.lost().reversed();
     Replay replay = state.replay();
-    for (boolean isWrite : List.of(false, true)) {
-      lost.stream()
-          .filter(call -> (replay.call(call) instanceof Call.Write) == isWrite)
-          .findFirst()
-          .filter(call -> call + 1 < state.point() && !replay.isBetweenStores(call + 1))
-          .ifPresent(places::add);
+    Set<String> lines = new HashSet<>();
+    List<Integer> places = new ArrayList<>();
+    for (int call : state.lost().reversed()) {
+      if ((call + 1 < state.point() || state.isAtEnd())
+          && !replay.isBetweenStores(call + 1)
+          && lines.add(Fix.line(replay, call))) {
+        places.add(call);
+      }
     }
+    places.sort(Comparator.comparing(call -> replay.call(call) instanceof Call.Write));
     return places;
   }
 

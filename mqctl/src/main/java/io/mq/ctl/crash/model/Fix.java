@@ -29,13 +29,13 @@ final class Fix {
   Fix(Replay replay, int call) {
     this.replay = replay;
     this.call = call;
-    String place = place(call);
+    String line = line(replay, call);
     List<Call> calls = new ArrayList<>();
     moved = new int[replay.end()];
     for (int i = 0; i < replay.end(); i++) {
       moved[i] = calls.size();
       calls.add(replay.call(i));
-      if (replay.shape(i).equals(replay.shape(call)) && place(i).equals(place)) {
+      if (replay.shape(i).equals(replay.shape(call)) && line(replay, i).equals(line)) {
         calls.addAll(syncsAfter(i));
       }
     }
@@ -64,7 +64,7 @@ final class Fix {
    * that they do not save. A sync that saves only some can turn one bad state into another.
    */
   CrashState again(CrashState state) {
-    int point = moved[state.point() - 1] + 1;
+    int point = state.isAtEnd() ? fixed.end() : moved[state.point() - 1] + 1;
     Disk disk = fixed.disk(point);
     List<Integer> lost = state.lost().stream().map(index -> moved[index]).toList();
     Map<Integer, Crash.Version> files = new HashMap<>();
@@ -96,15 +96,23 @@ final class Fix {
 
   /** Returns what to sync, such as "the directory `.`". */
   String target() {
-    List<String> paths = syncsAfter(call).stream().map(sync -> "`" + sync.path() + "`").toList();
+    List<String> paths =
+        syncsAfter(call).stream()
+            .map(sync -> replay.roles().describe(sync.inode(), sync.path(), call))
+            .toList();
     boolean isFile =
         replay.disk(call).running.inode(syncsAfter(call).getFirst().inode()) instanceof Inode.File;
     String noun = isFile ? "the file " : paths.size() == 1 ? "the directory " : "the directories ";
     return noun + String.join(" and ", paths);
   }
 
+  /** Returns a key that is equal for the calls which seem to come from one line of the program. */
+  static String line(Replay replay, int index) {
+    return replay.shape(index) + ", " + place(replay, index);
+  }
+
   /** Tells the last of a row of writes to a file from those within the row. */
-  private String place(int index) {
+  private static String place(Replay replay, int index) {
     if (replay.call(index) instanceof Call.Write write
         && replay.call(index + 1) instanceof Call.Write next
         && next.inode() == write.inode()) {

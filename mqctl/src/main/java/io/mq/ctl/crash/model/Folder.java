@@ -3,6 +3,7 @@ package io.mq.ctl.crash.model;
 import io.mq.ctl.crash.model.Inode.Directory;
 import io.mq.ctl.crash.model.Inode.Directory.Child;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,11 @@ public final class Folder {
   public Inode inode(int number) {
     Node node = Trie.get(nodes, number);
     return node == null ? null : node.inode();
+  }
+
+  /** Returns a number above those of all inodes. */
+  public int nextNumber() {
+    return 1 + Collections.max(Trie.keys(nodes)).intValue();
   }
 
   /** Returns the times of an inode, if they are known. */
@@ -188,6 +194,7 @@ public final class Folder {
     return switch (inode(number)) {
       case Inode.File file -> file.mode();
       case Directory directory -> directory.mode();
+      case Inode.Unread file -> file.mode();
       case Inode.Symlink _ -> 0777;
     };
   }
@@ -196,6 +203,7 @@ public final class Folder {
     return switch (inode(number)) {
       case Inode.File file -> with(number, new Inode.File(file.bytes(), mode));
       case Directory directory -> with(number, directory.withMode(mode));
+      case Inode.Unread _ -> throw new IllegalStateException("not read: inode " + number);
       case Inode.Symlink _ -> this;
     };
   }

@@ -1,5 +1,6 @@
 package io.mq.ctl.crash.model;
 
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -14,6 +15,19 @@ public sealed interface Inode {
     @Override
     public long hash() {
       return Hashes.mix(bytes.hash(), mode);
+    }
+  }
+
+  /**
+   * A regular file that no call has touched, and whose contents are therefore not in memory.
+   *
+   * @param origin the path of the real file that has them
+   */
+  record Unread(String origin, long size, int mode, FileTime modified) implements Inode {
+
+    @Override
+    public long hash() {
+      return Hashes.mix(Hashes.mix(Hashes.of(origin), size), Hashes.mix(modified.hashCode(), mode));
     }
   }
 
@@ -56,6 +70,11 @@ public sealed interface Inode {
     @Override
     public long hash() {
       return Hashes.mix(sum, -2L - mode);
+    }
+
+    /** Counts its entries. */
+    public int size() {
+      return Trie.keys(children).stream().mapToInt(key -> Trie.get(children, key).size()).sum();
     }
 
     boolean isEmpty() {

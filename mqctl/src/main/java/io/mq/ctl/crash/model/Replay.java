@@ -21,6 +21,7 @@ final class Replay {
   private final List<Integer> journal = new ArrayList<>();
   private final List<Integer> failures = new ArrayList<>();
   private final String[] shapes;
+  private Roles roles;
 
   Replay(CallLog log) {
     calls = log.calls();
@@ -50,9 +51,16 @@ final class Replay {
       return "";
     }
     if (shapes[index] == null) {
-      shapes[index] = Shapes.of(calls.get(index));
+      shapes[index] = roles().shape(index);
     }
     return shapes[index];
+  }
+
+  Roles roles() {
+    if (roles == null) {
+      roles = new Roles(this);
+    }
+    return roles;
   }
 
   Disk disk(int point) {

@@ -52,9 +52,12 @@ final class Wording {
 
   Finding ofFix(Fix fix) {
     int call = fix.call() + 1;
-    String advice = "Fix: sync %s between %d and %d.".formatted(fix.target(), call, call + 1);
+    String when = call == replay.end() ? "after %d, before the command exits" : "between %d and %d";
+    String advice = "Fix: sync " + fix.target() + " " + when.formatted(call, call + 1) + ".";
     remarkLost();
-    remarks.putIfAbsent(call, "");
+    if (call < replay.end()) {
+      remarks.putIfAbsent(call, "");
+    }
     return finding(Causes.ofFix(state, fix), advice, true);
   }
 

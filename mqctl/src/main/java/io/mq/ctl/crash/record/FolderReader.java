@@ -26,8 +26,11 @@ public final class FolderReader {
 
   private final Map<Object, Integer> numbers = new HashMap<>();
   private final Map<Bytes, Bytes> shared = new HashMap<>();
+  private final Map<String, Inode.Unread> unread = new HashMap<>();
+  private final boolean isSurvey;
   private Folder folder = Folder.empty();
   private long bytes;
+  private long readBytes;
   private int entries;
 
   /**
@@ -37,18 +40,26 @@ public final class FolderReader {
    * @throws IOException with a sentence, if it is unreadable or beyond the limits
    */
   FolderReader(Roots roots, Folder similar) throws IOException {
+    this(roots, similar, false);
+  }
+
+  /** Reads a folder, or with {@code isSurvey} all but the contents of its files. */
+  FolderReader(Roots roots, Folder similar, boolean isSurvey) throws IOException {
+    this.isSurvey = isSurvey;
     for (Folder.Entry entry : similar.entries()) {
       if (entry.inode() instanceof Inode.File file) {
         shared.put(file.bytes(), file.bytes());
+      } else if (entry.inode() instanceof Inode.Unread file) {
+        unread.put(entry.path(), file);
       }
     }
     for (Roots.Root root : roots.all()) {
       try {
         if (root.name().isEmpty()) {
-          add(root.place(), 0);
+          add(root.place(), "", 0);
         } else {
           numbers.put(roots, Folder.ROOT); // No real directory stands for it.
-          int added = add(root.place(), 0);
+          int added = add(root.place(), root.name(), 0);
           folder = folder.link(Folder.ROOT, root.name(), added);
         }
       } catch (AccessDeniedException e) {
@@ -60,7 +71,12 @@ public final class FolderReader {
 
   /** Returns what the folders hold. */
   public static Folder read(Roots roots) throws IOException {
-    return new FolderReader(roots, Folder.empty()).folder();
+    return read(roots, Folder.empty());
+  }
+
+  /** Returns what the folders hold, and leaves unread what is unread in a similar one. */
+  public static Folder read(Roots roots, Folder similar) throws IOException {
+    return new FolderReader(roots, similar).folder();
   }
 
   Folder folder() {
@@ -72,7 +88,7 @@ public final class FolderReader {
     return numbers;
   }
 
-  private int add(Path path, int depth) throws IOException {
+  private int add(Path path, String name, int depth) throws IOException {
     BasicFileAttributes real = attributes(path);
     if (real.isOther()) {
       return Folder.NONE;
@@ -86,23 +102,36 @@ public final class FolderReader {
     numbers.put(real.fileKey(), number);
     bytes += real.isRegularFile() ? real.size() : 0;
     Limits.require(bytes, Limits.FOLDER_BYTES, "the files of the folder have", "bytes");
-    Limits.requireMemory(bytes);
     Inode inode = withoutContents(path, real);
     if (inode instanceof Inode.File file) {
-      Bytes contents = contents(path);
-      inode = new Inode.File(shared.getOrDefault(contents, contents), file.mode());
+      inode = file(path, name, real, file.mode());
     }
     folder = folder.with(number, inode);
     if (real.isDirectory()) {
       try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
         for (Path child : children) {
-          int added = add(child, depth + 1);
-          folder = folder.link(number, text(child.getFileName()), added);
+          String last = text(child.getFileName());
+          int added = add(child, name.isEmpty() ? last : name + "/" + last, depth + 1);
+          folder = folder.link(number, last, added);
         }
       }
     }
     folder = folder.withTimes(number, times(folder.inode(number), real));
     return number;
+  }
+
+  private Inode file(Path path, String name, BasicFileAttributes real, int mode)
+      throws IOException {
+    Inode.Unread known = unread.get(name);
+    if (isSurvey && Files.isReadable(path)) {
+      return new Inode.Unread(path.toString(), real.size(), mode, real.lastModifiedTime());
+    } else if (known != null && known.mode() == mode && Originals.isCopy(path, real, known)) {
+      return known;
+    }
+    readBytes += real.size();
+    Limits.requireMemory(readBytes);
+    Bytes contents = contents(path);
+    return new Inode.File(shared.getOrDefault(contents, contents), mode);
   }
 
   static Times times(Inode inode, BasicFileAttributes real) {

@@ -75,10 +75,11 @@ final class LiveFolder implements AutoCloseable {
         surroundings.testedDevices().size() > 1
             ? Optional.of(new SeparateJournals(this::deviceOf))
             : Optional.empty();
-    FolderReader reader = new FolderReader(roots, similar);
-    numbers = reader.numbers();
-    nextNumber = numbers.size();
-    initial = reader.folder();
+    Optional<Map<Object, Integer>> known = FolderMatch.of(roots, similar, true);
+    FolderReader reader = known.isPresent() ? null : new FolderReader(roots, similar);
+    numbers = known.orElseGet(() -> reader.numbers());
+    initial = known.isPresent() ? similar : reader.folder();
+    nextNumber = initial.nextNumber();
     now = initial;
   }
 
@@ -279,6 +280,13 @@ final class LiveFolder implements AutoCloseable {
     if (node == null) {
       node = new Node(number, new PinnedFile(path));
       nodes.put(number, node);
+      if (now.inode(number) instanceof Inode.Unread unread) {
+        adoptedBytes += unread.size();
+        Limits.requireMemory(adoptedBytes);
+        Bytes contents = FolderReader.contents(node.pin.path());
+        initial = Originals.withContents(initial, number, contents);
+        now = Originals.withContents(now, number, contents);
+      }
       if (now.inode(number) instanceof Inode.File file) {
         node.allocated.set(0, pages(file.bytes().size()));
       }
@@ -387,6 +395,9 @@ final class LiveFolder implements AutoCloseable {
 
   /** Throws unless the replayed log gives the real folder. No process may be left. */
   void requireExact() throws IOException {
+    if (FolderMatch.of(roots, now, false).isPresent()) {
+      return;
+    }
     List<Folder.Change> changes = new FolderReader(roots, now).folder().changesFrom(now);
     for (Folder.Change change : changes) {
       if (change.before() == null

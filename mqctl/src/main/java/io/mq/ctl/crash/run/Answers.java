@@ -1,28 +1,47 @@
 package io.mq.ctl.crash.run;
 
-import io.mq.ctl.crash.model.CrashState;
 import io.mq.ctl.crash.model.Findings.Answer;
-import io.mq.ctl.crash.model.Folder;
 import java.io.IOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What the check says of states, each asked once, whichever run has left it. Thread-safe. */
+/**
+ * What the rule says of states. Its process sees each once, whichever run has left it. Thread-safe.
+ */
 final class Answers {
 
-  private record Question(long folder, String said) {}
+  private record Key(long folder, String said, OptionalInt exit) {}
 
-  private final Map<Question, Answer> known = new ConcurrentHashMap<>();
+  private final Map<Key, Outcome> known;
+  private final Rule rule;
+  private final boolean isDurable;
   private final Duration limit;
 
-  /** Creates the answers of a check that counts as hanging after a limit. */
-  Answers(Duration limit) {
+  /**
+   * Creates the answers of a rule whose process counts as hanging after a limit.
+   *
+   * @param isDurable whether no crash may undo a command that has succeeded
+   */
+  Answers(Rule rule, boolean isDurable, Duration limit) {
+    this(new ConcurrentHashMap<>(), rule, isDurable, limit);
+  }
+
+  private Answers(Map<Key, Outcome> known, Rule rule, boolean isDurable, Duration limit) {
+    this.known = known;
+    this.rule = rule;
+    this.isDurable = isDurable;
     this.limit = limit;
+  }
+
+  Answers durable() {
+    return new Answers(known, rule, true, limit);
+  }
+
+  Rule rule() {
+    return rule;
   }
 
   Duration limit() {
@@ -30,48 +49,56 @@ final class Answers {
   }
 
   /** Returns the answer for a state, which is unknown if the deadline comes first. */
-  Answer of(Worker worker, CrashState state, byte[] output, long deadline)
+  Answer of(Worker worker, Recorded run, Question question, long deadline)
       throws IOException, InterruptedException {
-    Question question = new Question(state.folder().identity(), digest(output, state.said()));
-    Answer answer = known.get(question);
-    if (answer == null) {
-      answer = ask(worker.checker(), state.folder(), Arrays.copyOf(output, state.said()), deadline);
-      if (answer.isKnown()) {
-        known.put(question, answer);
+    if (rule instanceof OldOrNew && System.nanoTime() - deadline >= 0) {
+      return Answer.UNKNOWN;
+    }
+    return judge(probe(worker, deadline), run, question);
+  }
+
+  /** Runs the process, even if it has seen the state before. */
+  Answer ask(Checker checker, Recorded run, Question question, long deadline)
+      throws IOException, InterruptedException {
+    return judge(each -> run(checker, each, deadline), run, question);
+  }
+
+  private Answer judge(Rule.Probe probe, Recorded run, Question question)
+      throws IOException, InterruptedException {
+    Answer answer = rule.judge(probe, run, question);
+    return isDurable && answer.equals(Answer.PASSED) && question.exit().equals(OptionalInt.of(0))
+        ? rule.requireDone(probe, run, question)
+        : answer;
+  }
+
+  /** Returns a probe that starts no process for a state that is known. */
+  Rule.Probe probe(Worker worker, long deadline) {
+    return question -> {
+      Key key =
+          new Key(question.folder().identity(), Outcome.digest(question.said()), question.exit());
+      if (!known.containsKey(key)) {
+        run(worker.checker(), question, deadline).ifPresent(outcome -> known.put(key, outcome));
       }
-    }
-    return answer;
+      return Optional.ofNullable(known.get(key));
+    };
   }
 
-  private static String digest(byte[] bytes, int length) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      digest.update(bytes, 0, length);
-      return HexFormat.of().formatHex(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  /** Runs the check, even if it has seen the state before. */
-  Answer ask(Checker checker, Folder folder, byte[] said, long deadline)
+  private Optional<Outcome> run(Checker checker, Question question, long deadline)
       throws IOException, InterruptedException {
     long left = deadline - System.nanoTime();
     if (left <= 0) {
-      return Answer.UNKNOWN;
+      return Optional.empty();
     }
     try {
-      return checker
-          .check(folder, said, Duration.ofNanos(Math.min(left, limit.toNanos())))
-          .map(Answer::failed)
-          .orElse(Answer.PASSED);
+      return Optional.of(
+          checker.check(question, Duration.ofNanos(Math.min(left, limit.toNanos()))));
     } catch (Checker.Timeout e) {
-      return left < limit.toNanos() ? Answer.UNKNOWN : Answer.failed(hangs(limit));
+      return left < limit.toNanos() ? Optional.empty() : Optional.of(hangs(limit));
     }
   }
 
-  static String hangs(Duration limit) {
-    return "the check did not end within " + words(limit);
+  static Outcome hangs(Duration limit) {
+    return Outcome.failed("the check did not end within " + words(limit));
   }
 
   static String words(Duration time) {

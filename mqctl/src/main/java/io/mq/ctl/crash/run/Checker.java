@@ -1,9 +1,7 @@
 package io.mq.ctl.crash.run;
 
-import io.mq.ctl.crash.model.Folder;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 
 /** Runs the user's check on one state at a time. Not thread-safe. */
 interface Checker extends AutoCloseable {
@@ -18,12 +16,7 @@ interface Checker extends AutoCloseable {
     void prepare() throws IOException;
   }
 
-  /**
-   * Returns what is wrong with a state, if anything.
-   *
-   * @param said what the command had printed
-   */
-  Optional<String> check(Folder state, byte[] said, Duration limit)
+  Outcome check(Question question, Duration limit)
       throws IOException, InterruptedException, Timeout;
 
   /** Ends the processes of the check. The next state starts it again. */

@@ -2,18 +2,26 @@ package io.mq.ctl.crash.run;
 
 import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.Finding;
+import io.mq.ctl.crash.model.Trees;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The outcome of a crash test. Its sentences lack a full stop.
  *
  * @param log the run in which nothing failed
- * @param findings the violations, and then the notes
+ * @param findings the violations, the worst first, and then the notes
  * @param doubts what keeps the verdict from being OK
  * @param untested what the command changed outside the tested folders
+ * @param checkpoint empty if no state was checked
  */
 public record CrashResult(
     CrashPlan plan,
@@ -23,6 +31,9 @@ public record CrashResult(
     List<String> doubts,
     List<String> warnings,
     Untested untested,
+    Buffering buffering,
+    Optional<Checkpoint> checkpoint,
+    boolean wasInterrupted,
     Duration time) {
 
   public enum Verdict {
@@ -31,11 +42,29 @@ public record CrashResult(
     UNDECIDED
   }
 
+  /** How bad a finding is, the worst first. */
+  public enum Harm {
+    /** The state is rejected even if the command had promised nothing. */
+    DAMAGE,
+    /** It is rejected only because of what the command had printed, or because it had ended. */
+    BROKEN_PROMISE,
+    /** A file is damaged, but its old contents are there under another name. */
+    COPY_REMAINS,
+    /** It passes once a temporary file, such as a lock, is removed. */
+    LEFTOVER
+  }
+
   /** How much of one kind of work was done. */
   public record Count(int done, int total) {
 
+    static final Count NONE = new Count(0, 0);
+
     boolean isComplete() {
       return done == total;
+    }
+
+    Count plus(Count other) {
+      return new Count(done + other.done, total + other.total);
     }
 
     /** Returns words such as "240 of 595 states", or "595 states" if none is left. */
@@ -45,22 +74,76 @@ public record CrashResult(
   }
 
   /**
+   * What was covered of one event.
+   *
+   * @param work its states, or its failed calls, each of which is a further run of the command
+   * @param earlier how much of that passed in earlier runs of the test
+   * @param isInDoubt whether a state was rejected, or could not be judged
+   */
+  public record Tally(Count shapes, Count work, int earlier, boolean isInDoubt) {
+
+    static final Tally NONE = new Tally(Count.NONE, Count.NONE, 0, false);
+
+    Tally plus(Tally other) {
+      return new Tally(
+          shapes.plus(other.shapes),
+          work.plus(other.work),
+          earlier + other.earlier,
+          isInDoubt || other.isInDoubt);
+    }
+  }
+
+  /**
    * What was covered.
    *
+   * @param events those whose states were listed, each state under the likeliest event
    * @param posixStates the states that only POSIX allows, unless they count as real ones
-   * @param failedCalls each is a further run of the command
    */
   public record Coverage(
-      int calls, Count states, Count posixStates, Count failedCalls, int statesAfterFailedCalls) {
+      int calls, Map<Event, Tally> events, Count posixStates, int statesAfterFailedCalls) {
 
     static Coverage none(CallLog log) {
-      Count none = new Count(0, 0);
-      return new Coverage(log.calls().size(), none, none, none, 0);
+      return new Coverage(log.calls().size(), Map.of(), Count.NONE, 0);
+    }
+
+    /** Returns the same, for a recording that may lack states of any event. */
+    Coverage inDoubt() {
+      Map<Event, Tally> doubted = new EnumMap<>(events);
+      doubted.replaceAll(
+          (_, tally) -> new Tally(tally.shapes(), tally.work(), tally.earlier(), true));
+      return new Coverage(calls, doubted, posixStates, statesAfterFailedCalls);
+    }
+
+    Tally of(Predicate<Event> isCounted) {
+      return events.keySet().stream()
+          .filter(isCounted)
+          .map(events::get)
+          .reduce(Tally.NONE, Tally::plus);
+    }
+
+    Tally all() {
+      return of(_ -> true);
+    }
+
+    public Count states() {
+      return of(event -> !event.failsCalls()).work();
+    }
+
+    public Count failedCalls() {
+      return of(Event::failsCalls).work();
+    }
+
+    public boolean isEmpty() {
+      return events.isEmpty();
+    }
+
+    boolean isComplete() {
+      return !isEmpty() && all().work().isComplete();
     }
 
     public String text() {
       return "checked %s of %s, and %s"
-          .formatted(states.of("state"), counted(calls, "call"), failedCalls.of("failed call"));
+          .formatted(states().of("state"), counted(calls, "call"), failedCalls().of("failed call"));
     }
   }
 
@@ -73,19 +156,76 @@ public record CrashResult(
    */
   public record RealKill(int calls, String after, Optional<String> reason) {}
 
-  /**
-   * One cause.
-   *
-   * @param log the run that the finding's calls refer to, which may have a failed call
-   * @param states how many rejected states have this cause, in all runs
-   * @param isNote whether only POSIX allows it, and it therefore is no violation
-   */
-  public record Found(
-      Finding finding, CallLog log, int states, boolean isNote, Optional<RealKill> realKill) {
+  /** One cause. */
+  public static final class Found {
 
-    /** Returns what the command had printed at the crash. */
-    public byte[] said() {
-      return Arrays.copyOf(log.output(), finding.state().said());
+    private final Finding finding;
+    private final Recorded run;
+    private final Harm harm;
+    private final boolean isNote;
+    private final Set<Event> events = EnumSet.noneOf(Event.class);
+    private final SortedSet<String> otherFiles = new TreeSet<>();
+    private int states;
+    private Optional<RealKill> realKill = Optional.empty();
+
+    Found(Finding finding, Recorded run, int states, Harm harm, boolean isNote) {
+      this.finding = finding;
+      this.run = run;
+      this.states = states;
+      this.harm = harm;
+      this.isNote = isNote;
+      events.add(event());
+    }
+
+    public Finding finding() {
+      return finding;
+    }
+
+    /** Returns the run that the finding's calls refer to, which may have a failed call. */
+    public CallLog log() {
+      return run.log();
+    }
+
+    Recorded run() {
+      return run;
+    }
+
+    /** Returns how many rejected states have this cause, in all runs. */
+    public int states() {
+      return states;
+    }
+
+    public Harm harm() {
+      return harm;
+    }
+
+    /** Returns true if only POSIX allows it, or if it breaks nothing that was promised. */
+    public boolean isNote() {
+      return isNote;
+    }
+
+    public Optional<RealKill> realKill() {
+      return realKill;
+    }
+
+    /** Returns the event of the state that is shown. */
+    Event event() {
+      return Event.of(finding.state(), run.failure());
+    }
+
+    /** Returns true if an event leaves a state with this cause. */
+    boolean follows(Event event) {
+      return events.stream().anyMatch(event::includes);
+    }
+
+    /** Returns the other files to which the same happens. */
+    SortedSet<String> otherFiles() {
+      return otherFiles;
+    }
+
+    /** Returns what the check saw. */
+    Question question() {
+      return run.at(finding.state());
     }
 
     /** Returns words such as "after a kill (4 states): the file is empty". */
@@ -94,32 +234,68 @@ public record CrashResult(
           .formatted(finding.event(), counted(states, "state"), finding.reason());
     }
 
-    Found withStates(int count) {
-      return new Found(finding, log, count, isNote, realKill);
+    /** Takes in a finding with the same cause. */
+    void absorb(Found other) {
+      states += other.states;
+      events.addAll(other.events);
+      String file = other.finding.state().file();
+      if (other.event() == event()
+          && !file.equals(finding.state().file())
+          && Trees.find(other.run.first(), file).isPresent()) {
+        otherFiles.add(file);
+      }
     }
 
-    Found withRealKill(Optional<RealKill> kill) {
-      return new Found(finding, log, states, isNote, kill);
+    void confirm(Optional<RealKill> kill) {
+      realKill = kill;
     }
   }
 
+  /** OK needs one state of each shape. What is left beyond that is part of its reason. */
   public Verdict verdict() {
     if (findings.stream().anyMatch(found -> !found.isNote())) {
       return Verdict.VIOLATION;
     }
-    boolean isComplete = coverage.states().isComplete() && coverage.failedCalls().isComplete();
-    return isComplete && doubts.isEmpty() ? Verdict.OK : Verdict.UNDECIDED;
+    Tally all = coverage.all();
+    return all.shapes().isComplete() && !all.isInDoubt() && doubts.isEmpty()
+        ? Verdict.OK
+        : Verdict.UNDECIDED;
+  }
+
+  /** Returns the verdict for one of the chosen events. */
+  Verdict verdict(Event event) {
+    if (findings.stream().anyMatch(found -> !found.isNote() && found.follows(event))) {
+      return Verdict.VIOLATION;
+    }
+    Tally tally = coverage.of(event::includes);
+    return !coverage.isEmpty() && tally.shapes().isComplete() && !tally.isInDoubt()
+        ? Verdict.OK
+        : Verdict.UNDECIDED;
   }
 
   /** Returns the words that follow the verdict. */
   public String reason() {
+    Count shapes = coverage.all().shapes();
     return switch (verdict()) {
       case VIOLATION -> findings.getFirst().title();
-      case OK -> coverage.text() + (untested.isEmpty() ? "" : "; not tested: " + untested.text(1));
+      case OK ->
+          coverage.text()
+              + (coverage.isComplete()
+                  ? ""
+                  : ", with at least one of each of their " + shapes.of("shape"))
+              + (plan.criterion().kind() == CrashPlan.Kind.OLD_OR_NEW
+                  ? "; each file is old or new"
+                  : "")
+              + (buffering == Buffering.LIKELY ? "; the output may have been buffered" : "")
+              + (untested.isEmpty() ? "" : "; not tested: " + untested.text(1));
       case UNDECIDED ->
           doubts.isEmpty()
-              ? "%s when the time ran out; raise --time from %s"
-                  .formatted(coverage.text(), Answers.words(plan.time()))
+              ? "%s when %s, which covers %s; run the same command to continue%s"
+                  .formatted(
+                      coverage.text(),
+                      wasInterrupted ? "it was interrupted" : "the time ran out",
+                      shapes.of("shape"),
+                      wasInterrupted ? "" : ", or raise --time from " + Answers.words(plan.time()))
               : doubts.getFirst();
     };
   }

@@ -1,11 +1,14 @@
 package io.mq.ctl.crash.run;
 
+import io.mq.ctl.crash.model.Agenda;
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.Findings.Answer;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Inode;
+import io.mq.ctl.crash.model.Trees;
 import io.mq.ctl.crash.record.Intervention;
+import io.mq.ctl.crash.record.Originals;
 import io.mq.ctl.crash.record.Recording;
 import io.mq.ctl.crash.record.Roots;
 import io.mq.ctl.crash.run.CrashResult.Coverage;
@@ -13,26 +16,29 @@ import io.mq.ctl.crash.run.CrashResult.Found;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
 
 /** One test of a command: records it, searches its states, and explains what the check rejects. */
 public final class CrashRun {
 
-  /** By default, a check hangs if it takes this many times as long as without a crash. */
-  private static final int HANG_FACTOR = 20;
+  /** After Ctrl-C, the findings get this long to be explained, and each step to be verified. */
+  private static final Duration HURRY = Duration.ofSeconds(4);
 
-  private static final Duration MIN_HANG = Duration.ofSeconds(10);
+  private static final Duration HURRIED_STEP = Duration.ofSeconds(12);
 
   /** Each run that the test's mounts stop, or that moves in unseen files, is repeated. */
   private static final int MAX_ATTEMPTS = 50;
@@ -45,6 +51,10 @@ public final class CrashRun {
   private final long began = System.nanoTime();
   private final long deadline;
   private long commandNanos;
+  private long recordedAt;
+  private boolean wasInterrupted;
+  private Buffering buffering = Buffering.NONE;
+  private Optional<Checkpoint> checkpoint = Optional.empty();
   private Untested ofSetup = Untested.NONE;
   private Untested ofCommand = Untested.NONE;
 
@@ -55,7 +65,8 @@ public final class CrashRun {
   }
 
   /**
-   * Runs a test, and leaves no process and no temporary file behind.
+   * Runs a test, and leaves no process and no temporary file behind. An interrupt after the first
+   * recording ends it early, with what is known.
    *
    * @throws ClusterException if the setup, the command or the check fails without any crash
    */
@@ -69,63 +80,156 @@ public final class CrashRun {
         }
         return test.run(stage);
       } finally {
-        test.workers.forEach(Worker::close);
+        // Deleting a large copy takes a while.
+        test.workers.parallelStream().forEach(Worker::close);
       }
     }
   }
 
   private CrashResult run(Stage stage) throws IOException, InterruptedException {
-    Worker first = workers.getFirst();
-    Folder start = Worker.read(stage.roots(), plan.places().text());
-    if (plan.setup().isPresent()) {
-      start = first.setUp(start, plan.setup().get(), deadline);
-      ofSetup = first.changedOutside(Set.of());
-    }
-    if (!ofSetup.isEmpty()) {
-      warnings.add(discarded("setup", ofSetup) + ", which was discarded");
-    }
-    Recording recording = record(stage, start);
-    CallLog log = recording.log();
-    if (!isUsable(recording)) {
-      return result(log, Coverage.none(log), List.of());
-    }
-    Optional<Answers> answers = tryCheck(log);
+    Folder real = Worker.read(() -> Originals.survey(stage.roots()), plan.places().text());
+    Recording recording = record(stage, setUp(stage, real));
+    Recorded clean = Recorded.of(recording, Optional.empty());
+    Optional<Answers> answers = isUsable(recording) ? calibrate(clean) : Optional.empty();
     if (answers.isEmpty()) {
-      return result(log, Coverage.none(log), List.of());
+      return result(clean.log(), Coverage.none(clean.log()), List.of());
     }
-    Search search = new Search(plan, answers.get(), start, log, commandNanos, deadline);
-    Coverage all = search.coverage();
-    progress.note(
-        "Recorded %d calls; checking %d states and %d failed calls."
-            .formatted(all.calls(), all.states().total(), all.failedCalls().total()));
-    keepOneWorkerIfChecksCollide(answers.get(), log);
-    onAllWorkers(
-        worker -> {
-          if (worker.equals(first)) {
-            tryEmptyFolder(worker, answers.get(), log);
-          }
-          search.work(worker);
-        });
-    workers.stream().skip(1).forEach(Worker::close);
-    long explainNanos = Math.max(deadline - System.nanoTime(), plan.time().toNanos() / 4);
-    Explainer explainer =
-        new Explainer(
-            plan,
-            first,
-            answers.get(),
-            start,
-            recording.outside().isTouched(),
-            System.nanoTime() + explainNanos);
-    List<Found> findings = explainer.explain(search.rejected());
-    doubts.addAll(explainer.doubts());
-    doubts.addAll(search.doubts());
-    if (recording.journalsOverlap()) {
+    if (recording.journalsOverlap() && plan.events().isChosen(Event.POWER_LOSS)) {
       doubts.add(
           "the command changes folders on two file systems with no sync of the first in between,"
               + " and not all that they can lose independently was tried; put them on one");
     }
+    boolean isInDoubt = !doubts.isEmpty();
+    String test = Checkpoint.digest(plan, real);
+    long fingerprint = Agenda.fingerprint(clean.log());
+    Search search =
+        new Search(
+            plan,
+            answers.get(),
+            clean,
+            passedEarlier(test, fingerprint, clean),
+            commandNanos,
+            deadline);
+    List<Found> findings;
+    try {
+      search(search, answers.get(), clean);
+      findings = explain(search, answers.get(), recording);
+    } catch (InterruptedException e) {
+      wasInterrupted = true;
+      search.stop();
+      progress.note("Interrupted; saving what is known.");
+      workers.forEach(Worker::close);
+      findings = explain(search, answers.get(), recording);
+    }
+    Coverage coverage = search.coverage();
+    doubts.addAll(search.doubts());
     warnings.addAll(search.warnings());
-    return result(log, search.coverage(), findings);
+    if (coverage.all().work().total() == 0) {
+      doubts.add("the command makes no call that can meet the chosen events; choose others");
+    }
+    checkpoint =
+        Optional.of(
+            new Checkpoint(
+                test,
+                clean.first().identity(),
+                fingerprint,
+                coverage.isComplete() ? Set.of() : search.passed()));
+    return result(clean.log(), isInDoubt ? coverage.inDoubt() : coverage, findings);
+  }
+
+  /** Returns the folder on which the command starts. */
+  private Folder setUp(Stage stage, Folder real) throws IOException, InterruptedException {
+    stage.expect(real);
+    Folder start = real;
+    if (plan.setup().isPresent()) {
+      start = workers.getFirst().setUp(real, plan.setup().get(), deadline);
+      ofSetup = workers.getFirst().changedOutside(Set.of());
+      stage.expect(start);
+    } else if (stage.isLarge()) {
+      onWorkers(workers.subList(0, Math.min(2, workers.size())), worker -> worker.prepare(real));
+    }
+    if (!ofSetup.isEmpty()) {
+      warnings.add(discarded("setup", ofSetup) + ", which was discarded");
+    }
+    return start;
+  }
+
+  /** Returns the keys of what has passed in an unfinished run of this test. */
+  private Set<Long> passedEarlier(String test, long fingerprint, Recorded clean)
+      throws IOException, InterruptedException {
+    Optional<Checkpoint> earlier =
+        plan.earlierRuns().isPresent()
+            ? Checkpoint.find(plan.earlierRuns().get(), test)
+            : Optional.empty();
+    if (earlier.isPresent()
+        && earlier.get().start() == clean.first().identity()
+        && earlier.get().recording() != fingerprint) {
+      // Either the program has changed, or each run writes other bytes, if only the time of day.
+      TimeUnit.NANOSECONDS.sleep(recordedAt + TimeUnit.SECONDS.toNanos(1) - System.nanoTime());
+      Recording again = workers.getFirst().record(clean.first(), new Intervention.None(), deadline);
+      if (!Recorded.of(again, Optional.empty()).hasSucceeded()
+          || Agenda.fingerprint(again.log()) == fingerprint) {
+        progress.note("The command may have changed since the last run, so the test starts again.");
+        return Set.of();
+      }
+    }
+    return earlier.map(Checkpoint::passed).orElse(Set.of());
+  }
+
+  private void search(Search search, Answers answers, Recorded clean)
+      throws IOException, InterruptedException {
+    Coverage all = search.coverage();
+    progress.note(
+        "Recorded %d calls; checking %d states and %d failed calls of %d shapes%s."
+            .formatted(
+                all.calls(),
+                all.states().total(),
+                all.failedCalls().total(),
+                all.all().shapes().total(),
+                all.all().earlier() == 0
+                    ? ""
+                    : ", except the " + all.all().earlier() + " that passed earlier"));
+    if (plan.criterion().kind() != CrashPlan.Kind.OLD_OR_NEW) {
+      keepOneWorkerIfChecksCollide(answers, clean);
+    }
+    onWorkers(
+        workers,
+        worker -> {
+          if (worker.equals(workers.getFirst())) {
+            tryBlindSpots(worker, answers, clean);
+          }
+          search.work(worker);
+        });
+  }
+
+  private List<Found> explain(Search search, Answers answers, Recording recording)
+      throws IOException, InterruptedException {
+    long nanos =
+        wasInterrupted
+            ? HURRY.toNanos()
+            : Math.max(deadline - System.nanoTime(), plan.time().toNanos() / 4);
+    long until = System.nanoTime() + nanos;
+    Duration grace =
+        wasInterrupted
+            ? HURRIED_STEP
+            : Collections.max(List.of(plan.time(), answers.limit().multipliedBy(2)));
+    boolean needsOutside =
+        recording.outside().isTouched() && plan.criterion().kind() != CrashPlan.Kind.OLD_OR_NEW;
+    List<Search.Rejected> rejected = search.rejected();
+    List<Found> findings = new ArrayList<>();
+    // A check that stays may hold a port.
+    workers.stream().skip(1).forEach(worker -> worker.checker().close());
+    onWorkers(
+        workers.subList(0, 1),
+        worker -> {
+          // A third of the time is kept for verifying, which matters more than a tried fix.
+          Grouping grouping =
+              new Grouping(plan, worker, answers, rejected.getFirst().run(), until - nanos / 3);
+          Verifier verifier = new Verifier(worker, answers, needsOutside, until, grace);
+          findings.addAll(verifier.verified(grouping.of(rejected, search.statesAtEnd())));
+          doubts.addAll(0, verifier.doubts());
+        });
+    return findings;
   }
 
   /** Runs the command without a fault, until the stage suits what it does outside the folders. */
@@ -136,7 +240,8 @@ public final class CrashRun {
     do {
       long recordingBegan = System.nanoTime();
       recording = first.record(start, new Intervention.None(), deadline);
-      commandNanos = System.nanoTime() - recordingBegan;
+      recordedAt = System.nanoTime();
+      commandNanos = recordedAt - recordingBegan;
     } while (++attempts < MAX_ATTEMPTS && stage.adapt(recording.outside()));
     ofCommand = first.changedOutside(recording.outside().writtenThrough());
     return recording;
@@ -196,52 +301,55 @@ public final class CrashRun {
     }
   }
 
-  /** Runs the check on what the command leaves without a crash, and derives its time limit. */
-  private Optional<Answers> tryCheck(CallLog log) throws IOException, InterruptedException {
-    Duration limit = plan.checkTimeout().orElse(Collections.max(List.of(plan.time(), MIN_HANG)));
-    long checkBegan = System.nanoTime();
-    Optional<String> reason;
+  /** Returns nothing, after noting the doubt, if no state can be judged. */
+  private Optional<Answers> calibrate(Recorded clean) throws IOException, InterruptedException {
+    Answers answers;
     try {
-      reason = workers.getFirst().checker().check(log.last(), log.output(), limit);
-    } catch (Checker.Timeout e) {
-      reason = Optional.of(Answers.hangs(limit));
-    }
-    if (reason.isPresent() && !doubts.isEmpty()) {
+      answers = Calibration.of(plan, workers.getFirst().checker(), clean);
+    } catch (Calibration.Unfit e) {
+      if (doubts.isEmpty()) {
+        throw ClusterException.usage(
+            e.getMessage() + hint("setup", ofSetup) + hint("command", ofCommand));
+      }
       return Optional.empty();
-    } else if (reason.isPresent()) {
-      throw ClusterException.usage(
-          "the check must pass without a crash, but it failed: "
-              + reason.get()
-              + hint("setup", ofSetup)
-              + hint("command", ofCommand));
     }
-    Duration patience = Duration.ofNanos(HANG_FACTOR * (System.nanoTime() - checkBegan));
-    return Optional.of(
-        new Answers(plan.checkTimeout().orElse(Collections.max(List.of(patience, MIN_HANG)))));
+    if (answers.rule() instanceof OldOrNew rule
+        && rule.isVacuous()
+        && !plan.criterion().isDurable()) {
+      doubts.add(
+          "the command changes no file that exists before and after it, so the rule that such a"
+              + " file is old or new tests nothing; add --read, --check or --durable");
+      return Optional.empty();
+    }
+    return Optional.of(answers);
   }
 
   /** Checks that share a port or a file would fail for no fault of the state, or pass for none. */
-  private void keepOneWorkerIfChecksCollide(Answers answers, CallLog log)
+  private void keepOneWorkerIfChecksCollide(Answers answers, Recorded clean)
       throws IOException, InterruptedException {
     if (workers.size() == 1) {
       return;
     }
-    Folder last = log.last();
-    AtomicBoolean collides = new AtomicBoolean();
-    onAllWorkers(
-        worker -> {
-          if (answers.ask(worker.checker(), last, log.output(), deadline).reason().isPresent()) {
-            collides.set(true);
-          }
-        });
-    if (collides.get()) {
+    Set<String> reasons = ConcurrentHashMap.newKeySet();
+    onWorkers(
+        workers,
+        worker ->
+            answers
+                .ask(worker.checker(), clean, clean.atEnd(), deadline)
+                .reason()
+                .ifPresent(reasons::add));
+    if (!reasons.isEmpty()) {
       workers.forEach(Worker::close);
       workers.subList(1, workers.size()).clear();
-      warnings.add("checks that run at once disturb each other, so one runs at a time");
+      warnings.add(
+          "checks that run at once disturb each other (%s), so one runs at a time"
+              .formatted(Collections.min(reasons)));
     }
   }
 
-  private void onAllWorkers(Worker.Task work) throws IOException, InterruptedException {
+  /** Runs a task on threads of its own, so that an interrupt always arrives here. */
+  private static void onWorkers(List<Worker> workers, Worker.Task work)
+      throws IOException, InterruptedException {
     List<Callable<Boolean>> tasks = new ArrayList<>();
     for (Worker worker : workers) {
       tasks.add(
@@ -257,20 +365,49 @@ public final class CrashRun {
     } catch (ExecutionException e) {
       if (e.getCause() instanceof IOException problem) {
         throw problem;
+      } else if (e.getCause() instanceof UncheckedIOException problem) {
+        throw problem.getCause();
+      } else if (e.getCause() instanceof ClusterException problem) {
+        throw problem;
       }
       throw new IllegalStateException(e.getCause());
     }
   }
 
-  private void tryEmptyFolder(Worker worker, Answers answers, CallLog log)
+  /** Looks for reasons why the check could pass what it should not. */
+  private void tryBlindSpots(Worker worker, Answers answers, Recorded clean)
       throws IOException, InterruptedException {
-    // A check may well wait for a file that never comes, which must not use up the time.
-    long until = System.nanoTime() + answers.limit().toNanos() / 4;
-    Answer answer =
-        answers.ask(worker.checker(), Folder.empty(), log.output(), Math.min(until, deadline));
-    if (answer.equals(Answer.PASSED)) {
-      warnings.add("the check passes even on an empty folder, so it may notice no loss of data");
+    boolean isCheck = plan.criterion().isCheck();
+    if (answers.rule() instanceof SameReading rule && rule.isConstant()) {
+      warnings.add(
+          "--read prints the same before and after the command, so it may notice no loss of data");
     }
+    // Emptying a large folder would mean copying it again.
+    Folder empty =
+        worker.hasLargeCopy() ? Trees.withoutChanged(clean.first(), clean.last()) : Folder.empty();
+    if (isCheck && ask(worker, answers, clean, clean.atEnd().with(empty)).equals(Answer.PASSED)) {
+      warnings.add(
+          "the check passes even %s, so it may notice no loss of data"
+              .formatted(
+                  worker.hasLargeCopy()
+                      ? "without the files that the command changes"
+                      : "on an empty folder"));
+    }
+    Buffering signs = Buffering.of(clean.log());
+    // Only a check that takes the output for a promise can be misled by it.
+    Question unchanged = new Question(clean.first(), clean.atEnd().said(), OptionalInt.empty());
+    if (isCheck
+        && signs != Buffering.NONE
+        && !ask(worker, answers, clean, unchanged).equals(Answer.PASSED)) {
+      buffering = signs;
+    }
+  }
+
+  /** A check may well wait for a file that never comes, which must not use up the time. */
+  private Answer ask(Worker worker, Answers answers, Recorded clean, Question question)
+      throws IOException, InterruptedException {
+    long until = System.nanoTime() + answers.limit().toNanos() / 4;
+    return answers.ask(worker.checker(), clean, question, Math.min(until, deadline));
   }
 
   private String time() {
@@ -280,6 +417,16 @@ public final class CrashRun {
   private CrashResult result(CallLog log, Coverage coverage, List<Found> findings) {
     Duration time = Duration.ofNanos(System.nanoTime() - began);
     return new CrashResult(
-        plan, log, coverage, findings, List.copyOf(doubts), List.copyOf(warnings), ofCommand, time);
+        plan,
+        log,
+        coverage,
+        findings,
+        List.copyOf(doubts),
+        List.copyOf(warnings),
+        ofCommand,
+        buffering,
+        checkpoint,
+        wasInterrupted,
+        time);
   }
 }

@@ -5,13 +5,17 @@ import io.mq.ctl.crash.run.CrashResult.Count;
 import io.mq.ctl.crash.run.CrashResult.Coverage;
 import io.mq.ctl.crash.run.CrashResult.Found;
 import io.mq.ctl.crash.run.CrashResult.RealKill;
+import io.mq.ctl.crash.run.CrashResult.Tally;
+import io.mq.ctl.crash.run.CrashResult.Verdict;
 import io.mq.ctl.disk.FileSystemKind;
 import io.mq.shared.json.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** A result in lines for people, and in fields for programs. Calls are numbered from 1. */
 public final class CrashText {
@@ -19,33 +23,147 @@ public final class CrashText {
   private static final int MAX_COLUMN = 70;
   private static final int MAX_UNTESTED = 10;
 
+  private static final int MAX_OTHER_FILES = 5;
+
   private CrashText() {}
 
-  /** Returns the calls of a finding, its advice, and what a real kill did. */
+  /** Returns the calls of a finding, its advice, and its remarks. */
   public static List<String> details(Found found) {
     Finding finding = found.finding();
-    int width = finding.lines().stream().mapToInt(line -> line.text().length()).max().orElse(1);
+    int width = finding.lines().stream().mapToInt(line -> shortened(line).length()).max().orElse(1);
     int digits = Integer.toString(found.log().calls().size()).length();
     String format = "%" + digits + "d  %-" + Math.clamp(width, 1, MAX_COLUMN) + "s  %s";
     List<String> lines = new ArrayList<>();
     for (Finding.Line line : finding.lines()) {
-      lines.add(format.formatted(line.call() + 1, line.text(), line.remark()).stripTrailing());
+      lines.add(format.formatted(line.call() + 1, shortened(line), line.remark()).stripTrailing());
     }
     lines.add(finding.advice());
-    found.realKill().map(CrashText::sentence).ifPresent(lines::add);
+    lines.addAll(remarks(found));
     return lines;
   }
 
+  /** Files that are named after a digest would push the remarks off the screen. */
+  private static String shortened(Finding.Line line) {
+    return line.text().replaceAll("([0-9a-f]{12})[0-9a-f]{20,}", "$1...");
+  }
+
+  /** Returns where else a finding's cause shows, what a real kill did, and why it is a note. */
+  public static List<String> remarks(Found found) {
+    List<String> lines = new ArrayList<>();
+    if (!found.otherFiles().isEmpty()) {
+      lines.add(
+          "The same happens to " + some(List.copyOf(found.otherFiles()), MAX_OTHER_FILES) + ".");
+    }
+    for (Event event : Event.values()) {
+      if (event.failsCalls() && event != found.event() && found.follows(event)) {
+        lines.add("The same happens after " + event.words() + ".");
+      }
+    }
+    found.realKill().map(CrashText::sentence).ifPresent(lines::add);
+    if (found.isNote() && !found.finding().state().isOnlyPosix()) {
+      lines.add("If a command that has succeeded must never be undone, add --durable.");
+    }
+    return lines;
+  }
+
+  /** Returns words such as "a, b and 3 more". */
+  static String some(List<String> names, int limit) {
+    return some(names, limit, names.size());
+  }
+
+  static String some(List<String> names, int limit, int count) {
+    return String.join(", ", names.subList(0, Math.min(limit, names.size())))
+            .replaceAll("\\p{Cc}", "?")
+        + (count > limit ? " and " + (count - limit) + " more" : "");
+  }
+
   /** Says what a real kill did. */
-  public static String sentence(RealKill kill) {
+  private static String sentence(RealKill kill) {
     String where = "after call %d (%s)".formatted(kill.calls(), kill.after());
     return kill.reason()
         .map(reason -> "Confirmed with a real kill " + where + ": " + reason)
         .orElse("Not confirmed: in another run, a real kill " + where + " did no harm.");
   }
 
+  /** Returns the verdict of each event in rows of cells, below a row of headings. */
+  public static List<List<String>> table(CrashResult result) {
+    List<List<String>> rows =
+        new ArrayList<>(List.of(List.of("EVENT", "VERDICT", "CHECKED", "SHAPES", "FINDINGS")));
+    for (Event event : Event.values()) {
+      Tally tally = result.coverage().of(event::includes);
+      rows.add(
+          result.plan().events().isChosen(event)
+              ? List.of(
+                  event.toString(),
+                  result.verdict(event).name(),
+                  tally.work().of(event.failsCalls() ? "failed call" : "state"),
+                  tally.shapes().done() + " of " + tally.shapes().total(),
+                  some(
+                      numbers(result, event).stream().map(Object::toString).toList(), MAX_UNTESTED))
+              : List.of(event.toString(), "skipped", "", "", ""));
+    }
+    return rows;
+  }
+
+  /** Returns the numbers of the violations that an event can cause. */
+  private static List<Integer> numbers(CrashResult result, Event event) {
+    List<Found> all = result.findings();
+    return IntStream.rangeClosed(1, all.size())
+        .filter(number -> !all.get(number - 1).isNote() && all.get(number - 1).follows(event))
+        .boxed()
+        .toList();
+  }
+
+  /** Returns the sentences on the rule, on what was covered, and on what to do next. */
+  public static List<String> summary(CrashResult result) {
+    List<String> lines = new ArrayList<>();
+    Coverage coverage = result.coverage();
+    if (!coverage.isEmpty()) {
+      lines.addAll(rule(result));
+      if (result.verdict() == Verdict.VIOLATION || !result.doubts().isEmpty()) {
+        lines.add("The test " + coverage.text() + ".");
+      }
+      lines.add(scope(result));
+      if (coverage.all().earlier() > 0) {
+        lines.add(
+            "Of these states and failed calls, %d passed in earlier runs of this test; --fresh checks them again."
+                .formatted(coverage.all().earlier()));
+      }
+      if (!coverage.isComplete()
+          && (result.verdict() != Verdict.UNDECIDED || !result.doubts().isEmpty())) {
+        lines.add("Run the same command to check the rest.");
+      }
+    }
+    if (result.verdict() != Verdict.VIOLATION && result.buffering() != Buffering.NONE) {
+      lines.add(
+          (result.buffering() == Buffering.LIKELY
+                  ? "Several lines of output came at once."
+                  : "All output came after the last change.")
+              + " If the command buffers it, the check missed earlier promises; flush each line.");
+    }
+    untested(result).ifPresent(lines::add);
+    return lines;
+  }
+
+  private static List<String> rule(CrashResult result) {
+    CrashPlan.Criterion criterion = result.plan().criterion();
+    String end = criterion.isDurable() ? ", and new once the command has succeeded." : ".";
+    return switch (criterion.kind()) {
+      case CHECK, STAYING_CHECK -> List.of();
+      case READ -> List.of("Rule: the output of --read must be old or new" + end);
+      case OLD_OR_NEW ->
+          List.of(
+              "Rule: each file that exists before and after the command must be old or new" + end,
+              result.verdict() == Verdict.VIOLATION
+                  ? "Next: if the program recovers by itself, as from a backup or a journal, add"
+                        + " --read CMD with a command that prints its data."
+                  : "Next: to test that the files also fit each other, add --read CMD with a"
+                        + " command that prints the program's data.");
+    };
+  }
+
   /** Returns what was covered beyond {@link Coverage#text}. */
-  public static String scope(CrashResult result) {
+  private static String scope(CrashResult result) {
     Coverage coverage = result.coverage();
     Count posix = coverage.posixStates();
     return "The states are those of %s. Also checked: %s after the failed calls%s."
@@ -58,7 +176,7 @@ public final class CrashText {
   }
 
   /** Names what the command changed outside the tested folders, if anything. */
-  public static Optional<String> untested(CrashResult result) {
+  private static Optional<String> untested(CrashResult result) {
     return Optional.of(result.untested())
         .filter(files -> !files.isEmpty())
         .map(
@@ -77,43 +195,82 @@ public final class CrashText {
     Coverage coverage = result.coverage();
     List<Map<String, Object>> findings = new ArrayList<>();
     result.findings().forEach(found -> findings.add(fields(findings.size() + 1, found)));
+    Map<String, Object> fields =
+        Json.object(
+            "verdict",
+            result.verdict().name(),
+            "reason",
+            result.reason(),
+            "data",
+            plan.places().data().getFirst().toString(),
+            "folders",
+            texts(plan.places().data()),
+            "writable",
+            texts(plan.places().writable()),
+            "command",
+            plan.command(),
+            "check",
+            plan.criterion().isCheck() ? plan.criterion().line() : "",
+            "check_stays",
+            plan.criterion().stays(),
+            "calls",
+            coverage.calls(),
+            "states",
+            Json.fields(coverage.states()),
+            "posix_states",
+            Json.fields(coverage.posixStates()),
+            "failed_calls",
+            Json.fields(coverage.failedCalls()),
+            "states_after_failed_calls",
+            coverage.statesAfterFailedCalls(),
+            "findings",
+            findings,
+            "not_tested",
+            texts(result.untested().files()),
+            "doubts",
+            result.doubts(),
+            "warnings",
+            result.warnings(),
+            "millis",
+            result.time().toMillis());
+    fields.putAll(fieldsOfScope(result));
+    return fields;
+  }
+
+  private static Map<String, Object> fieldsOfScope(CrashResult result) {
+    CrashPlan.Criterion criterion = result.plan().criterion();
+    List<Map<String, Object>> events = new ArrayList<>();
+    for (Event event : Event.values()) {
+      Tally tally = result.coverage().of(event::includes);
+      if (result.plan().events().isChosen(event)) {
+        events.add(
+            Json.object(
+                "event",
+                event.toString(),
+                "verdict",
+                result.verdict(event).name(),
+                "checked",
+                Json.fields(tally.work()),
+                "shapes",
+                Json.fields(tally.shapes()),
+                "findings",
+                numbers(result, event)));
+      }
+    }
     return Json.object(
-        "verdict",
-        result.verdict().name(),
-        "reason",
-        result.reason(),
-        "data",
-        plan.places().data().getFirst().toString(),
-        "folders",
-        texts(plan.places().data()),
-        "writable",
-        texts(plan.places().writable()),
-        "command",
-        plan.command(),
-        "check",
-        plan.check(),
-        "check_stays",
-        plan.checkStays(),
-        "calls",
-        coverage.calls(),
-        "states",
-        Json.fields(coverage.states()),
-        "posix_states",
-        Json.fields(coverage.posixStates()),
-        "failed_calls",
-        Json.fields(coverage.failedCalls()),
-        "states_after_failed_calls",
-        coverage.statesAfterFailedCalls(),
-        "findings",
-        findings,
-        "not_tested",
-        texts(result.untested().files()),
-        "doubts",
-        result.doubts(),
-        "warnings",
-        result.warnings(),
-        "millis",
-        result.time().toMillis());
+        "rule", label(criterion.isCheck() ? CrashPlan.Kind.CHECK : criterion.kind()),
+        "read", criterion.isCheck() ? "" : criterion.line(),
+        "durable", criterion.isDurable(),
+        "events", events,
+        "shapes", Json.fields(result.coverage().all().shapes()),
+        "complete", result.coverage().isComplete(),
+        "passed_earlier", result.coverage().all().earlier(),
+        "interrupted", result.wasInterrupted(),
+        "buffering", label(result.buffering()));
+  }
+
+  private static String label(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   private static Map<String, Object> fields(int number, Found found) {
@@ -129,6 +286,8 @@ public final class CrashText {
         "loss", finding.state().loss().label(),
         "file_systems",
             finding.state().fileSystems().stream().sorted().map(FileSystemKind::label).toList(),
+        "harm", label(found.harm()),
+        "other_files", List.copyOf(found.otherFiles()),
         "reason", finding.reason(),
         "states", found.states(),
         "calls", calls,

@@ -3,9 +3,15 @@ package io.mq.ctl.crash.run;
 import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.linux.Linux;
 import java.io.File;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
@@ -17,6 +23,7 @@ final class Job implements AutoCloseable {
 
   private static final String MARK = "MQ_CRASH_JOB";
   private static final long POLL_MILLIS = 20;
+  private static final long DRAIN_MILLIS = 10_000;
   private static final int TAIL_BYTES = 8_192;
   private static final int MAX_REASON_CHARS = 500;
 
@@ -28,6 +35,10 @@ final class Job implements AutoCloseable {
 
   private final String id = UUID.randomUUID().toString();
   private final Process process;
+  private final List<Thread> copiers = new ArrayList<>();
+  private volatile boolean isFlooded;
+  private volatile IOException failure;
+  private boolean isClosed;
 
   Job(ProcessBuilder builder) throws IOException {
     builder.environment().put(MARK, id);
@@ -38,17 +49,52 @@ final class Job implements AutoCloseable {
     return process;
   }
 
-  /** Waits for the end of a job whose output goes to a file. */
-  End await(File output, long deadline) throws InterruptedException {
-    while (true) {
-      boolean hasExited = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
-      if (output.length() > MAX_OUTPUT_BYTES) {
-        return End.FLOODED;
-      } else if (hasExited) {
-        return End.EXITED;
-      } else if (System.nanoTime() - deadline > 0) {
+  /**
+   * Waits for the end of a job, and ends what it has left running. Its output goes through pipes,
+   * so that it cannot fill the disk even while mqctl gets no processor time.
+   *
+   * @param errors empty if they are part of the output
+   */
+  End await(File output, Optional<File> errors, long deadline)
+      throws IOException, InterruptedException {
+    copy(process.getInputStream(), output);
+    if (errors.isPresent()) {
+      copy(process.getErrorStream(), errors.get());
+    }
+    while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS) && !isFlooded) {
+      if (System.nanoTime() - deadline > 0) {
         return End.TIMED_OUT;
       }
+    }
+    close();
+    for (Thread copier : copiers) {
+      copier.join(DRAIN_MILLIS);
+    }
+    if (failure != null) {
+      throw failure;
+    }
+    return isFlooded ? End.FLOODED : End.EXITED;
+  }
+
+  private void copy(InputStream pipe, File file) throws IOException {
+    OutputStream out = new FileOutputStream(file);
+    copiers.add(Thread.ofPlatform().daemon().start(() -> copy(pipe, out)));
+  }
+
+  private void copy(InputStream pipe, OutputStream file) {
+    byte[] chunk = new byte[TAIL_BYTES];
+    long total = 0;
+    try (pipe;
+        file) {
+      for (int length = pipe.read(chunk); length >= 0 && !isFlooded; length = pipe.read(chunk)) {
+        file.write(chunk, 0, length);
+        total += length;
+        if (total > MAX_OUTPUT_BYTES) {
+          isFlooded = true;
+        }
+      }
+    } catch (IOException e) {
+      failure = e;
     }
   }
 
@@ -74,6 +120,10 @@ final class Job implements AutoCloseable {
 
   @Override
   public void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
     Linux.call("kill", -process.pid(), Linux.SIGKILL);
     ChildProcess.killWithOffspring(process, MARK + "=" + id);
     process.onExit().join();

@@ -2,9 +2,11 @@ package io.mq.ctl.crash.run;
 
 import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.Folder;
+import io.mq.ctl.crash.record.FolderReader;
 import io.mq.ctl.crash.record.Roots;
 import io.mq.ctl.crash.run.CrashResult.Found;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Progress;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -13,11 +15,12 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /** The folder of a crash test's results, from which the state of a finding can be rebuilt. */
 public record SavedStates(Path path) {
 
-  /** Each state is a whole copy of the folder. */
+  /** Each state is a copy of the folder, apart from its {@link UntouchedFiles}. */
   public static final int MAX_STATES = 10;
 
   /** Writes the verdict, the calls, and the states of the first findings. */
@@ -26,9 +29,17 @@ public record SavedStates(Path path) {
     for (int number = 1; number <= Math.min(result.findings().size(), MAX_STATES); number++) {
       Found found = result.findings().get(number - 1);
       Path folder = Files.createDirectories(finding(number));
-      write(found.finding().state().folder(), result.plan().places(), folder.resolve("data"));
-      Files.write(folder.resolve("said"), found.said());
+      Question question = found.question();
+      write(
+          UntouchedFiles.save(question.folder(), folder),
+          result.plan().places(),
+          folder.resolve("data"));
+      Files.write(folder.resolve("said"), question.said());
+      Files.writeString(folder.resolve("said.exit"), question.exitText());
       Files.writeString(folder.resolve("calls.txt"), calls(found.log()));
+    }
+    if (result.checkpoint().isPresent()) {
+      result.checkpoint().get().write(path);
     }
     Files.writeString(verdict(), Json.writePretty(CrashText.fields(result)) + "\n");
   }
@@ -59,6 +70,13 @@ public record SavedStates(Path path) {
     return finding(number).resolve("said");
   }
 
+  /** Runs of earlier releases do not say whether the command had ended. */
+  private OptionalInt exit(int number) throws IOException {
+    Path file = finding(number).resolve("said.exit");
+    String text = Files.isRegularFile(file) ? Files.readString(file) : "";
+    return text.matches("\\d{1,3}") ? OptionalInt.of(Integer.parseInt(text)) : OptionalInt.empty();
+  }
+
   /** Returns the tested folders. The user's own programs may write anywhere else. */
   private Places places() throws IOException {
     if (!Files.isRegularFile(path.resolve("calls.txt")) || !Files.isRegularFile(verdict())) {
@@ -70,18 +88,19 @@ public record SavedStates(Path path) {
     return new Places(folders.stream().map(Path::of).toList(), List.of(Path.of("/")));
   }
 
-  private Folder state(int number) throws IOException {
+  private Folder state(int number, Progress progress) throws IOException {
     Roots roots = places().roots();
     Path data = finding(number).resolve("data");
     if (!Files.isDirectory(data, LinkOption.NOFOLLOW_LINKS)) {
       throw ClusterException.usage("%s has no state of a finding %d.".formatted(path, number));
     }
-    return Worker.read(roots.under(data), data.toString());
+    Folder saved = Worker.read(() -> FolderReader.read(roots.under(data)), data.toString());
+    return UntouchedFiles.restore(saved, finding(number), roots, progress);
   }
 
   /** Writes the state of a finding into a new folder. */
-  public void copy(int number, Path into) throws IOException {
-    Folder state = state(number);
+  public void copy(int number, Path into, Progress progress) throws IOException {
+    Folder state = state(number, progress);
     if (Files.exists(into, LinkOption.NOFOLLOW_LINKS)) {
       throw ClusterException.usage(into + " exists already; name a new folder.");
     }
@@ -93,9 +112,10 @@ public record SavedStates(Path path) {
    * Runs a command on this terminal, with a copy of a finding's state in place of the folders that
    * were tested. Returns its exit code.
    */
-  public int enter(int number, List<String> command, Map<String, String> environment)
+  public int enter(
+      int number, List<String> command, Map<String, String> environment, Progress progress)
       throws IOException, InterruptedException {
-    Folder state = state(number);
+    Folder state = state(number, progress);
     Places places = places();
     for (Path data : places.data()) {
       if (!Files.isDirectory(data) || !data.toRealPath().equals(data)) {
@@ -108,8 +128,9 @@ public record SavedStates(Path path) {
       scene.renew();
       scene.show(state);
       ProcessBuilder builder = scene.process(command).inheritIO();
-      Path said = scene.tell(Files.readAllBytes(said(number)));
-      builder.environment().put("MQ_SAID", said.toString());
+      builder
+          .environment()
+          .putAll(scene.tell(new Question(state, Files.readAllBytes(said(number)), exit(number))));
       return builder.start().waitFor();
     }
   }

@@ -5,10 +5,12 @@ import io.mq.ctl.crash.record.Roots;
 import io.mq.ctl.sandbox.view.View;
 import io.mq.ctl.sandbox.view.ViewSpec;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +26,7 @@ final class Scene implements AutoCloseable {
   enum Use {
     /**
      * A file that was moved in keeps the inode number of its original, by which the next recording
-     * would confuse them. So a new view starts without files.
+     * would confuse them. So a new view starts without files, unless the folder is large.
      */
     COMMAND,
     CHECK,
@@ -38,6 +40,7 @@ final class Scene implements AutoCloseable {
   private View view;
   private ViewSpec madeFor;
   private long number;
+  private Optional<FolderWatch> watch = Optional.empty();
 
   Scene(Stage stage, Use use) throws IOException {
     this.stage = stage;
@@ -51,18 +54,19 @@ final class Scene implements AutoCloseable {
         && use != Use.STAYING_CHECK
         && madeFor.equals(stage.spec())
         && !view.isTouched()) {
-      states.empty(view.reach(stage.scratch()));
+      StateFolder.empty(view.reach(stage.scratch()));
       return;
     }
-    if (use != Use.CHECK) {
+    if (use == Use.STAYING_CHECK || (use == Use.COMMAND && !stage.isLarge())) {
       close();
     }
+    states.remounted();
     Optional<View> earlier = Optional.ofNullable(view);
     view = null;
     madeFor = stage.spec();
     view = stage.view(use == Use.STAYING_CHECK ? madeFor.withAliases(aliases()) : madeFor, earlier);
     if (earlier.isPresent()) {
-      states.empty(view.reach(stage.scratch()));
+      StateFolder.empty(view.reach(stage.scratch()));
     }
   }
 
@@ -85,6 +89,10 @@ final class Scene implements AutoCloseable {
   }
 
   void show(Folder state) throws IOException {
+    if (stage.isLarge() && watch.isEmpty()) {
+      watch = Optional.of(new FolderWatch(use == Use.STAYING_CHECK));
+      states.useWatch(watch.get());
+    }
     if (use != Use.STAYING_CHECK) {
       states.show(state, roots());
       return;
@@ -93,11 +101,25 @@ final class Scene implements AutoCloseable {
     number++;
     // The check may delete the folder when it is done.
     if (Files.isDirectory(before, LinkOption.NOFOLLOW_LINKS)) {
-      Files.move(before, inScratch(stateName()));
+      states.move(before, inScratch(stateName()));
     } else {
       Files.createDirectory(inScratch(stateName()));
     }
     states.showIn(state, inScratch(stateName()));
+  }
+
+  /** Notes paths that a run may have changed unnoticed. The empty path stands for all. */
+  void suspect(Collection<String> paths) {
+    states.suspect(paths);
+  }
+
+  /** Lets the next state have none of the files that a check which stays may hold open. */
+  void dropOpenFiles() throws IOException {
+    if (watch.isPresent()) {
+      states.replaceOpened();
+    } else {
+      show(Folder.empty());
+    }
   }
 
   /** Returns a path of the state that has not been used before, and has no spaces of the user's. */
@@ -109,12 +131,20 @@ final class Scene implements AutoCloseable {
     return stage.scratch().resolve(stateName());
   }
 
-  /** Writes what the command had printed to a file, and returns its path. */
-  Path tell(byte[] said) throws IOException {
+  /**
+   * Writes what the command had printed and how it had ended, and returns the variables for that.
+   */
+  Map<String, String> tell(Question question) throws IOException {
+    write("said", question.said());
+    write("said.exit", question.exitText().getBytes(StandardCharsets.UTF_8));
+    return Map.of(
+        "MQ_SAID", stage.scratch().resolve("said").toString(), "MQ_EXIT", question.exitText());
+  }
+
+  private void write(String name, byte[] bytes) throws IOException {
     // Truncating a file with data makes ext4 write it out, which takes longer than many checks.
-    Files.deleteIfExists(inScratch("said"));
-    Files.write(inScratch("said"), said, StandardOpenOption.CREATE_NEW);
-    return stage.scratch().resolve("said");
+    Files.deleteIfExists(inScratch(name));
+    Files.write(inScratch(name), bytes, StandardOpenOption.CREATE_NEW);
   }
 
   private Path inScratch(String name) {
@@ -137,6 +167,8 @@ final class Scene implements AutoCloseable {
 
   @Override
   public void close() {
+    watch.ifPresent(FolderWatch::close);
+    watch = Optional.empty();
     if (view != null) {
       view.close();
       view = null;

@@ -1,22 +1,22 @@
 package io.mq.ctl.crash.run;
 
+import io.mq.ctl.crash.model.Agenda;
+import io.mq.ctl.crash.model.Agenda.Item;
 import io.mq.ctl.crash.model.Call;
-import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.CrashState;
 import io.mq.ctl.crash.model.CrashStates;
 import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Findings.Answer;
-import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.record.Intervention;
 import io.mq.ctl.crash.record.Recording;
-import io.mq.ctl.crash.run.CrashResult.Count;
 import io.mq.ctl.crash.run.CrashResult.Coverage;
-import io.mq.ctl.crash.run.Worker.Task;
+import io.mq.ctl.crash.run.CrashResult.Tally;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,10 +25,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Hands out the states of a log, and the runs with a failed call, until the time is up. The two
- * share the time, because either may hold the only fault. Thread-safe.
+ * Hands out the states of a log, and the runs with a failed call, until the time is up. One of each
+ * shape comes first. The events share the time, because any may hold the only fault. Thread-safe.
  */
 final class Search {
 
@@ -37,183 +38,275 @@ final class Search {
 
   private static final int BYTES_OF_CALL = 200;
 
-  /** A log, and those of its states that the check has rejected, with the reasons. */
-  record Rejected(CallLog log, Optional<Failure> failure, Map<CrashState, String> states) {}
+  /** A run, and those of its states that the check has rejected, with the reasons. */
+  record Rejected(Recorded run, Map<CrashState, String> states) {}
 
   private final CrashPlan plan;
   private final Answers answers;
-  private final Folder start;
-  private final byte[] output;
+  private final Recorded clean;
   private final long deadline;
   private final long commandNanos;
-  private final Deque<CrashState> states = new ArrayDeque<>();
-  private final Deque<CrashState> notes = new ArrayDeque<>();
-  private final Deque<Failure> failures;
+  private final Map<Event, Backlog<CrashState>> states = new EnumMap<>(Event.class);
+  private final Map<Event, Backlog<Failure>> failures = new EnumMap<>(Event.class);
+  private final Map<Event, Long> spent = new EnumMap<>(Event.class);
+  private final Backlog<CrashState> notes;
+  private final List<CrashState> atEnd;
+  private final CrashState anyState;
+  private final Set<Long> passed;
   private final List<Rejected> rejected = new ArrayList<>();
+  private final Set<Event> failing = EnumSet.noneOf(Event.class);
   private final Set<String> doubts = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
-  private final Coverage total;
-  private int checkedStates;
-  private int checkedNotes;
-  private int triedFailures;
   private int missedFailures;
   private int statesAfterFailures;
-  private long stateNanos;
-  private long failureNanos;
   private long keptBytes;
-  private boolean hasViolation;
+  private boolean isStopped;
 
   /**
    * Lists the work.
    *
+   * @param earlier the keys of what has passed in earlier runs of the test
    * @param commandNanos how long the command took without a failure
    */
   Search(
       CrashPlan plan,
       Answers answers,
-      Folder start,
-      CallLog log,
+      Recorded clean,
+      Set<Long> earlier,
       long commandNanos,
       long deadline) {
     this.plan = plan;
     this.answers = answers;
-    this.start = start;
+    this.clean = clean;
     this.commandNanos = commandNanos;
     this.deadline = deadline;
-    output = log.output();
-    rejected.add(new Rejected(log, Optional.empty(), new LinkedHashMap<>()));
-    for (CrashState state : CrashStates.of(log, plan.fileSystems(), true)) {
-      (state.isOnlyPosix() && !plan.isPosixBinding() ? notes : states).add(state);
+    passed = new HashSet<>(earlier);
+    rejected.add(new Rejected(clean, new LinkedHashMap<>()));
+    List<CrashState> possible = CrashStates.of(clean.log(), plan.fileSystems(), true);
+    anyState = possible.getFirst();
+    List<CrashState> all =
+        possible.stream().filter(state -> plan.events().covers(eventOf(state))).toList();
+    List<CrashState> binding = all.stream().filter(state -> !isNote(state)).toList();
+    atEnd = binding.stream().filter(CrashState::isAtEnd).toList();
+    notes = new Backlog<>(Agenda.ofStates(all.stream().filter(this::isNote).toList()), earlier);
+    List<Item<Failure>> calls = Agenda.ofFailures(clean.log());
+    for (Event event : Event.values()) {
+      spent.put(event, 0L);
+      if (event.failsCalls() && plan.events().covers(event)) {
+        failures.put(
+            event,
+            new Backlog<>(
+                calls.stream().filter(item -> Event.of(item.work()) == event).toList(), earlier));
+      } else if (plan.events().covers(event)) {
+        states.put(
+            event,
+            new Backlog<>(
+                Agenda.ofStates(binding.stream().filter(state -> eventOf(state) == event).toList()),
+                earlier));
+      }
     }
-    // A program that fails before it has printed anything has promised little.
-    int firstPrint =
-        IntStream.range(0, log.calls().size())
-            .filter(index -> log.calls().get(index) instanceof Call.Print)
-            .findFirst()
-            .orElse(0);
-    failures =
-        new ArrayDeque<>(
-            Failure.choose(log).stream()
-                .sorted(Comparator.comparing(failure -> failure.call() < firstPrint))
-                .toList());
-    total =
-        new Coverage(
-            log.calls().size(),
-            new Count(0, states.size()),
-            new Count(0, notes.size()),
-            new Count(0, failures.size()),
-            0);
+  }
+
+  private static Event eventOf(CrashState state) {
+    return Event.of(state, Optional.empty());
+  }
+
+  private boolean isNote(CrashState state) {
+    return state.isOnlyPosix() && !plan.isPosixBinding();
   }
 
   /** Does tasks until none or no time is left. */
   void work(Worker worker) throws IOException, InterruptedException {
-    for (Optional<Task> task = next(); task.isPresent(); task = next()) {
+    for (Optional<Worker.Task> task = next(); task.isPresent(); task = next()) {
       task.get().run(worker);
     }
   }
 
+  /** Hands out no more tasks. */
+  synchronized void stop() {
+    isStopped = true;
+  }
+
   /** Once there is a violation, the last quarter of the time is left for explaining it. */
   private synchronized long end() {
-    return hasViolation ? deadline - plan.time().toNanos() / 4 : deadline;
+    return failing.isEmpty() ? deadline : deadline - plan.time().toNanos() / 4;
   }
 
-  private synchronized Optional<Task> next() {
-    if (System.nanoTime() - end() >= 0) {
+  private Backlog<?> backlog(Event event) {
+    return event.failsCalls() ? failures.get(event) : states.get(event);
+  }
+
+  private synchronized Optional<Worker.Task> next() {
+    if (isStopped || System.nanoTime() - end() >= 0) {
       return Optional.empty();
     }
-    if (!failures.isEmpty() && (states.isEmpty() || 3 * failureNanos < 2 * stateNanos)) {
-      Failure failure = failures.remove();
-      failureNanos += commandNanos; // Keeps the other workers from all starting one too.
-      return Optional.of(worker -> fail(worker, failure));
+    Event event =
+        Stream.concat(states.keySet().stream(), failures.keySet().stream())
+            .filter(each -> !backlog(each).isEmpty())
+            .min(
+                Comparator.comparing((Event each) -> !backlog(each).hasNewShape())
+                    .thenComparing(spent::get))
+            .orElse(null);
+    if (event == null) {
+      return notes.isEmpty() ? Optional.empty() : Optional.of(checkOf(notes, Event.POWER_LOSS));
+    } else if (!event.failsCalls()) {
+      return Optional.of(checkOf(states.get(event), event));
     }
-    boolean isNote = states.isEmpty();
-    return Optional.ofNullable((isNote ? notes : states).poll())
-        .map(state -> worker -> check(worker, state, isNote));
+    Item<Failure> item = failures.get(event).take();
+    spent.merge(
+        event, commandNanos, Long::sum); // Keeps the other workers from all starting one too.
+    return Optional.of(worker -> fail(worker, item));
   }
 
-  private void check(Worker worker, CrashState state, boolean isNote)
-      throws IOException, InterruptedException {
-    long began = System.nanoTime();
-    Answer answer = answers.of(worker, state, output, deadline);
-    synchronized (this) {
-      stateNanos += System.nanoTime() - began;
-      checkedNotes += answer.isKnown() && isNote ? 1 : 0;
-      checkedStates += answer.isKnown() && !isNote ? 1 : 0;
-      answer.reason().ifPresent(reason -> rejected.getFirst().states().put(state, reason));
-      hasViolation |= answer.reason().isPresent() && !isNote;
+  private Worker.Task checkOf(Backlog<CrashState> backlog, Event event) {
+    Item<CrashState> item = backlog.take();
+    return worker -> {
+      long began = System.nanoTime();
+      Answer answer = answers.of(worker, clean, clean.at(item.work()), deadline);
+      synchronized (this) {
+        spent.merge(event, System.nanoTime() - began, Long::sum);
+        finish(backlog, item, answer);
+        answer.reason().ifPresent(reason -> rejected.getFirst().states().put(item.work(), reason));
+        if (answer.reason().isPresent() && !isNote(item.work())) {
+          failing.add(event);
+        }
+      }
+    };
+  }
+
+  private synchronized <T> void finish(Backlog<T> backlog, Item<T> item, Answer answer) {
+    if (answer.isKnown()) {
+      backlog.finish(item);
+    }
+    if (answer.equals(Answer.PASSED) && answers.rule().doubt().isEmpty()) {
+      passed.add(item.key());
     }
   }
 
-  private void fail(Worker worker, Failure failure) throws IOException, InterruptedException {
+  private void fail(Worker worker, Item<Failure> item) throws IOException, InterruptedException {
+    Event event = Event.of(item.work());
     long began = System.nanoTime();
     long patience = Math.max(TimeUnit.SECONDS.toNanos(10), 5 * commandNanos);
     boolean hasTime = deadline - began > patience;
     Recording run =
-        worker.record(start, new Intervention.Fail(failure), hasTime ? began + patience : deadline);
+        worker.record(
+            clean.first(),
+            new Intervention.Fail(item.work()),
+            hasTime ? began + patience : deadline);
     boolean isStuck = run.end() == Recording.End.TIMED_OUT;
-    if (run.gap().isPresent()) {
-      doubt("in a run with a failed call, " + run.gap().get());
-    } else if (run.isHit() && (hasTime || !isStuck)) {
-      checkAfterFailure(worker, failure, run.log(), isStuck);
-    } else if (!isStuck) {
-      miss();
-    }
+    boolean isOfUse = run.gap().isEmpty() && run.isHit() && (hasTime || !isStuck);
+    Answer answer =
+        isOfUse
+            ? checkAfterFailure(worker, Recorded.of(run, Optional.of(item.work())))
+            : Answer.UNKNOWN;
     synchronized (this) {
-      failureNanos += System.nanoTime() - began - commandNanos;
-    }
-  }
-
-  private synchronized void doubt(String sentence) {
-    doubts.add(sentence);
-  }
-
-  /** A run with threads can make fewer calls than the first one did. */
-  private synchronized void miss() {
-    missedFailures++;
-  }
-
-  private void checkAfterFailure(Worker worker, Failure failure, CallLog log, boolean isStuck)
-      throws IOException, InterruptedException {
-    byte[] said = log.output();
-    Answer answer = Answer.PASSED;
-    int checked = 0;
-    for (CrashState state : CrashStates.of(log, plan.fileSystems(), plan.isPosixBinding())) {
-      answer = answers.of(worker, state, said, deadline);
-      if (!answer.isKnown()) {
-        break;
-      }
-      checked++;
-      if (answer.reason().isPresent()) {
-        reject(new Rejected(log, Optional.of(failure), Map.of(state, answer.reason().get())));
-        break;
-      }
-    }
-    synchronized (this) {
-      statesAfterFailures += checked;
-      triedFailures += answer.isKnown() ? 1 : 0;
-      if (isStuck) {
+      finish(failures.get(event), item, answer);
+      run.gap().ifPresent(gap -> doubts.add("in a run with a failed call, " + gap));
+      if (isOfUse && isStuck) {
         warnings.add("the command did not end after a failed call, and was killed");
+      } else if (run.gap().isEmpty() && !run.isHit() && !isStuck) {
+        // A run with threads can make fewer calls than the first one did.
+        missedFailures++;
+        failures.get(event).drop(item);
       }
+      spent.merge(event, System.nanoTime() - began - commandNanos, Long::sum);
     }
   }
 
-  private synchronized void reject(Rejected run) {
-    hasViolation = true;
-    if (keptBytes < MAX_KEPT_BYTES) {
+  private Answer checkAfterFailure(Worker worker, Recorded run)
+      throws IOException, InterruptedException {
+    Event event = Event.of(run.failure().orElseThrow());
+    for (CrashState state : CrashStates.of(run.log(), plan.fileSystems(), plan.isPosixBinding())) {
+      boolean isSkipped =
+          state.isAfterPowerLoss()
+              ? !plan.events().losesPowerAfter(event)
+              : !state.isAtEnd() && plan.events().skip().contains(Event.KILL);
+      if (isSkipped) {
+        continue;
+      }
+      Answer answer = answers.of(worker, run, run.at(state), deadline);
+      if (answer.reason().isPresent()
+          && !state.isAtEnd()
+          && isKillAloneHarmful(worker, run, state)) {
+        continue;
+      } else if (answer.reason().isPresent() && !plan.criterion().isCheck()) {
+        answer =
+            compareRuns(worker) ? answers.of(worker, run, run.at(state), deadline) : Answer.UNKNOWN;
+      }
+      synchronized (this) {
+        statesAfterFailures += answer.isKnown() ? 1 : 0;
+        answer
+            .reason()
+            .ifPresent(reason -> reject(event, new Rejected(run, Map.of(state, reason))));
+      }
+      if (!answer.equals(Answer.PASSED)) {
+        return answer;
+      }
+    }
+    return Answer.PASSED;
+  }
+
+  /**
+   * After a failed call, the command is also stopped where it prints. If that does harm without the
+   * failure too, as by a stale lock, the failure is not to blame.
+   */
+  private boolean isKillAloneHarmful(Worker worker, Recorded run, CrashState state)
+      throws IOException, InterruptedException {
+    int prints = prints(run).indexOf(state.point() - 1);
+    List<Integer> ofClean = prints(clean);
+    if (prints < 0 || prints >= ofClean.size()) {
+      return false;
+    }
+    CrashState kill = anyState.killedAt(ofClean.get(prints) + 1);
+    Optional<String> reason = answers.of(worker, clean, clean.at(kill), deadline).reason();
+    synchronized (this) {
+      if (reason.isPresent() && plan.events().covers(Event.KILL) && failing.add(Event.KILL)) {
+        rejected.getFirst().states().put(kill, reason.get());
+      }
+    }
+    return reason.isPresent();
+  }
+
+  private static List<Integer> prints(Recorded run) {
+    List<Call> calls = run.log().calls();
+    return IntStream.range(0, calls.size())
+        .filter(index -> calls.get(index) instanceof Call.Print)
+        .boxed()
+        .toList();
+  }
+
+  /**
+   * What is new may differ from run to run, if only by a time in it. A run without any fault that
+   * comes after the rejected one shows that. Returns false if the time is up.
+   */
+  private boolean compareRuns(Worker worker) throws IOException, InterruptedException {
+    Recording control = worker.record(clean.first(), new Intervention.None(), deadline);
+    Recorded run = Recorded.of(control, Optional.empty());
+    if (control.gap().isEmpty() && run.hasSucceeded()) {
+      answers.rule().compare(answers.probe(worker, deadline), run);
+    }
+    return System.nanoTime() - deadline < 0;
+  }
+
+  private synchronized void reject(Event event, Rejected run) {
+    if (failing.add(event) || keptBytes < MAX_KEPT_BYTES) {
       rejected.add(run);
-      for (Call call : run.log().calls()) {
+      for (Call call : run.run().log().calls()) {
         keptBytes += BYTES_OF_CALL + (call instanceof Call.Write write ? write.bytes().length : 0);
       }
     }
   }
 
   synchronized Coverage coverage() {
-    return new Coverage(
-        total.calls(),
-        new Count(checkedStates, total.states().total()),
-        new Count(checkedNotes, total.posixStates().total()),
-        new Count(triedFailures, total.failedCalls().total() - missedFailures),
-        statesAfterFailures);
+    Map<Event, Tally> events = new EnumMap<>(Event.class);
+    for (Event event : Event.values()) {
+      Backlog<?> work = backlog(event);
+      if (work != null) {
+        boolean isInDoubt = failing.contains(event) || (event.failsCalls() && !doubts().isEmpty());
+        events.put(event, new Tally(work.shapes(), work.items(), work.earlier(), isInDoubt));
+      }
+    }
+    return new Coverage(clean.log().calls().size(), events, notes.items(), statesAfterFailures);
   }
 
   /** Returns the run without a failed call first. */
@@ -221,9 +314,20 @@ final class Search {
     return List.copyOf(rejected);
   }
 
+  /** Returns the states that a crash can leave once the command has ended. */
+  List<CrashState> statesAtEnd() {
+    return atEnd;
+  }
+
+  /** Returns the keys of what has passed, in this run of the test or an earlier one. */
+  synchronized Set<Long> passed() {
+    return Set.copyOf(passed);
+  }
+
   synchronized List<String> doubts() {
     List<String> all = new ArrayList<>(doubts);
-    if (2 * missedFailures > total.failedCalls().total()) {
+    answers.rule().doubt().ifPresent(all::add);
+    if (2 * missedFailures > plannedFailures()) {
       all.add(missed() + "; the command must do the same in each run");
     }
     return all;
@@ -237,8 +341,12 @@ final class Search {
     return all;
   }
 
+  private int plannedFailures() {
+    return missedFailures + failures.values().stream().mapToInt(each -> each.items().total()).sum();
+  }
+
   private String missed() {
     return "%d of %d calls that were to fail did not occur again"
-        .formatted(missedFailures, total.failedCalls().total());
+        .formatted(missedFailures, plannedFailures());
   }
 }

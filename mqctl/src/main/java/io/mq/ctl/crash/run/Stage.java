@@ -3,6 +3,9 @@ package io.mq.ctl.crash.run;
 import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.FolderProcesses;
 import io.mq.ctl.cluster.host.TemporaryFolder;
+import io.mq.ctl.crash.model.Folder;
+import io.mq.ctl.crash.model.Folder.Entry;
+import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.record.Outside;
 import io.mq.ctl.crash.record.Roots;
 import io.mq.ctl.crash.record.Setting;
@@ -39,6 +42,9 @@ final class Stage implements AutoCloseable {
   private static final List<String> VARIABLES =
       List.of("HOME", "TMPDIR", "XDG_RUNTIME_DIR", "XDG_CACHE_HOME", "XDG_STATE_HOME");
 
+  /** In a folder with more entries, looking at each for every state takes too long. */
+  private static final int MANY_ENTRIES = 200;
+
   private final Places places;
   private final Map<String, String> environment;
   private final TemporaryFolder folder;
@@ -46,6 +52,7 @@ final class Stage implements AutoCloseable {
   private final Views views;
   private final Set<Path> sources = new HashSet<>();
   private ViewSpec spec;
+  private boolean isLarge;
 
   private Stage(Places places, Map<String, String> environment, TemporaryFolder folder)
       throws IOException {
@@ -133,6 +140,19 @@ final class Stage implements AutoCloseable {
 
   ViewSpec spec() {
     return spec;
+  }
+
+  /** Notes what the tested folders hold before the command. */
+  void expect(Folder start) {
+    List<Entry> entries = start.entries();
+    isLarge |=
+        entries.size() > MANY_ENTRIES
+            || entries.stream().anyMatch(entry -> entry.inode() instanceof Inode.Unread);
+  }
+
+  /** Returns true if a copy of the tested folders is worth keeping and watching. */
+  boolean isLarge() {
+    return isLarge;
   }
 
   boolean isInMemory() throws IOException {

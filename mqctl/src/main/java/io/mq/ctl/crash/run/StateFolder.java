@@ -5,18 +5,23 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.model.Folder;
+import io.mq.ctl.crash.model.Folder.Change;
 import io.mq.ctl.crash.model.Folder.Entry;
 import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.model.Times;
+import io.mq.ctl.crash.model.Trees;
+import io.mq.ctl.crash.record.Originals;
 import io.mq.ctl.crash.record.Roots;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +30,8 @@ import java.util.stream.Stream;
 
 /**
  * A real folder that shows one state after another. It writes only the pages that differ, and
- * repairs whatever a check has changed in between.
+ * repairs whatever a check has changed in between. In a large folder, it looks only at the paths
+ * that differ between the states, and at those that a {@link FolderWatch} reports.
  */
 public final class StateFolder {
 
@@ -42,7 +48,7 @@ public final class StateFolder {
   /** A file without times is dated back, so that a write shows within one tick of the clock. */
   private static final long AGE_MILLIS = 2_000;
 
-  private record Shown(Inode.File file, Optional<FileTime> modified, Map<String, Object> stamp) {}
+  private record Shown(Inode file, Optional<FileTime> modified, Map<String, Object> stamp) {}
 
   private final Map<String, Shown> shown = new HashMap<>();
 
@@ -50,6 +56,17 @@ public final class StateFolder {
   private final boolean showsWrites;
 
   private final Roots tested;
+
+  /** The real inode of each directory that this has made. */
+  private final Map<String, Object> directories = new HashMap<>();
+
+  private Optional<FolderWatch> watch = Optional.empty();
+
+  /** What the folder held when the watch began to count; null if that is not known. */
+  private Folder previous;
+
+  private Suspects suspects = new Suspects();
+  private boolean hasNewMount;
 
   /** Creates a writer of the states of these folders. */
   public StateFolder(Roots tested, boolean isInMemory) {
@@ -62,14 +79,110 @@ public final class StateFolder {
     show(state, Roots.of(List.of(folder)));
   }
 
+  /** Relies on a watch from now on. */
+  void useWatch(FolderWatch added) {
+    watch = Optional.of(added);
+    previous = null;
+  }
+
+  /** Notes that the folder is reached through another mount, which has no watches yet. */
+  void remounted() {
+    hasNewMount = true;
+  }
+
+  /** Notes paths that may have changed without an event, such as by a hard link. */
+  void suspect(Collection<String> paths) {
+    paths.forEach(suspects::addTree);
+  }
+
+  /** Renames the folder, which is no reason to suspect what it holds. */
+  void move(Path from, Path to) throws IOException {
+    watch.ifPresent(each -> each.report(suspects));
+    Files.move(from, to);
+    watch.ifPresent(FolderWatch::skip);
+  }
+
+  /** Lets the next state get new files for those that a process which stays has opened. */
+  void replaceOpened() {
+    watch.orElseThrow().report(suspects);
+    shown.keySet().removeAll(watch.orElseThrow().opened());
+  }
+
   /** Deletes all in a folder that holds no state. */
-  void empty(Path folder) throws IOException {
-    prune(folder, "", Map.of(), new HashMap<>());
+  static void empty(Path folder) throws IOException {
+    setMode(folder, OWNER_ALL);
+    for (Path child : list(folder)) {
+      delete(child);
+    }
+  }
+
+  private static void delete(Path path) throws IOException {
+    if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
+      empty(path);
+    }
+    Files.delete(path);
+  }
+
+  private static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.toList();
+    }
   }
 
   /** Makes the folders hold exactly this state. */
   void show(Folder state, Roots roots) throws IOException {
-    List<Entry> entries = state.entries();
+    findSuspects(state, roots);
+    previous = null;
+    List<Entry> entries = suspects.entriesOf(state);
+    repair(state, roots, entries);
+    if (watch.isPresent()) {
+      Stream<String> names =
+          hasNewMount
+              ? directories.keySet().stream()
+              : entries.stream().map(Entry::path).filter(directories::containsKey);
+      names
+          .filter(
+              name ->
+                  Trees.find(state, name)
+                      .filter(entry -> entry.inode() instanceof Inode.Directory)
+                      .isPresent())
+          .forEach(name -> watch.get().add(name, roots.resolve(name)));
+      roots.all().forEach(root -> watch.get().add(root.name(), root.place()));
+      watch.get().skip();
+      previous = state;
+    }
+    hasNewMount = false;
+    suspects = new Suspects();
+  }
+
+  private void findSuspects(Folder state, Roots roots) throws IOException {
+    if (previous == null) {
+      suspects.addTree("");
+      return;
+    }
+    watch.orElseThrow().report(suspects);
+    for (Roots.Root root : roots.all()) {
+      suspects.addDirectory(root.name());
+      setMode(root.place(), OWNER_ALL);
+      // A new view starts empty if it cannot take over the folder.
+      try (DirectoryStream<Path> children = Files.newDirectoryStream(root.place())) {
+        if (!children.iterator().hasNext()) {
+          suspects.addTree(root.name());
+        }
+      }
+    }
+    for (Change change : Trees.differences(previous, state)) {
+      if (Trees.isOfDirectory(change)) {
+        suspects.addDirectory(change.path());
+      } else {
+        suspects.addTree(change.path());
+      }
+    }
+    suspects.addLinks(previous);
+    suspects.addLinks(state);
+  }
+
+  private void repair(Folder state, Roots roots, List<Entry> entries) throws IOException {
     Map<String, Inode> wanted = new HashMap<>();
     Map<Integer, Path> firstNames = new HashMap<>();
     for (Roots.Root root : tested.all()) {
@@ -82,17 +195,24 @@ public final class StateFolder {
     for (Roots.Root root : roots.all()) {
       prune(root.place(), root.name(), wanted, kept);
     }
-    shown.keySet().retainAll(kept.keySet());
     for (Entry entry : entries) {
       Path path = roots.resolve(entry.path());
       switch (entry.inode()) {
         case Inode.Directory _ when kept.containsKey(entry.path()) -> {}
-        case Inode.Directory _ -> Files.createDirectories(path);
+        case Inode.Directory _ ->
+            directories.put(
+                entry.path(), Files.getAttribute(Files.createDirectories(path), "unix:ino"));
         case Inode.Symlink(String target) ->
             setTimes(Files.createSymbolicLink(path, Path.of(target)), state, entry.number());
-        case Inode.File _ when firstNames.containsKey(entry.number()) -> {
+        case Inode.File _, Inode.Unread _ when firstNames.containsKey(entry.number()) -> {
           Files.deleteIfExists(path);
           Files.createLink(path, firstNames.get(entry.number()));
+        }
+        case Inode.Unread _ when kept.containsKey(entry.path()) ->
+            firstNames.put(entry.number(), path);
+        case Inode.Unread file -> {
+          firstNames.put(entry.number(), path);
+          copy(file, path, entry.path());
         }
         case Inode.File _ -> {
           firstNames.put(entry.number(), path);
@@ -136,33 +256,69 @@ public final class StateFolder {
       Map<String, Map<String, Object>> kept)
       throws IOException {
     setMode(directory, OWNER_ALL);
-    List<Path> children;
-    try (Stream<Path> all = Files.list(directory)) {
-      children = all.toList();
-    }
+    List<Path> children =
+        suspects.isTree(prefix)
+            ? list(directory)
+            : suspects.namesIn(prefix).stream()
+                .map(directory::resolve)
+                .filter(child -> Files.exists(child, NOFOLLOW_LINKS))
+                .toList();
     for (Path child : children) {
-      String name = (prefix.isEmpty() ? "" : prefix + "/") + child.getFileName();
+      String name = Suspects.join(prefix, child.getFileName().toString());
       Map<String, Object> stamp = Files.readAttributes(child, STAMP, NOFOLLOW_LINKS);
-      int type = (Integer) stamp.get("mode") & TYPE_BITS;
-      boolean isKept =
-          wanted.get(name) instanceof Inode.Directory
-              ? type == DIRECTORY
-              : wanted.get(name) instanceof Inode.File && type == REGULAR && isOfUse(name, stamp);
-      if (type == DIRECTORY) {
-        prune(child, name, isKept ? wanted : Map.of(), kept);
+      if (!isOfUse(name, wanted.get(name), stamp)) {
+        delete(child);
+        shown.remove(name);
+        continue;
       }
-      if (isKept) {
-        kept.put(name, stamp);
-      } else {
-        Files.delete(child);
+      kept.put(name, stamp);
+      if (wanted.get(name) instanceof Inode.Directory) {
+        prune(child, name, wanted, kept);
       }
     }
   }
 
-  /** An empty file is always replaced, because a check that stays may still hold a lock on it. */
-  private boolean isOfUse(String name, Map<String, Object> stamp) {
-    long size = (Long) stamp.get("size");
-    return stamp.get("nlink").equals(1) && size > (isUntouched(name, stamp) ? 0 : SMALL_BYTES);
+  /**
+   * What a process has put there is never used, because it may have been moved in from outside and
+   * still be tied to its original. An empty file is always replaced, because a check that stays may
+   * still hold a lock on it.
+   */
+  private boolean isOfUse(String name, Inode wanted, Map<String, Object> stamp) {
+    int type = (Integer) stamp.get("mode") & TYPE_BITS;
+    Object real = stamp.get("ino");
+    boolean isOwnFile =
+        type == REGULAR
+            && stamp.get("nlink").equals(1)
+            && shown.containsKey(name)
+            && shown.get(name).stamp().get("ino").equals(real);
+    return switch (wanted) {
+      case Inode.Directory _ ->
+          type == DIRECTORY
+              && (!suspects.isTree(name) || real.equals(directories.get(name)) || isWay(name));
+      case Inode.File _ ->
+          isOwnFile
+              && (Long) stamp.get("size")
+                  > (isUntouched(name, stamp) && shown.get(name).file() instanceof Inode.File
+                      ? 0
+                      : SMALL_BYTES);
+      case Inode.Unread file ->
+          isOwnFile && isUntouched(name, stamp) && shown.get(name).file().equals(file);
+      case Inode.Symlink _ -> false;
+      case null -> false;
+    };
+  }
+
+  /** Returns true for a directory between the common parent and one of the tested folders. */
+  private boolean isWay(String name) {
+    return tested.all().stream().anyMatch(root -> root.name().startsWith(name + "/"));
+  }
+
+  private void copy(Inode.Unread file, Path path, String name) throws IOException {
+    Files.copy(Originals.of(file), path);
+    Files.setLastModifiedTime(path, file.modified());
+    setMode(path, file.mode());
+    shown.put(
+        name, new Shown(file, Optional.empty(), Files.readAttributes(path, STAMP, NOFOLLOW_LINKS)));
   }
 
   private boolean isUntouched(String name, Map<String, Object> stamp) {
@@ -174,7 +330,7 @@ public final class StateFolder {
       throws IOException {
     Inode.File file = (Inode.File) state.inode(number);
     Optional<FileTime> modified = modified(state, number);
-    boolean isUntouched = isUntouched(name, stamp);
+    boolean isUntouched = isUntouched(name, stamp) && shown.get(name).file() instanceof Inode.File;
     if (isUntouched
         && shown.get(name).file().equals(file)
         && shown.get(name).modified().equals(modified)) {
@@ -188,7 +344,8 @@ public final class StateFolder {
       real.setLength(bytes.size());
       List<Long> pages =
           stamp == null || isUntouched
-              ? bytes.pagesChangedFrom(isUntouched ? shown.get(name).file().bytes() : Bytes.EMPTY)
+              ? bytes.pagesChangedFrom(
+                  isUntouched ? ((Inode.File) shown.get(name).file()).bytes() : Bytes.EMPTY)
               : differingPages(real, bytes);
       for (long index : pages) {
         ByteBuffer page = bytes.page(index);

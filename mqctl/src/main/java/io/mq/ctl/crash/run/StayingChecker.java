@@ -1,6 +1,5 @@
 package io.mq.ctl.crash.run;
 
-import io.mq.ctl.crash.model.Folder;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -10,7 +9,6 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -111,17 +109,17 @@ final class StayingChecker implements Checker {
   }
 
   @Override
-  public Optional<String> check(Folder state, byte[] said, Duration limit)
+  public Outcome check(Question question, Duration limit)
       throws IOException, InterruptedException, Timeout {
     if (session == null) {
       start.prepare();
     }
-    scene.show(state);
+    scene.show(question.folder());
     Path folder = scene.newPath();
-    Path saidFile = scene.tell(said);
+    String saidFile = scene.tell(question).get("MQ_SAID");
     if (session == null) {
       ProcessBuilder builder = scene.process(Stage.shell(line));
-      builder.environment().put("MQ_SAID", saidFile.toString());
+      builder.environment().put("MQ_SAID", saidFile);
       session = new Session(builder.redirectInput(Redirect.PIPE));
     }
     Session asked = session;
@@ -129,26 +127,26 @@ final class StayingChecker implements Checker {
     if (reply != null && reply.kind() == Kind.ANSWER) {
       asked.answers++;
       return reply.text().equals("ok")
-          ? Optional.empty()
-          : Optional.of(rejected(reply.text(), folder));
+          ? Outcome.PASSED
+          : Outcome.failed(rejected(reply.text(), folder));
     }
     close();
     if (reply == null) {
       throw new Timeout();
     } else if (reply.kind() == Kind.FLOODED) {
-      return Optional.of("the check " + Job.FLOOD);
+      return Outcome.failed("the check " + Job.FLOOD);
     }
     // An earlier state may have caused the end, so only a new process is blamed for it.
     return asked.answers > 0
-        ? check(state, said, limit)
-        : Optional.of(
+        ? check(question, limit)
+        : Outcome.failed(
             "the check ended without an answer"
                 + (asked.lastLine.isEmpty() ? "" : ": " + asked.lastLine));
   }
 
   /** A check that fails often leaves files open and locked, so the next state gets new ones. */
   private String rejected(String reason, Path folder) throws IOException {
-    scene.show(Folder.empty());
+    scene.dropOpenFiles();
     return Job.shortened(reason.replace(folder.toString(), base.toString()));
   }
 

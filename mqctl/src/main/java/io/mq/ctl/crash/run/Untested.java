@@ -38,8 +38,8 @@ public record Untested(List<Path> files, int count) {
         files.stream()
             .limit(limit)
             .map(file -> file.startsWith(here) && !file.equals(here) ? here.relativize(file) : file)
-            .map(file -> file.toString().replaceAll("\\p{Cc}", "?"))
+            .map(Path::toString)
             .toList();
-    return String.join(", ", names) + (count > limit ? " and " + (count - limit) + " more" : "");
+    return CrashText.some(names, limit, count);
   }
 }

@@ -1,11 +1,11 @@
 package io.mq.ctl.crash.run;
 
 import io.mq.ctl.crash.model.Folder;
+import io.mq.ctl.crash.model.Trees;
 import io.mq.ctl.crash.record.FolderReader;
 import io.mq.ctl.crash.record.Intervention;
 import io.mq.ctl.crash.record.Recorder;
 import io.mq.ctl.crash.record.Recording;
-import io.mq.ctl.crash.record.Roots;
 import io.mq.ctl.support.ClusterException;
 import java.io.File;
 import java.io.IOException;
@@ -13,6 +13,8 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** The folders in which one thread runs the user's programs. Not thread-safe. */
@@ -22,26 +24,30 @@ final class Worker implements AutoCloseable {
     void run(Worker worker) throws IOException, InterruptedException;
   }
 
+  interface Reading {
+    Folder read() throws IOException;
+  }
+
   private final CrashPlan plan;
   private final Stage stage;
   private final Path home;
   private final Scene ofCommand;
   private final Scene ofCheck;
-  private final Checker checker;
+  private Checker checker;
 
   Worker(CrashPlan plan, Stage stage, int number) throws IOException {
     this.plan = plan;
     this.stage = stage;
     home = stage.subfolder(Integer.toString(number));
     ofCommand = new Scene(stage, Scene.Use.COMMAND);
-    ofCheck = new Scene(stage, plan.checkStays() ? Scene.Use.STAYING_CHECK : Scene.Use.CHECK);
-    checker = checkerIn(ofCheck, ofCheck::renew);
+    ofCheck =
+        new Scene(stage, plan.criterion().stays() ? Scene.Use.STAYING_CHECK : Scene.Use.CHECK);
   }
 
   private Checker checkerIn(Scene scene, Checker.Start start) {
-    return plan.checkStays()
-        ? new StayingChecker(scene, start, stage.roots().base(), plan.check())
-        : new FreshChecker(scene, start, home, plan.check());
+    return plan.criterion().stays()
+        ? new StayingChecker(scene, start, stage.roots().base(), plan.criterion().line())
+        : new FreshChecker(scene, start, home, plan.criterion());
   }
 
   /** Returns a checker for one state, which sees what the last run has left outside the folders. */
@@ -57,6 +63,11 @@ final class Worker implements AutoCloseable {
   }
 
   Checker checker() {
+    if (checker == null) {
+      // One copy of a large folder serves both the command and the check.
+      Scene scene = stage.isLarge() && !plan.criterion().stays() ? ofCommand : ofCheck;
+      checker = checkerIn(scene, scene::renew);
+    }
     return checker;
   }
 
@@ -66,13 +77,12 @@ final class Worker implements AutoCloseable {
    * @throws ClusterException if the setup fails
    */
   Folder setUp(Folder start, String line, long deadline) throws IOException, InterruptedException {
-    ofCommand.renew();
-    ofCommand.show(start);
+    prepare(start);
     File output = emptyFile("setup.out");
     ProcessBuilder builder = ofCommand.process(Stage.shell(line));
-    try (Job job = new Job(builder.redirectErrorStream(true).redirectOutput(output))) {
+    try (Job job = new Job(builder.redirectErrorStream(true))) {
       String problem =
-          switch (job.await(output, deadline)) {
+          switch (job.await(output, Optional.empty(), deadline)) {
             case TIMED_OUT -> "did not end within --time";
             case FLOODED -> Job.FLOOD;
             case EXITED ->
@@ -88,31 +98,44 @@ final class Worker implements AutoCloseable {
       throw ClusterException.usage(
           "the setup renames or removes a tested folder; let it change only what is in it.");
     }
-    return read(ofCommand.roots(), "after the setup");
+    ofCommand.suspect(List.of(""));
+    return read(() -> FolderReader.read(ofCommand.roots(), start), "after the setup");
   }
 
   /** Reads a folder, or refuses it. */
-  static Folder read(Roots roots, String which) {
+  static Folder read(Reading reading, String which) {
     try {
-      return FolderReader.read(roots);
+      return reading.read();
     } catch (IOException e) {
       throw ClusterException.usage(
           "cannot test the folder %s: %s.".formatted(which, e.getMessage()));
     }
   }
 
+  boolean hasLargeCopy() {
+    return stage.isLarge();
+  }
+
+  /** Gives the command a copy of a folder. */
+  void prepare(Folder start) throws IOException {
+    ofCommand.renew();
+    ofCommand.show(start);
+  }
+
   /** Runs the command on a copy of a folder. */
   Recording record(Folder start, Intervention intervention, long deadline)
       throws IOException, InterruptedException {
-    ofCommand.renew();
-    ofCommand.show(start);
+    prepare(start);
     ProcessBuilder builder =
         ofCommand
             .process(plan.command())
             .redirectOutput(Redirect.appendTo(emptyFile("command.out")))
             .redirectError(Redirect.appendTo(emptyFile("command.err")));
-    return Recorder.record(
-        builder, stage.setting(ofCommand.roots()), start, intervention, deadline);
+    Recording run =
+        Recorder.record(builder, stage.setting(ofCommand.roots()), start, intervention, deadline);
+    ofCommand.suspect(
+        run.gap().isPresent() ? List.of("") : Trees.differingPaths(start, run.log().last()));
+    return run;
   }
 
   /** Returns the last line that the command has printed in its last run, preferably an error. */
@@ -128,7 +151,7 @@ final class Worker implements AutoCloseable {
 
   @Override
   public void close() {
-    checker.close();
+    Optional.ofNullable(checker).ifPresent(Checker::close);
     ofCheck.close();
     ofCommand.close();
   }

@@ -340,7 +340,8 @@ class CrashStatesTest {
       Set<Object> seen = new HashSet<>();
       boolean isInNotes = false;
       for (CrashState state : states) {
-        assertTrue(seen.add(List.of(Program.texts(state.folder()), state.said())), "seed " + seed);
+        assertTrue(
+            seen.add(List.of(Program.texts(state.folder()), state.promised())), "seed " + seed);
         assertFalse(isInNotes && !state.isOnlyPosix(), "seed " + seed);
         isInNotes = state.isOnlyPosix();
       }

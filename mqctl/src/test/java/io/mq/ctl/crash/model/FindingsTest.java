@@ -49,7 +49,7 @@ class FindingsTest {
         a power loss on ext4, XFS or btrfs
         2 write 2 bytes to tmp1 at 0: lost
         3 rename tmp1 to f: the power fails after this
-        Fix: sync the file `tmp1` between 2 and 3.
+        Fix: sync the file that becomes `f` between 2 and 3.
         a power loss on ext4, XFS or btrfs
         11 rename tmp3 to f: lost
         12 print "ok": the power fails after this
@@ -84,6 +84,68 @@ class FindingsTest {
         Fix: sync the file `tmp` between 5 and 6.
         """,
         text(findings(program, (files, _) -> files.get("f").endsWith("end"))));
+  }
+
+  @Test
+  void a_fix_names_a_temporary_file_only_if_a_programmer_chose_its_name() {
+    Map<String, String> targets =
+        Map.of(
+            "f.new", "`f.new`", "tmpqwertyui", "that becomes `f`", ".f.a8Xk2Q", "that becomes `f`");
+
+    targets.forEach(
+        (name, target) -> {
+          Program program =
+              new Program().given("f", "v0").create(name).append(name, "v1").rename(name, "f");
+
+          assertEquals(
+              "Fix: sync the file " + target + " between 2 and 3.",
+              findings(program, FindingsTest::hasVersion).getFirst().advice());
+        });
+  }
+
+  @Test
+  void a_sync_is_tried_after_each_lost_call_and_not_only_after_the_last() {
+    Program program =
+        new Program()
+            .given("f", "v0")
+            .given("status", "")
+            .mkdir("tmp")
+            .create("tmp/junk")
+            .fsync("tmp")
+            .fsync(".");
+    program.create("t").append("t", "v1").fsync("t").rename("t", "f").unlink("tmp/junk");
+    program.append("status", "done").fsync("status");
+
+    List<Finding> findings =
+        findings(
+            program,
+            (files, _) ->
+                files.get("status").isEmpty()
+                    || files.get("status").contains("\0")
+                    || files.get("f").equals("v1"));
+
+    assertEquals("Fix: sync the directory `.` between 8 and 9.", findings.getFirst().advice());
+  }
+
+  @Test
+  void the_end_of_the_command_is_a_promise_for_which_a_last_sync_helps() {
+    CallLog log =
+        new Program()
+            .given("f", "v0")
+            .create("t")
+            .append("t", "v1")
+            .fsync("t")
+            .rename("t", "f")
+            .log();
+    Findings.Check check =
+        state ->
+            state.isAtEnd() && !Program.texts(state.folder()).get("f").equals("v1")
+                ? Answer.failed("undone")
+                : Answer.PASSED;
+
+    assertEquals(
+        "Fix: sync the directory `.` after 4, before the command exits.",
+        Findings.of(log, failed(log, check), check).getFirst().advice());
   }
 
   @Test

@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /** Builds a log call by call, and a Python program that makes the same calls. */
-final class Program {
+public final class Program {
 
   private static final int[] LENGTHS = {1, 100, 700, 4096, 5000, 13_000};
 
@@ -21,7 +21,7 @@ final class Program {
   private int inodes = 1;
 
   /** Returns a program that works on a few files and directories at random. */
-  static Program random(long seed, int steps) {
+  public static Program random(long seed, int steps) {
     Random random = new Random(seed);
     Program program = new Program();
     while (program.calls.size() < steps) {
@@ -73,14 +73,14 @@ final class Program {
   }
 
   /** Adds a file that is there before the program starts. */
-  Program given(String path, String text) {
+  public Program given(String path, String text) {
     initial = initial.with(inodes, new Inode.File(Bytes.of(text.getBytes(ISO_8859_1)), 0644));
     initial = initial.link(Folder.ROOT, path, inodes++);
     now = initial;
     return this;
   }
 
-  Program create(String path) {
+  public Program create(String path) {
     int inode = add(new Inode.File(Bytes.EMPTY, 0644));
     return names(
         "create " + path, "os.open('%s', os.O_CREAT, 0o644)".formatted(path), name(path, inode));
@@ -91,7 +91,7 @@ final class Program {
     return names("mkdir " + path, "os.mkdir('%s', 0o755)".formatted(path), name(path, inode));
   }
 
-  Program rename(String from, String to) {
+  public Program rename(String from, String to) {
     String code = "os.rename('%s', '%s')".formatted(from, to);
     return names(
         "rename " + from + " to " + to, code, name(from, Folder.NONE), name(to, inodeAt(from)));
@@ -108,11 +108,11 @@ final class Program {
     return names("link " + to, "os.link('%s', '%s')".formatted(from, to), name(to, inodeAt(from)));
   }
 
-  Program unlink(String path) {
+  public Program unlink(String path) {
     return names("unlink " + path, "os.unlink('%s')".formatted(path), name(path, Folder.NONE));
   }
 
-  Program append(String path, String text) {
+  public Program append(String path, String text) {
     return write(path, size(path), text);
   }
 
@@ -128,7 +128,7 @@ final class Program {
     return call(new Call.Write(inodeAt(path), path, offset, bytes, bytes.length, true), null);
   }
 
-  Program truncate(String path, long size) {
+  public Program truncate(String path, long size) {
     return size == size(path)
         ? this
         : call(
@@ -142,7 +142,7 @@ final class Program {
     return call(new Call.Remap("remove", inodeAt(path), path, 0, 4096, Long.MAX_VALUE, rest), null);
   }
 
-  Program fsync(String path) {
+  public Program fsync(String path) {
     return call(Call.Sync.fsync(inodeAt(path), path), "os.fsync(os.open('%s', 0))".formatted(path));
   }
 
@@ -155,17 +155,17 @@ final class Program {
     return call(new Call.Sync("msync", inodeAt(path), path, from, to, true), null);
   }
 
-  Program fail(Failure.Errno errno, String path) {
+  public Program fail(Failure.Errno errno, String path) {
     return call(new Call.Failed(errno, inodeAt(path), path), null);
   }
 
-  Program print(String line) {
+  public Program print(String line) {
     return call(
         new Call.Print((line + "\n").getBytes(ISO_8859_1)),
         "os.write(1, b'%s\\n')".formatted(line));
   }
 
-  CallLog log() {
+  public CallLog log() {
     return new CallLog(initial, calls);
   }
 
@@ -179,7 +179,7 @@ final class Program {
   }
 
   /** Returns the text of each file by its path. A directory has the text "/". */
-  static Map<String, String> texts(Folder folder) {
+  public static Map<String, String> texts(Folder folder) {
     Map<String, String> texts = new TreeMap<>();
     folder.entries().forEach(entry -> texts.put(entry.path(), text(entry.inode())));
     return texts;

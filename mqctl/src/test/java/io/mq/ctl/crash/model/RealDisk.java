@@ -221,6 +221,7 @@ final class RealDisk implements AutoCloseable {
 
   private static String describe(Folder.Entry entry) {
     return switch (entry == null ? null : entry.inode()) {
+      case Inode.Unread file -> file.origin();
       case null -> "nothing";
       case Inode.Symlink link -> "a link to " + link.target();
       case Inode.Directory directory -> "a directory %o".formatted(directory.mode());

@@ -1,0 +1,72 @@
+package io.mq.ctl.crash.run;
+
+import io.mq.ctl.crash.model.CallLog;
+import io.mq.ctl.crash.model.CrashState;
+import io.mq.ctl.crash.model.Failure;
+import io.mq.ctl.crash.model.Folder;
+import io.mq.ctl.crash.record.Recording;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** One run of the command, from which states are made. */
+final class Recorded {
+
+  private final CallLog log;
+  private final Folder last;
+  private final byte[] output;
+  private final OptionalInt exit;
+  private final Optional<Failure> failure;
+
+  /**
+   * Creates a run.
+   *
+   * @param exit empty if the command had to be killed
+   */
+  Recorded(CallLog log, OptionalInt exit, Optional<Failure> failure) {
+    this.log = log;
+    this.exit = exit;
+    this.failure = failure;
+    last = log.last();
+    output = log.output();
+  }
+
+  static Recorded of(Recording run, Optional<Failure> failure) {
+    boolean hasExited =
+        run.end() == Recording.End.EXITED || run.end() == Recording.End.LEFT_PROCESSES;
+    return new Recorded(
+        run.log(), hasExited ? OptionalInt.of(run.exitCode()) : OptionalInt.empty(), failure);
+  }
+
+  CallLog log() {
+    return log;
+  }
+
+  Folder first() {
+    return log.initial();
+  }
+
+  Folder last() {
+    return last;
+  }
+
+  Optional<Failure> failure() {
+    return failure;
+  }
+
+  boolean hasSucceeded() {
+    return exit.equals(OptionalInt.of(0));
+  }
+
+  Question at(CrashState state) {
+    return new Question(
+        state.folder(),
+        Arrays.copyOf(output, state.said()),
+        state.isAtEnd() ? exit : OptionalInt.empty());
+  }
+
+  /** Returns what the run leaves without a crash. */
+  Question atEnd() {
+    return new Question(last, output, exit);
+  }
+}

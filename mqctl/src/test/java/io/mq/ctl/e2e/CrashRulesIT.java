@@ -1,0 +1,305 @@
+package io.mq.ctl.e2e;
+
+import static io.mq.ctl.Waits.waitFor;
+import static io.mq.ctl.e2e.CrashIT.assertSays;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.e2e.Tool.Ended;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code mqctl chaos crash} without a script, its events, and tests that take several runs. */
+class CrashRulesIT {
+
+  private static final String SAVE = "echo new > t && sync t && mv t f";
+
+  @TempDir Path folder;
+  private Path data;
+  private Tool mqctl;
+
+  @BeforeEach
+  void createFolder() throws IOException {
+    data = Files.createDirectory(folder.resolve("d"));
+    Files.writeString(data.resolve("f"), "old\n");
+    mqctl = new Tool();
+  }
+
+  @AfterEach
+  void nothing_has_changed() throws IOException {
+    mqctl.close();
+    assertEquals("old\n", Files.readString(data.resolve("f")));
+  }
+
+  private List<String> words(String script, String... options) {
+    List<String> words =
+        new ArrayList<>(
+            List.of("chaos", "crash", "--data=" + data, "--runs=" + folder.resolve("runs")));
+    words.addAll(List.of(options));
+    words.addAll(List.of("--", "sh", "-c", inData(script)));
+    return words;
+  }
+
+  private Ended crash(String script, String... options) {
+    return mqctl.run("", words(script, options).toArray(String[]::new));
+  }
+
+  private static String inData(String line) {
+    return "cd \"$MQ_DATA\" && { " + line + "; }";
+  }
+
+  private JsonObject saved() throws IOException {
+    return Json.parse(Files.readString(folder.resolve("runs/latest/verdict.json")));
+  }
+
+  @Test
+  void undoing_a_finished_command_is_a_note_unless_it_must_be_durable() {
+    assertSays(
+        0, "^OK[^\n]*old or new.*Note: [^\n]*f is old.*--durable.*Rule: each file", crash(SAVE));
+    assertSays(4, "Fix: sync the directory `.` after 4", crash(SAVE, "--durable"));
+    assertSays(0, "^OK", crash(SAVE + " && sync .", "--durable"));
+  }
+
+  @Test
+  void a_backup_is_named_and_then_counts_with_read() {
+    String script = "mv f f~ && echo new > t && sync t && mv t f && sync . && rm f~";
+
+    assertSays(
+        4,
+        "^VIOLATION[^\n]*f is missing; its old contents are in f~.*Next: [^\n]*--read",
+        crash(script));
+    assertSays(
+        0, "^OK.*Rule: the output of --read", crash(script, "--read", inData("cat f || cat f~")));
+    assertSays(
+        4, "^VIOLATION[^\n]*--read exited with 1: cat", crash(script, "--read", inData("cat f")));
+  }
+
+  @Test
+  void contents_that_differ_in_each_run_convict_nothing() {
+    // The failed sync is ignored, but a second file is written and synced after it.
+    String script = "date +%N > t && sync t; rm t; date +%N > t && sync t && mv t f";
+
+    assertSays(0, "^OK", crash(script));
+    assertSays(0, "^OK", crash(script, "--read", inData("cat f")));
+  }
+
+  @Test
+  void what_cannot_be_judged_is_refused_or_undecided() {
+    assertSays(
+        5,
+        "^UNDECIDED the command changes no file that exists before and after",
+        crash("echo new > g"));
+    assertSays(5, "no call that can meet", crash("echo new > f", "--only", "failed-sync"));
+    assertSays(2, "must print the same", crash(SAVE, "--read", "date +%N"));
+    assertSays(2, "--read must succeed", crash(SAVE, "--read", "false"));
+    assertSays(2, "exclude each other", crash(SAVE, "--read", "true", "--check", "true"));
+    assertSays(2, "MQ_EXIT", crash(SAVE, "--durable", "--check", "true"));
+    assertSays(2, "needs --check", crash(SAVE, "--check-stays"));
+    assertSays(2, "no event", crash(SAVE, "--only", "kill", "--skip", "kill"));
+  }
+
+  @Test
+  void each_event_has_its_verdict_and_can_be_left_out() {
+    String script = "echo new > t && mv t f";
+
+    assertSays(4, "\nkill +OK.*\nfull-disk +OK.*\npower-loss +VIOLATION", crash(script));
+    assertSays(0, "\npower-loss +skipped", crash(script, "--skip", "power-loss"));
+    assertSays(
+        4,
+        "^VIOLATION after a power loss.*\nkill +skipped",
+        crash("rm f && " + SAVE, "--only", "power-loss"));
+  }
+
+  @Test
+  void the_check_sees_whether_and_how_the_command_ended() {
+    String check =
+        inData(
+            "case $MQ_EXIT:$(cat f) in :* | 0:new | 1:old) ;; *) echo \"exit $MQ_EXIT\"; exit 1 ;;"
+                + " esac");
+    String stays =
+        "while read -r d s; do [ \"$(cat $s.exit):$(cat $d/f)\" = 0:old ] && echo = undone || echo"
+            + " = ok; done";
+
+    assertSays(4, "^VIOLATION after a power loss[^\n]*exit 0", crash(SAVE, "--check", check));
+    assertSays(
+        4,
+        "^VIOLATION after a full disk[^\n]*exit 7",
+        crash(SAVE + " || exit 7", "--check", check, "--only", "full-disk"));
+    assertSays(4, "undone", crash(SAVE, "--check", stays, "--check-stays"));
+  }
+
+  @Test
+  void output_that_came_at_once_is_no_bare_ok() {
+    String check = inData("test ! -s \"$MQ_SAID\" || grep -qx new f");
+
+    assertSays(
+        0,
+        "^OK[^\n]*may have been buffered",
+        crash(SAVE + " && sync . && seq 2", "--check", check));
+  }
+
+  @Test
+  void a_stale_lock_comes_last_and_hides_no_damage() throws IOException {
+    String check =
+        inData(
+            "test ! -e lock || { echo locked; exit 1; }; test -s f || { echo destroyed; exit 1; }");
+
+    Ended ended = crash(": > lock && echo new > f && sync f && rm lock", "--check", check);
+
+    assertSays(
+        4, "^VIOLATION after a kill[^\n]*destroyed.*locked.*passes once lock is removed", ended);
+    assertEquals(
+        List.of("damage", "leftover"),
+        saved().objects("findings").stream().map(each -> each.text("harm", "")).toList());
+  }
+
+  @Test
+  void lost_bytes_come_before_whole_files_that_do_not_fit_each_other() {
+    String script = "mkdir a && mkdir b && echo new > t && mv t f";
+
+    assertSays(
+        4,
+        "^VIOLATION after a power loss.*VIOLATION after a kill",
+        crash(script, "--check", inData("test -s f && test -e b -o ! -e a")));
+  }
+
+  @Test
+  void what_a_kill_does_alone_is_not_blamed_on_a_failed_call() {
+    String script = ": > lock; " + SAVE + "; echo tried; rm lock";
+
+    assertSays(
+        4,
+        "\nkill +VIOLATION.*\nfull-disk +OK.*\nfailed-sync +OK",
+        crash(script, "--check", inData("test ! -e lock")));
+  }
+
+  @Test
+  void one_cause_is_one_finding_whatever_the_file_and_the_event() throws IOException {
+    Files.writeString(data.resolve("g"), "old\n");
+
+    Ended ended = crash("echo new > f && sync f && echo new > g && sync g", "--skip", "power-loss");
+
+    assertSays(4, "The same happens to g.*The same happens after a full disk", ended);
+    assertEquals(1, saved().objects("findings").size());
+  }
+
+  @Test
+  void an_interrupted_test_saves_what_it_knows_and_the_same_command_continues() throws Exception {
+    Path log = Files.createDirectory(folder.resolve("log"));
+    String check =
+        "echo >> %s/checks; [ $(wc -l < %<s/checks) != 9 ] || sleep 600; test -s $MQ_DATA/f"
+            .formatted(log);
+    String script = "for i in 1 2 3; do date +%N > t && sync t && mv t f || exit; done";
+    String[] options = {
+      "--check", check, "--writable", log.toString(), "--jobs=1", "--time=5m", "--check-timeout=5m"
+    };
+    Path output = folder.resolve("output");
+    List<String> command = new ArrayList<>(List.of(mqctl.launcher().toString()));
+    command.addAll(words(script, options));
+    Process first =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      waitFor("the check that hangs")
+          .until(
+              () -> Files.exists(log.resolve("checks")) && Files.size(log.resolve("checks")) == 9);
+    } finally {
+      first.toHandle().destroy();
+      first.waitFor();
+    }
+    assertTrue(
+        Files.readString(output).contains("when it was interrupted"), Files.readString(output));
+    long known =
+        saved().object("states").number("done") + saved().object("failed_calls").number("done");
+
+    assertSays(0, "^OK checked \\d+ states", crash(script, options));
+    assertTrue(known > 0 && saved().truth("complete", false));
+    assertEquals(known, saved().number("passed_earlier"));
+  }
+
+  @Test
+  void one_state_of_each_shape_is_an_answer_and_a_changed_check_starts_again() throws IOException {
+    // The states with the names f1 to f9 have one shape, and only the first that comes ends.
+    Path log = Files.createDirectory(folder.resolve("log"));
+    Path check = folder.resolve("check.sh");
+    String lines =
+        "cd $MQ_DATA; test -s f || exit; [ -e f1 -a -z \"$MQ_EXIT\" ] || exit 0; mkdir %s/seen || sleep 600"
+            .formatted(log);
+    Files.writeString(check, lines);
+    String script = "for i in $(seq 9); do : > f$i; done";
+    String[] options = {
+      "--check",
+      "sh " + check,
+      "--writable",
+      log.toString(),
+      "--only=kill",
+      "--jobs=1",
+      "--time=15s",
+      "--check-timeout=5m"
+    };
+
+    assertSays(
+        0,
+        "^OK checked 3 of 10 states[^\n]*each of their 3 shapes.*same command",
+        crash(script, options));
+    Files.writeString(check, "test -s $MQ_DATA/f");
+    assertSays(0, "^OK checked 10 states", crash(script, options));
+    assertEquals(0, saved().number("passed_earlier"));
+  }
+
+  @Test
+  void a_state_that_an_earlier_release_saved_is_rebuilt() throws IOException {
+    Path run = folder.resolve("saved");
+    Files.writeString(Files.createDirectories(run.resolve("findings/1/data")).resolve("f"), "torn");
+    Files.writeString(run.resolve("findings/1/said"), "saved");
+    Files.writeString(run.resolve("calls.txt"), "");
+    Files.writeString(run.resolve("verdict.json"), Json.write(Map.of("data", data.toString())));
+    String isAsSaved = inData("test \"$(cat f \"$MQ_SAID\"):$MQ_EXIT\" = tornsaved:");
+
+    assertEquals(
+        0,
+        mqctl
+            .run("", "chaos", "rebuild", run.toString(), "1", "--", "sh", "-c", isAsSaved)
+            .status());
+  }
+
+  @Test
+  void the_untouched_files_of_a_large_folder_are_in_each_state_but_not_in_the_results()
+      throws IOException {
+    byte[] large = new byte[20 << 20];
+    Arrays.fill(large, (byte) 'x');
+    Files.write(data.resolve("large"), large);
+    Files.write(data.resolve("touched"), Arrays.copyOf(large, 5 << 20));
+    String check =
+        inData("test $(wc -c < large) = %d && echo >> large && test -s f".formatted(large.length));
+    String run = folder.resolve("runs/latest").toString();
+
+    Ended ended =
+        crash("touch large ../outside && echo >> touched && echo new > f", "--check", check);
+
+    assertSays(4, "^VIOLATION after a kill[^\n]*\n +2  truncate f", ended);
+    assertEquals(1, saved().objects("findings").size());
+    assertFalse(Files.exists(Path.of(run, "findings/1/data/large")));
+    mqctl.run("", "chaos", "rebuild", run, "1", "--into", folder + "/state").done();
+    assertEquals(-1, Files.mismatch(data.resolve("large"), folder.resolve("state/large")));
+    Files.writeString(data.resolve("large"), "edited");
+    assertSays(
+        0,
+        "since the test, large changed",
+        mqctl.run("", "chaos", "rebuild", run, "1", "--", "true"));
+  }
+}
