@@ -156,9 +156,9 @@ public final class CrashText {
               "Rule: each file that exists before and after the command must be old or new" + end,
               result.verdict() == Verdict.VIOLATION
                   ? "Next: if the program recovers by itself, as from a backup or a journal, add"
-                        + " --read CMD with a command that prints its data."
+                      + " --read CMD with a command that prints its data."
                   : "Next: to test that the files also fit each other, add --read CMD with a"
-                        + " command that prints the program's data.");
+                      + " command that prints the program's data.");
     };
   }
 
