@@ -43,7 +43,7 @@ public enum Loss {
   ZEROED_TAIL("a truncation is lost, but has zeroed the rest of its page", EXT4, XFS),
   /** btrfs writes those zeros like other data, and a commit does not wait for them. */
   STALE_TAIL("a file is truncated and grows again, and the rest of that page is back", BTRFS),
-  /** For this, ext4 commits the journal only as far as the file's size and blocks need it. */
+  /** On ext4, fdatasync commits the journal only up to the file's last new size or block. */
   DATA_SYNCED_NAME("a change of a file's name is lost, although fdatasync followed", EXT4),
   /** ext4 commits everything for the sync of any directory. */
   OTHER_DIRECTORY("a change of a name is lost, although another directory was synced", XFS, BTRFS),

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What the files of one log are for, as far as their names tell. A temporary file has the role of
- * the file that it becomes, and many files of one type in one place share a role. So the calls of
- * one line of a program have one shape, whichever file they are made on.
+ * Guesses from their names what the files of one log are for. A temporary file has the role of the
+ * file that it becomes, and many files of one type in one place share a role. So the calls of one
+ * line of a program have one shape, whichever file they are made on.
  */
 final class Roles {
 

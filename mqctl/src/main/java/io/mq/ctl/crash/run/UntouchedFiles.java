@@ -63,7 +63,7 @@ final class UntouchedFiles {
     return rest;
   }
 
-  /** Returns a saved state with these files, as far as they are still what they were. */
+  /** Adds these files to a saved state, and warns of those that have changed since. */
   static Folder restore(Folder saved, Path folder, Roots tested, Progress progress)
       throws IOException {
     if (!Files.exists(folder.resolve(FILE))) {

@@ -18,6 +18,9 @@ import java.util.Set;
 /** Verifies each finding while nothing else runs. */
 final class Verifier {
 
+  private static final String OUT_OF_TIME =
+      "the time ran out before a finding was verified; raise --time";
+
   private final Worker worker;
   private final Answers answers;
   private final boolean writesOutside;
@@ -66,7 +69,7 @@ final class Verifier {
             "the check rejected a state (%s), but passed it when it ran alone; try --jobs 1"
                 .formatted(found.finding().reason()));
       } else if (!again.isKnown() && kept.isEmpty()) {
-        doubts.add("the time ran out before a finding was verified; raise --time");
+        doubts.add(OUT_OF_TIME);
       } else if ((again.isKnown() || doubts.isEmpty())
           && failsWithFilesOutside(found, kept.isEmpty())) {
         found.confirm(isOfPlainKill(found) ? kill(found) : Optional.empty());
@@ -105,7 +108,7 @@ final class Verifier {
     if (!answer.isKnown() && !isFirst) {
       return true; // The verdict rests on the first finding.
     } else if (!answer.isKnown()) {
-      doubts.add("the time ran out before a finding was verified; raise --time");
+      doubts.add(OUT_OF_TIME);
     } else if (answer.reason().isEmpty()) {
       doubts.add(
           "the check rejected a state (%s), but passed it with the command's changes to %s; name their folder with --data"
