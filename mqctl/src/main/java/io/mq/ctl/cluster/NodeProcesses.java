@@ -2,6 +2,7 @@ package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.ExitFile;
 import io.mq.ctl.cluster.host.Host;
@@ -35,6 +36,7 @@ public final class NodeProcesses {
   private static final long POLL_MILLIS = 25;
 
   private static final long KILL_TIMEOUT_MILLIS = 5_000;
+  private static final long FOLLOW_MILLIS = 3_000;
   private static final int LOG_LINES = 8;
 
   private final Cluster cluster;
@@ -75,6 +77,26 @@ public final class NodeProcesses {
     }
     FileCommands.setUp(cluster, progress, timeoutMillis);
     await(running, true, timeoutMillis);
+    awaitFollowers();
+  }
+
+  /**
+   * A majority can commit before the last node has heard from the leader, and the status that the
+   * user sees next would show that node as a candidate. A fault may keep it one, which is no error.
+   */
+  private void awaitFollowers() {
+    var _ =
+        Threads.poll(
+            POLL_MILLIS,
+            FOLLOW_MILLIS,
+            () ->
+                Optional.of(cluster.health())
+                    .filter(health -> health.nodes().stream().noneMatch(this::seeksLeader)));
+  }
+
+  private boolean seeksLeader(NodeHealth node) {
+    return logOffsets.containsKey(node.id())
+        && node.state().filter(state -> state.leader() == null).isPresent();
   }
 
   private boolean startsOneByOne() {
