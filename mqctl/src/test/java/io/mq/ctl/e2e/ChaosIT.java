@@ -174,6 +174,11 @@ class ChaosIT {
 
   @Test
   void faults_wait_for_the_states_of_the_cluster_that_they_are_meant_for() throws Exception {
+    // With the usual timeouts, a busy machine holds an election of its own before the transfer.
+    Path patient =
+        Files.writeString(
+            folder.resolve("patient.yaml"),
+            "nodes: 3\ntiming: {electionMinMillis: 2000, electionMaxMillis: 2500}\n");
     // The delay outlasts the isolation, during which n3 may send nothing that it could hold back.
     Path schedule =
         schedule(
@@ -181,19 +186,22 @@ class ChaosIT {
             duration: 12s
             faults:
               - {when: leader and elections < 1, kind: transfer, nodes: leader}
-              - {when: after elections(1), kind: isolate, nodes: n3, for: 4s}
+              - {when: after elections(1), kind: isolate, nodes: n3, for: 7s}
               - {when: lag(n3) > 20 and not leader(n3), kind: delay, nodes: n3, delayMillis: 5,
-                 for: 5s}
+                 for: 8s}
               - {when: term > 1000, kind: kill, nodes: all}
             """);
     try (Tool mqctl = new Tool()) {
       Ended run =
-          mqctl.run("chaos run -n 3 --rate 100 --schedule " + schedule + " --runs " + folder);
+          mqctl.run(
+              "chaos run -f %s --rate 100 --schedule %s --runs %s"
+                  .formatted(patient, schedule, folder));
 
       assertEquals(0, run.status(), run.toString());
       assertEquals(
           "{\"transfer\":1,\"isolate\":1,\"delay\":1,\"kill\":0}",
-          Json.write(verdict().object("faults").fields()));
+          Json.write(verdict().object("faults").fields()),
+          run.toString());
       assertEquals(
           List.of("transfer", "isolate", "delay"),
           faults().stream().map(f -> f.fields().get("f")).distinct().toList());
