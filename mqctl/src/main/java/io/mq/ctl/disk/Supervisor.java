@@ -223,7 +223,7 @@ public final class Supervisor implements AutoCloseable {
     return LongStream.concat(
             clock.stream().flatMap(_ -> ClockTracing.filter().stream()).mapToLong(Long::longValue),
             has(Job.DISK)
-                ? LongStream.of(Syscall.filter(architecture, false))
+                ? LongStream.of(Syscall.filter(architecture, Syscall.Reports.CHANGES))
                 : LongStream.of(Bpf.ALLOW))
         .toArray();
   }

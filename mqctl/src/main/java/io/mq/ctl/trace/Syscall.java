@@ -94,13 +94,21 @@ public enum Syscall {
     return architecture.choose(x86, arm);
   }
 
+  /** Which calls a filter reports. Each includes those before it. */
+  public enum Reports {
+    /** The calls that change the contents or the names of files. */
+    CHANGES,
+    /** Also changes of permissions, and each open for writing. */
+    MODES,
+    /** Also each open for reading. */
+    READS
+  }
+
   /**
    * Returns the seccomp filter. It also reports all calls of other ABIs, such as those of 32-bit
    * programs, so that their syncs cannot go unnoticed.
-   *
-   * @param withModes whether to report changes of permissions too, and each open for writing
    */
-  public static long[] filter(Architecture architecture, boolean withModes) {
+  public static long[] filter(Architecture architecture, Reports reports) {
     List<Long> code = new ArrayList<>();
     code.add(Bpf.LOAD_ARCHITECTURE);
     code.addAll(List.of(Bpf.ifEqual(architecture.abi(), 1, 0), TRACE));
@@ -108,7 +116,7 @@ public enum Syscall {
     code.addAll(List.of(Bpf.ifAtLeast(X32, 0, 1), TRACE));
     for (Syscall call : ALL) {
       if (call.number(architecture) >= 0) {
-        List<Long> decision = call.decision(withModes);
+        List<Long> decision = call.decision(reports);
         code.add(Bpf.ifEqual(call.number(architecture), 0, decision.size()));
         code.addAll(decision);
       }
@@ -117,7 +125,11 @@ public enum Syscall {
     return code.stream().mapToLong(Long::longValue).toArray();
   }
 
-  private List<Long> decision(boolean withModes) {
+  private List<Long> decision(Reports reports) {
+    if (reports == Reports.READS && (this == OPEN || this == OPENAT)) {
+      return List.of(TRACE);
+    }
+    boolean withModes = reports != Reports.CHANGES;
     int openFlags = Linux.O_TRUNC | Linux.O_CREAT | (withModes ? Linux.O_ACCMODE : 0);
     return switch (this) {
       case OPEN -> traceIfAnyBit(1, openFlags);

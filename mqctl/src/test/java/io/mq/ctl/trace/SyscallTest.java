@@ -40,7 +40,7 @@ final class SyscallTest {
 
   @Test
   void the_filter_for_arm64_reports_changes_and_syncs_but_no_reads() {
-    long[] filter = Syscall.filter(Architecture.ARM64, false);
+    long[] filter = Syscall.filter(Architecture.ARM64, Syscall.Reports.CHANGES);
 
     assertTrue(reports(filter, ARM64, 82, 0), "fsync");
     assertTrue(reports(filter, ARM64, 56, Linux.O_TRUNC), "openat");
@@ -52,13 +52,13 @@ final class SyscallTest {
     assertFalse(reports(filter, ARM64, 63, 0), "read");
     assertTrue(reports(filter, ARM64, 276, 0), "renameat2");
     assertFalse(reports(filter, ARM64, 52, 0), "fchmod");
-    assertTrue(reports(Syscall.filter(Architecture.ARM64, true), ARM64, 52, 0), "fchmod");
+    assertTrue(reports(Syscall.filter(Architecture.ARM64, Syscall.Reports.MODES), ARM64, 52, 0), "fchmod");
     assertEquals(Optional.of(Syscall.FSYNC), Syscall.of(Architecture.ARM64, ARM64, 82));
   }
 
   @Test
   void calls_of_other_abis_are_reported_and_not_mistaken_for_known_ones() {
-    long[] filter = Syscall.filter(Architecture.X86_64, false);
+    long[] filter = Syscall.filter(Architecture.X86_64, Syscall.Reports.CHANGES);
 
     assertFalse(reports(filter, X86_64, 0, 0), "read");
     assertTrue(reports(filter, X86_64, 0x40000000, 0), "read of x32");

@@ -2,6 +2,8 @@ package io.mq.ctl.crash.model;
 
 import static io.mq.ctl.disk.Loss.PAGE;
 
+import java.util.stream.IntStream;
+import java.util.function.IntPredicate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -30,6 +32,19 @@ public record Failure(Errno errno, int call, int earlier, boolean lasts) {
     ENOSPC,
     /** A sync fails. The data stays readable, and is lost when the machine goes down. */
     EIO
+  }
+
+  /** Returns true if the call is one of three or more syncs of files in a row, as a loop makes. */
+  public boolean isInLoop(CallLog log) {
+    List<Call> calls = log.calls();
+    IntPredicate syncsFile =
+        index ->
+            index >= 0
+                && index < calls.size()
+                && calls.get(index) instanceof Call.Sync sync
+                && !(log.last().inode(sync.inode()) instanceof Inode.Directory);
+    return IntStream.rangeClosed(call - 2, call)
+        .anyMatch(first -> IntStream.range(first, first + 3).allMatch(syncsFile));
   }
 
   /** Returns the error with which a call can fail, or null. */

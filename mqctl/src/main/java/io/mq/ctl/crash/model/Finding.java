@@ -33,8 +33,12 @@ public record Finding(
     return state.isBeforeOutput();
   }
 
-  /** Returns a key that is equal for findings that differ only in files of one type. */
-  public String pattern() {
+  /**
+   * Returns a key that is equal for findings that differ only in files of one type.
+   *
+   * @param isOfAnyType whether the type is known to play no part
+   */
+  public String pattern(boolean isOfAnyType) {
     Stream<String> calls =
         lines.stream()
             .filter(line -> !line.remark().isEmpty())
@@ -45,7 +49,7 @@ public record Finding(
         event,
         calls.toList().toString(),
         advice.replaceAll("(that becomes )?`.*`|\".*\"|\\d+", ""),
-        Roles.extension(state.file()));
+        isOfAnyType ? "*" : Roles.extension(state.file()));
   }
 
   /**

@@ -331,7 +331,9 @@ final class CallFollower {
     }
     int errno = new RangeCalls(folder, surroundings, file, held).run();
     if (errno == 0 && open.isSynchronous()) {
-      folder.add(new Call.Sync("O_DSYNC", file.number, folder.path(file), 0, Long.MAX_VALUE, true));
+      boolean isDataOnly = (open.flags() & Linux.O_SYNC) != Linux.O_SYNC;
+      String verb = isDataOnly ? "O_DSYNC" : "O_SYNC";
+      folder.add(new Call.Sync(verb, file.number, folder.path(file), 0, Long.MAX_VALUE, isDataOnly));
     }
     return new Answer.Fail(errno);
   }

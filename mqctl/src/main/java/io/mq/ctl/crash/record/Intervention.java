@@ -8,6 +8,9 @@ public sealed interface Intervention {
 
   record None() implements Intervention {}
 
+  /** As with none, but the files that it reads are noted too, which slows it down. */
+  record NoteReads() implements Intervention {}
+
   /** One call fails. */
   record Fail(Failure failure) implements Intervention {}
 

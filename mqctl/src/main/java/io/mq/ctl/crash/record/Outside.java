@@ -11,12 +11,14 @@ import java.util.Set;
  * @param isTouched whether it has changed anything there, even if it has undone that
  * @param writtenThrough what it has changed in the writable places
  * @param missedSources where it wrote files that it moved in later, without being followed there
+ * @param read the paths that it opened for reading, if those were noted
  * @param obstacle the call at which it was stopped
  */
 public record Outside(
     boolean isTouched,
     Set<Path> writtenThrough,
     Set<Path> missedSources,
+    Set<Path> read,
     Optional<Obstacle> obstacle) {
 
   /**

@@ -1,5 +1,6 @@
 package io.mq.ctl.crash.record;
 
+import io.mq.ctl.trace.Syscall.Reports;
 import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.record.Recording.End;
@@ -37,6 +38,7 @@ public final class Recorder implements Tracer.Handler {
   private final Surroundings surroundings;
   private final CallFollower follower;
   private final int killAt;
+  private final Reports reports;
   private Tracer tracer;
   private volatile boolean isKillDue;
   private volatile String gap;
@@ -48,12 +50,13 @@ public final class Recorder implements Tracer.Handler {
     this.surroundings = surroundings;
     Optional<Failure> failure =
         switch (intervention) {
-          case Intervention.None() -> Optional.empty();
+          case Intervention.None _, Intervention.NoteReads _ -> Optional.empty();
           case Intervention.Fail fail -> Optional.of(fail.failure());
           case Intervention.Kill kill -> kill.failure();
         };
     follower = new CallFollower(folder, surroundings, output, failure, () -> tracer.processes());
     killAt = intervention instanceof Intervention.Kill kill ? kill.calls() : Integer.MAX_VALUE;
+    reports = intervention instanceof Intervention.NoteReads ? Reports.READS : Reports.MODES;
   }
 
   /**
@@ -82,7 +85,7 @@ public final class Recorder implements Tracer.Handler {
       throws IOException, InterruptedException {
     Architecture architecture = Architecture.named(System.getProperty("os.arch")).orElseThrow();
     tracer = new Tracer(command, architecture, this, Optional.empty());
-    Process process = tracer.start(Syscall.filter(architecture, true));
+    Process process = tracer.start(Syscall.filter(architecture, reports));
     End end;
     try {
       end = await(tracer, process, command.redirectError().file(), deadline);
@@ -146,6 +149,9 @@ public final class Recorder implements Tracer.Handler {
 
   @Override
   public synchronized Answer entered(Tracer tracer, Held call) {
+    if (reports == Reports.READS && surroundings.noteIfRead(call)) {
+      return new Answer.Run(false);
+    }
     Answer later = new Answer.Hold(() -> entered(tracer, call));
     if (gap != null || (follower.isBusy() && call.call().filter(OPENS::contains).isPresent())) {
       return later;

@@ -6,6 +6,10 @@ import static io.mq.ctl.linux.Linux.EROFS;
 import static io.mq.ctl.linux.Linux.EXDEV;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.mq.ctl.trace.Tracer.Held;
+import io.mq.ctl.trace.Syscall;
+import io.mq.ctl.trace.Caller;
+import io.mq.ctl.linux.Linux;
 import io.mq.ctl.crash.record.Outside.Obstacle;
 import io.mq.ctl.disk.PinnedFile;
 import io.mq.ctl.linux.MountTable;
@@ -31,6 +35,10 @@ import java.util.Set;
 final class Surroundings {
 
   private static final int MAX_WRITTEN_THROUGH = 1_000;
+
+  /** A program loads its code first, so the files that it reads after these matter least. */
+  private static final int MAX_READ = 100_000;
+
   private static final Path PROC = Path.of("/proc");
   private static final Set<String> WITH_REFLINKS = Set.of("xfs", "btrfs", "bcachefs", "zfs");
 
@@ -46,6 +54,7 @@ final class Surroundings {
   private final Set<Path> sources;
   private final Set<Path> missed = new HashSet<>();
   private final Set<Path> writtenThrough = new HashSet<>();
+  private final Set<Path> read = new HashSet<>();
 
   /** The names of the files that were written without being followed, by device and inode. */
   private final Map<Object, Path> written = new HashMap<>();
@@ -60,7 +69,7 @@ final class Surroundings {
 
   Outside result() {
     return new Outside(
-        isTouched, Set.copyOf(writtenThrough), Set.copyOf(missed), Optional.ofNullable(obstacle));
+        isTouched, Set.copyOf(writtenThrough), Set.copyOf(missed), Set.copyOf(read), Optional.ofNullable(obstacle));
   }
 
   /** Returns the path by which the command knows a file or directory. */
@@ -127,6 +136,27 @@ final class Surroundings {
   private boolean isOnOneMount(Path one, Path other) {
     MountTable mounts = setting.mounts();
     return mounts.holding(one.getParent()).equals(mounts.holding(other.getParent()));
+  }
+
+  /** Returns true if the call only opens a file for reading, and then notes which. */
+  boolean noteIfRead(Held held) {
+    Syscall call = held.call().orElse(null);
+    int name = call == Syscall.OPEN ? 0 : 1;
+    if ((call != Syscall.OPEN && call != Syscall.OPENAT)
+        || (held.argument(name + 1) & (Linux.O_ACCMODE | Linux.O_CREAT | Linux.O_TRUNC)) != 0) {
+      return false;
+    }
+    Caller caller = new Caller(held.thread());
+    try {
+      long directory = name == 0 ? Caller.AT_FDCWD : held.argument(0);
+      caller
+          .ownName(caller.path(directory, held.argument(name), false))
+          .filter(path -> !isTested(path) && read.size() < MAX_READ)
+          .ifPresent(read::add);
+    } catch (IOException e) {
+      // The kernel cannot read that name either, so the call opens nothing.
+    }
+    return true;
   }
 
   /** Takes a file that is about to be changed, and is not followed. */

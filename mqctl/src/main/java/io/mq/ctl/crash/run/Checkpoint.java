@@ -33,8 +33,13 @@ public record Checkpoint(String test, long start, long recording, Set<Long> pass
   /** Changes whenever keys get another meaning. */
   private static final int FORMAT = 1;
 
-  /** Returns the digest for a plan, with the folders as they are before the setup. */
-  static String digest(CrashPlan plan, Folder folder) throws IOException {
+  /**
+   * Returns the digest for a plan.
+   *
+   * @param folder the tested folders as they are before the setup
+   * @param read what the command has read outside them
+   */
+  static String digest(CrashPlan plan, Folder folder, Set<Path> read) throws IOException {
     List<Object> parts =
         List.of(
             FORMAT,
@@ -48,7 +53,7 @@ public record Checkpoint(String test, long start, long recording, Set<Long> pass
             plan.events(),
             new TreeSet<>(plan.fileSystems()),
             plan.isPosixBinding(),
-            NamedFiles.stamps(plan));
+            NamedFiles.stamps(plan, read));
     return Outcome.digest(parts.toString().getBytes(StandardCharsets.UTF_8));
   }
 

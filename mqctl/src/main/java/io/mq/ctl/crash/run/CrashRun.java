@@ -100,7 +100,7 @@ public final class CrashRun {
               + " and not all that they can lose independently was tried; put them on one");
     }
     boolean isInDoubt = !doubts.isEmpty();
-    String test = Checkpoint.digest(plan, real);
+    String test = Checkpoint.digest(plan, real, recording.outside().read());
     long fingerprint = Agenda.fingerprint(clean.log());
     Search search =
         new Search(
@@ -239,7 +239,7 @@ public final class CrashRun {
     int attempts = 0;
     do {
       long recordingBegan = System.nanoTime();
-      recording = first.record(start, new Intervention.None(), deadline);
+      recording = first.record(start, new Intervention.NoteReads(), deadline);
       recordedAt = System.nanoTime();
       commandNanos = recordedAt - recordingBegan;
     } while (++attempts < MAX_ATTEMPTS && stage.adapt(recording.outside()));

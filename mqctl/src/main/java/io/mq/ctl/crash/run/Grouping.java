@@ -127,7 +127,8 @@ final class Grouping {
               isNote);
       String scope = isNote + " " + harm;
       String cause = scope + (isLeftover ? "" : finding.cause());
-      String pattern = scope + (isLeftover ? "" : found.harm() + finding.pattern());
+      boolean isInLoop = run.failure().filter(call -> call.isInLoop(clean.log())).isPresent();
+      String pattern = scope + (isLeftover ? "" : found.harm() + finding.pattern(isInLoop));
       Found same =
           Optional.ofNullable(byCause.getOrDefault(cause, byPattern.get(pattern)))
               .or(

@@ -35,8 +35,11 @@ final class NamedFiles {
         .forEach(searched::add);
   }
 
-  /** Returns the size and time of each file that a command line names, or a script named there. */
-  static SortedMap<Path, String> stamps(CrashPlan plan) throws IOException {
+  /**
+   * Returns the size and time of each file that a command line names, or a script named there, and
+   * of each that the command has read, such as its libraries.
+   */
+  static SortedMap<Path, String> stamps(CrashPlan plan, Set<Path> read) throws IOException {
     NamedFiles files = new NamedFiles(plan);
     List<String> lines = new ArrayList<>(plan.command());
     lines.addAll(List.of(plan.setup().orElse(""), plan.criterion().line()));
@@ -50,7 +53,17 @@ final class NamedFiles {
         files.addWords(text.contains("\0") ? "" : text, Optional.of(file.getParent()));
       }
     }
+    for (Path file : read) {
+      if (!isOfProcess(file) && !isOutput(file.toString())) {
+        files.stamp(file.toFile());
+      }
+    }
     return files.stamps;
+  }
+
+  /** Files named after a process come and go with it, as those that each JVM reads at its start. */
+  private static boolean isOfProcess(Path file) {
+    return file.toString().matches(".*/\\d+");
   }
 
   private void addWords(String text, Optional<Path> home) throws IOException {
@@ -70,14 +83,18 @@ final class NamedFiles {
       return;
     }
     for (Path folder : word.contains("/") ? searched.subList(0, 1) : searched) {
-      File file = word.startsWith("/") ? new File(word) : new File(folder.toFile(), word);
-      if (file.isFile()) {
-        Path real = file.toPath().toRealPath();
-        if (Stream.concat(places.writable().stream(), Stream.of(Path.of("/proc"), Path.of("/sys")))
-                .noneMatch(real::startsWith)
-            && !isOutput(word)) {
-          stamps.put(real, file.length() + " " + Files.getLastModifiedTime(real));
-        }
+      if (!isOutput(word)) {
+        stamp(word.startsWith("/") ? new File(word) : new File(folder.toFile(), word));
+      }
+    }
+  }
+
+  private void stamp(File file) throws IOException {
+    if (file.isFile()) {
+      Path real = file.toPath().toRealPath();
+      if (Stream.concat(places.writable().stream(), Stream.of(Path.of("/proc"), Path.of("/sys")))
+          .noneMatch(real::startsWith)) {
+        stamps.put(real, file.length() + " " + Files.getLastModifiedTime(real));
       }
     }
   }

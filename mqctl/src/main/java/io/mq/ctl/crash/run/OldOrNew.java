@@ -1,5 +1,6 @@
 package io.mq.ctl.crash.run;
 
+import java.util.stream.Stream;
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.Failure;
@@ -26,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class OldOrNew implements Rule {
 
-  /** A file with random parts may be shorter in another run, but not by more than this share. */
+  /** Random parts may make a file shorter by up to this share. Beyond it, it is cut short. */
   private static final double VARIATION = 0.1;
 
   /** A file that breaks the rule, and where else its old contents are. */
@@ -35,8 +36,14 @@ final class OldOrNew implements Rule {
   private final Recorded clean;
   private final Map<String, List<Inode>> versions;
 
-  /** The files that get other contents in each run, as with a time in them. */
-  private final Set<String> varying = ConcurrentHashMap.newKeySet();
+  /**
+   * The files that get other contents in each run, as with a time in them, each with the least size
+   * that it has had in a run without any fault.
+   */
+  private final Map<String, Long> varying = new ConcurrentHashMap<>();
+
+  /** The least size of each of those that has passed as new after a failed call. */
+  private final Map<String, Long> passed = new ConcurrentHashMap<>();
 
   /** Takes the run without any fault. */
   OldOrNew(Recorded clean) {
@@ -179,12 +186,11 @@ final class OldOrNew implements Rule {
     List<Inode> known = versions.getOrDefault(path, List.of());
     if (known.stream().anyMatch(version -> isSame(version, found))) {
       return true;
-    } else if (!varying.contains(path)
+    } else if (!varying.containsKey(path)
         || !versions(run.log()).getOrDefault(path, List.of()).contains(found)) {
       return false;
     }
     // No other run has these bytes, so they count as new unless they are cut short.
-    long shortest = known.stream().mapToLong(OldOrNew::size).min().orElse(0);
     boolean metFullDisk =
         run.log().calls().stream()
             .anyMatch(
@@ -192,7 +198,24 @@ final class OldOrNew implements Rule {
                     call instanceof Call.Failed failed
                         && failed.errno() == Failure.Errno.ENOSPC
                         && found.equals(run.last().inode(failed.inode())));
-    return size(found) >= shortest * (metFullDisk ? 1 : 1 - VARIATION);
+    boolean mayBeWhole = size(found) >= varying.get(path) * (metFullDisk ? 1 : 1 - VARIATION);
+    if (mayBeWhole) {
+      passed.merge(path, size(found), Math::min);
+    }
+    return mayBeWhole;
+  }
+
+  @Override
+  public Optional<String> doubt() {
+    return passed.keySet().stream()
+        .filter(path -> passed.get(path) < varying.get(path))
+        .sorted()
+        .findFirst()
+        .map(
+            path ->
+                ("%s differs in each run, and after a failed call it has %d bytes instead of at"
+                        + " least %d, so it may be cut short; let --read or --check decide")
+                    .formatted(path, passed.get(path), varying.get(path)));
   }
 
   @Override
@@ -223,7 +246,8 @@ final class OldOrNew implements Rule {
         .forEach(
             (path, others) -> {
               if (isCovered(control, path) && !others.equals(versions.get(path))) {
-                varying.add(path);
+                Stream.concat(others.stream(), versions.getOrDefault(path, List.of()).stream())
+                    .forEach(version -> varying.merge(path, size(version), Math::min));
               }
             });
   }

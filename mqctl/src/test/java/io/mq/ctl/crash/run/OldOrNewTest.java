@@ -90,6 +90,21 @@ class OldOrNewTest {
 
     assertEquals(Answer.PASSED, rule.judge(null, later, later.atEnd()));
     assertNotEquals(Answer.PASSED, rule.judge(null, cut, cut.atEnd()));
+    assertEquals(Optional.empty(), rule.doubt());
+  }
+
+  @Test
+  void contents_that_are_a_little_shorter_than_in_any_sound_run_are_in_doubt() {
+    OldOrNew rule = new OldOrNew(run(save(old(), "saved at 10:00:00")));
+    rule.compare(null, run(save(old(), "saved at 10:00:02")));
+    Recorded shorter = run(save(old(), "saved at 10:00:0"));
+
+    assertEquals(Answer.PASSED, rule.judge(null, shorter, shorter.atEnd()));
+    assertTrue(rule.doubt().orElseThrow().contains("16 bytes instead of at least 17"));
+
+    rule.compare(null, run(save(old(), "saved at 10:00:3")));
+
+    assertEquals(Optional.empty(), rule.doubt());
   }
 
   @Test
