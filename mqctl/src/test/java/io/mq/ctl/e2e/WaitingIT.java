@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +39,12 @@ class WaitingIT {
   private static final String JOB = "resize-image";
   private static final int CONSUMERS = 10_000;
   private static final int BATCH = 1_000;
+
+  /**
+   * G1 spends the heap that it may have on fewer collections, so only a small one shows what the
+   * consumers need. A node that cannot hold them in it exits, or loses an election to its pauses.
+   */
+  private static final String HEAP = "64m";
 
   /** Each consumer waits this many times for 20 s. */
   private static final int WAITS = 8;
@@ -75,7 +82,7 @@ class WaitingIT {
 
   @BeforeEach
   void startCluster() throws IOException {
-    mqctl = new Tool();
+    mqctl = new Tool(Map.of("MQ_HEAP", HEAP));
     mqctl.run("cluster up -n 3").done();
     mqctl.run("topic create " + TOPIC).done();
     int leader = mqctl.nodes("default").indexOf(mqctl.run("select leader").done());
