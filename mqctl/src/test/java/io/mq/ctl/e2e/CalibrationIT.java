@@ -123,7 +123,7 @@ class CalibrationIT {
               UNDECIDED,
               "n0 failed .* without any fault"),
           new Case("unique-ids central", "-n 3 --availability total", VIOLATION, "UNAVAILABLE"),
-          new Case("broadcast gives-up", "-n 5", VIOLATION, "values .* are missing on"),
+          new Case("broadcast gives-up", "-n 5", VIOLATION, "[Vv]alues .* are missing on"),
           new Case("broadcast wrong-topology", CALM, VIOLATION, "type must be topology_ok"),
           new Case("g-set selfish", CALM, VIOLATION, "No fault needed: values .* missing on"),
           new Case("set-full selfish", CALM, VIOLATION, "MISSING in set-full"),
