@@ -12,6 +12,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.verdict.Symptom;
@@ -22,6 +23,7 @@ import io.mq.ctl.cluster.host.NodeRunner;
 import io.mq.ctl.point.Point;
 import io.mq.ctl.point.PointPattern;
 import io.mq.ctl.point.Points;
+import io.mq.ctl.point.StableText;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.Timer;
@@ -145,6 +147,8 @@ class ImportRulesTest {
                     Points.class,
                     Cue.class,
                     Cued.class,
+                    Course.class,
+                    StableText.class,
                     Symptom.class)));
   }
 

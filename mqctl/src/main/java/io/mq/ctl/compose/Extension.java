@@ -13,18 +13,20 @@ import java.util.Set;
  *
  * @param spared the services on which no fault acts
  * @param tests the service in which the tests run
+ * @param run the service of which the tests get a new container instead
  * @param data the folders in which services keep their data, for those that the file names
  * @param fields those of a cluster file
  */
 record Extension(
     List<String> spared,
     Optional<String> tests,
+    Optional<String> run,
     Map<String, List<String>> data,
     Map<String, Object> fields) {
 
   static final String KEY = "x-mq";
 
-  private static final List<String> OWN = List.of("spare", "tests", "data");
+  private static final List<String> OWN = List.of("spare", "tests", "run", "data");
 
   /** The other fields of a cluster file say how nodes start, which the services do here. */
   private static final List<String> OF_CLUSTER_FILE =
@@ -59,9 +61,10 @@ record Extension(
     for (ConfigValue name : Values.list(root, "spare")) {
       requireService(name, name.scalar(), services);
     }
-    Optional<String> tests = Optional.empty();
-    for (ConfigValue name : root.field("tests").stream().toList()) {
-      tests = Optional.of(requireService(name, name.scalar(), services));
+    Optional<String> tests = service(root, "tests", services);
+    Optional<String> run = service(root, "run", services);
+    if (tests.isPresent() && run.isPresent()) {
+      throw new ConfigException("x-mq: tests and run both say where the tests run; remove one");
     }
     Map<String, List<String>> data = new HashMap<>();
     ConfigValue folders = Values.object(root, "data");
@@ -75,7 +78,15 @@ record Extension(
     }
     Map<String, Object> fields = root.plainFields();
     fields.keySet().removeAll(OWN);
-    return new Extension(Values.texts(root, "spare"), tests, data, fields);
+    return new Extension(Values.texts(root, "spare"), tests, run, data, fields);
+  }
+
+  private static Optional<String> service(ConfigValue root, String field, Set<String> services)
+      throws ConfigException {
+    Optional<ConfigValue> name = root.field(field);
+    return name.isEmpty()
+        ? Optional.empty()
+        : Optional.of(requireService(name.get(), name.get().scalar(), services));
   }
 
   private static String requireService(ConfigValue place, String name, Set<String> services)

@@ -129,7 +129,8 @@ final class Images {
     try (TemporaryFolder folder = tools.newFolder()) {
       Path id = folder.path().resolve("id");
       List<String> options = options(build, id, folder.path().resolve("Dockerfile"));
-      Tools.Result podman = tools.runIn(folder, LONG, concat(podmanBuild(), options));
+      Tools.Result podman =
+          tools.runIn(folder, LONG, concat(podmanBuild(build, folder.path()), options));
       boolean isBuilt =
           podman.isSuccess()
               || tools.runIn(folder, LONG, concat(List.of(DOCKER, "build"), options)).isSuccess();
@@ -151,11 +152,20 @@ final class Images {
     return Stream.concat(command.stream(), options.stream()).toList();
   }
 
-  private static List<String> podmanBuild() {
+  private static List<String> podmanBuild(ConfigValue build, Path folder)
+      throws ConfigException, IOException {
     // Only Docker's format has a HEALTHCHECK.
     List<String> words = new ArrayList<>(List.of(PODMAN, "build", "--layers", "--format=docker"));
     if (Files.exists(Path.of("/sys/fs/cgroup/unified"))) {
       words.add("--isolation=chroot"); // crun refuses a machine with both versions of cgroups.
+    }
+    Path context = Path.of(Values.text(build, "context", "."));
+    if (context.isAbsolute() && Files.isDirectory(context)) {
+      Path dockerfile = context.resolve(Values.text(build, "dockerfile", "Dockerfile"));
+      words.add(
+          "--ignorefile="
+              + Files.writeString(
+                  folder.resolve("ignore"), BuildContext.ignoreRules(context, dockerfile)));
     }
     return words;
   }

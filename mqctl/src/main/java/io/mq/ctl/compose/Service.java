@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -70,6 +71,52 @@ record Service(String name, ConfigValue keys) {
       names.addFirst("%012x".formatted(Integer.toUnsignedLong(numbered.hashCode())));
     }
     return names.stream().distinct().toList();
+  }
+
+  /** Docker also knows each name with that of a network after it, such as db.shop_default. */
+  List<String> withNetworks(List<String> names, ConfigValue project) throws ConfigException {
+    List<String> all = new ArrayList<>(names);
+    Set<String> own = Values.object(keys, "networks").fields().keySet();
+    for (String network : own.isEmpty() ? Set.of("default") : own) {
+      String domain =
+          Values.text(
+              Values.object(Values.object(project, "networks"), network),
+              "name",
+              Values.text(project, "name", "mq") + "_" + network);
+      names.stream()
+          .map(it -> it + "." + domain)
+          .filter(it -> it.matches("[^\\s#]+"))
+          .forEach(all::add);
+    }
+    return all.stream().distinct().toList();
+  }
+
+  /**
+   * Returns what {@code docker compose run} makes of it: a container with its image, variables and
+   * mounts, but without its ports and names. That one only waits, so that tests can run in it.
+   */
+  Service forTests() throws ConfigException {
+    Map<String, ConfigValue> fields = new LinkedHashMap<>(keys.fields());
+    fields
+        .keySet()
+        .removeAll(
+            List.of(
+                "command",
+                "container_name",
+                "deploy",
+                "hostname",
+                "networks",
+                "ports",
+                "restart",
+                "scale"));
+    // The init of podman is in every container that asks for it, even if its image has no sleep.
+    fields.putAll(
+        ConfigValue.parse(
+                "{entrypoint: [/run/podman-init, -P], init: true, healthcheck: {disable: true}}",
+                false,
+                "")
+            .fields());
+    return new Service(name + "-run", new ConfigValue(keys.path(), keys.line(), fields, ""));
   }
 
   private List<String> givenNames(List<Service> all) throws ConfigException {
@@ -217,6 +264,8 @@ record Service(String name, ConfigValue keys) {
     return switch (policy) {
       case "no", "none", "false" -> "no";
       case "always", "any", "unless-stopped" -> "always";
+      // For Docker, a limit of 0 is none.
+      case String endless when endless.matches("on-failure:0+") -> "on-failure";
       case String limited when limited.matches("on-failure(:[0-9]{1,9})?") -> limited;
       default ->
           throw keys.field("restart")

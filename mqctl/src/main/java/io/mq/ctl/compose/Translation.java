@@ -76,6 +76,18 @@ final class Translation {
       }
     }
     Keys.check(project, services, warnings);
+    if (extension.run().isPresent()) {
+      Service copy = new Service(extension.run().get(), all.get(extension.run().get())).forTests();
+      if (all.containsKey(copy.name())) {
+        throw new ConfigException(
+            "x-mq.run: its container would be called "
+                + copy.name()
+                + ", as a service is; rename that");
+      }
+      Keys.check(project, List.of(copy), _ -> {});
+      services.add(copy);
+      roles.put(copy.name(), Role.TESTS);
+    }
     if (extension.tests().filter(without::contains).isPresent()) {
       throw new ConfigException(
           "--without: the tests run in " + extension.tests().get() + "; keep it");
@@ -185,7 +197,7 @@ final class Translation {
       containers.add(
           new Container(
               service.name(),
-              names,
+              service.withNetworks(names, project),
               service.hosts(),
               image.image(),
               service.program(image),

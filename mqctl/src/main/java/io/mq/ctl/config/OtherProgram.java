@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,8 @@ public record OtherProgram(Description description) {
   /** Each start replaces the first word by the path of the program. */
   private static final List<String> MQNODE =
       List.of("mqnode", "{config}", "{index}", "--data", "{data}/queues");
+
+  private static final Pattern ADDRESS = Pattern.compile("\\{((\\w+\\.)?ip|config)}|10\\.77\\.");
 
   /** The port that the nodes of another program use among each other. */
   public enum PeerPort {
@@ -193,6 +196,15 @@ public record OtherProgram(Description description) {
               texts.addAll(other.setup());
             });
     return texts;
+  }
+
+  /** Returns true if the address of a node may stand in a command or a file. */
+  public boolean usesAddresses() {
+    return system().isEmpty()
+        || Stream.of(
+                texts().stream(), env().values().stream(), Stream.of(description.get(Fields.PEER)))
+            .flatMap(texts -> texts)
+            .anyMatch(ADDRESS.asPredicate());
   }
 
   /** Replaces the placeholders in a text. */

@@ -30,6 +30,8 @@ final class OutsideFiles {
               + "|.*/(\\.cache|__pycache__|hsperfdata_[^/]*)/.*"
               + "|.*(\\.(pid|lock|so)| \\(deleted\\))");
 
+  private static final Pattern LOG = Pattern.compile("(?si).*/[^/]*(log|out|err)[^/]*|.*/logs?/.*");
+
   private static final String DOUBT =
       "it wrote outside its data folder, where a power loss drops nothing: ";
 
@@ -46,14 +48,14 @@ final class OutsideFiles {
 
   /** Takes a call that is about to change a file through a descriptor. */
   void noteWrite(Caller caller, Target file, PageCache cache) throws IOException {
-    if (files.size() >= MAX_FILES
-        || file.path().endsWith("fd/1")
-        || file.path().endsWith("fd/2")
-        || cache.contains(caller, file)) {
+    if (files.size() >= MAX_FILES || cache.contains(caller, file)) {
       return;
     }
     Path name = Files.readSymbolicLink(file.path());
+    // A shell writes every file through its standard output.
+    boolean isOutput = file.path().endsWith("fd/1") || file.path().endsWith("fd/2");
     if (!NO_DATA.matcher(name.toString()).matches()
+        && !(isOutput && LOG.matcher(name.toString()).matches())
         && expected.filter(name::startsWith).isEmpty()) {
       files.add(name);
     }

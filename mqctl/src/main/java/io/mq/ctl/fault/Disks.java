@@ -31,7 +31,7 @@ public abstract class Disks {
   protected abstract boolean isSupervised();
 
   /** Cuts the power of a node, and returns what it has lost if it ran. Must be thread-safe. */
-  protected abstract Optional<PowerLoss> losePowerOf(NodeId node, OptionalLong seed);
+  protected abstract Optional<PowerLoss> losePowerOf(NodeId node, OptionalLong seed, Tells tells);
 
   protected abstract void syncOf(NodeId node);
 
@@ -53,14 +53,16 @@ public abstract class Disks {
    * Cuts the power of nodes, all at the same time, and returns what those that ran have lost.
    *
    * @param seed chooses a part of the unsynced data to drop; without one, all of it is dropped
+   * @param tells has no effect outside a sandbox, where all connections are closed
    */
-  public final Map<NodeId, PowerLoss> losePower(Collection<NodeId> nodes, OptionalLong seed) {
+  public final Map<NodeId, PowerLoss> losePower(
+      Collection<NodeId> nodes, OptionalLong seed, Tells tells) {
     Map<NodeId, CompletableFuture<Optional<PowerLoss>>> cuts = new TreeMap<>();
     for (NodeId node : nodes) {
       cuts.put(
           node,
           CompletableFuture.supplyAsync(
-              () -> losePowerOf(node, seed), task -> Thread.ofPlatform().start(task)));
+              () -> losePowerOf(node, seed, tells), task -> Thread.ofPlatform().start(task)));
     }
     try {
       CompletableFuture.allOf(cuts.values().toArray(CompletableFuture<?>[]::new)).join();

@@ -50,7 +50,7 @@ public final class ProgramDisks extends Disks {
   }
 
   @Override
-  protected Optional<PowerLoss> losePowerOf(NodeId node, OptionalLong seed) {
+  protected Optional<PowerLoss> losePowerOf(NodeId node, OptionalLong seed, Tells tells) {
     Optional<String> refusal = Containers.of(state, node).flatMap(Container::diskRefusal);
     if (refusal.isPresent()) {
       throw ClusterException.usage(refusal.get() + ".");
@@ -58,7 +58,7 @@ public final class ProgramDisks extends Disks {
     if (cluster.host().isAlive(cluster.state().node(node))) {
       new ExitFile(cluster.folder(), node).delete();
     }
-    return SupervisorClient.losePower(state, node, seed);
+    return SupervisorClient.losePower(state, node, seed, tells.hosts(state));
   }
 
   @Override

@@ -84,6 +84,9 @@ public final class Choices {
   /** The test cases that fail under any outage, unless the options name them. */
   public Optional<String> fragile = Optional.empty();
 
+  /** Lets the tests run only once, so long after the faults, unless the options say when. */
+  public Optional<Long> onceAfterMillis = Optional.empty();
+
   public final List<WorkloadPlan.Option> options = new ArrayList<>();
 
   /** The driver's settings in an earlier run. They replace all of the above, except the tests. */
@@ -166,6 +169,10 @@ public final class Choices {
     testTimeoutMillis
         .filter(_ -> all.stream().noneMatch(option -> option.name().equals(TestPlan.TIMEOUT)))
         .ifPresent(limit -> all.add(time(TestPlan.TIMEOUT, limit)));
+    onceAfterMillis
+        .filter(
+            _ -> all.stream().noneMatch(option -> option.name().equals(TestsWorkload.ONCE_AFTER)))
+        .ifPresent(millis -> all.add(time(TestsWorkload.ONCE_AFTER, millis)));
     fragile
         .filter(_ -> all.stream().noneMatch(option -> option.name().equals(TestPlan.FRAGILE)))
         .ifPresent(cases -> all.add(new WorkloadPlan.Option(TestPlan.FRAGILE, cases)));

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -30,6 +32,7 @@ final class ClusterTests implements TestHost, AutoCloseable {
 
   private final Cluster cluster;
   private final Optional<ClientTaps> taps;
+  private final Map<String, Set<String>> passedCases = new ConcurrentHashMap<>();
   private boolean isWatching;
 
   ClusterTests(Cluster cluster) {
@@ -128,6 +131,11 @@ final class ClusterTests implements TestHost, AutoCloseable {
 
   private static String list(List<NodeRecord> nodes, Function<NodeRecord, String> text) {
     return nodes.stream().map(text).collect(Collectors.joining(","));
+  }
+
+  @Override
+  public Map<String, Set<String>> passedCases() {
+    return passedCases;
   }
 
   @Override

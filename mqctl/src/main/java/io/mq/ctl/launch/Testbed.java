@@ -38,6 +38,7 @@ public final class Testbed implements AutoCloseable {
   private final List<String> texts;
   private final Runnable remove;
   private boolean wasUsed;
+  private boolean hasJustPassed;
 
   /**
    * Takes over a system.
@@ -77,7 +78,8 @@ public final class Testbed implements AutoCloseable {
     Optional<TestHost> testHost = tests.map(TestHost.class::cast);
     testHost.ifPresent(
         host -> trial.driver().tests().ifPresent(plan -> host.requireFolder(plan.directory())));
-    Site site = new Site(system, testHost, wasUsed || !trial.system().isTemporary());
+    Site site = new Site(system, testHost, wasUsed || !trial.system().isTemporary(), hasJustPassed);
+    hasJustPassed = false;
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);
     RunSpec spec = RunSpec.of(trial, usedVariables(trial, texts));
@@ -93,6 +95,11 @@ public final class Testbed implements AutoCloseable {
       from.source().files().forEach(file -> all.add(file.toAbsolutePath().toString()));
     }
     return UsedVariables.find(all, System.getenv());
+  }
+
+  /** Says whether the next trial begins with its faults, because the last has ended with a pass. */
+  public void keepLastPass(boolean isKept) {
+    hasJustPassed = isKept;
   }
 
   /** Returns true if a trial has run here. */

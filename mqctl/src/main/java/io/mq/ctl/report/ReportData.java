@@ -2,6 +2,7 @@ package io.mq.ctl.report;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.files.SentMessages;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -59,12 +61,13 @@ record ReportData(String journal, String run) {
         SentMessages.read(
             folder, SentMessages.started(events), moments(findings, history.faults()));
     // Earlier releases wrote no evidence.
+    Optional<Evidence> evidence =
+        Files.exists(folder.evidence()) ? Optional.of(Evidence.read(folder)) : Optional.empty();
     NodeNames names =
-        new NodeNames(
-            Files.exists(folder.evidence())
-                ? Evidence.read(folder).all(Course.Name.class)
-                : List.of());
-    String journal = RunJournal.write(events, history.faults(), findings, messages, names);
+        new NodeNames(evidence.map(it -> it.all(Course.Name.class)).orElse(List.of()));
+    List<ExitWatch.Exit> exits = evidence.map(it -> it.all(ExitWatch.Exit.class)).orElse(List.of());
+    String journal =
+        RunJournal.write(withExits(events, exits), history.faults(), findings, messages, names);
     Map<String, Object> run = new LinkedHashMap<>();
     run.put("name", folder.path().toAbsolutePath().normalize().getFileName().toString());
     run.put("verdict", verdict.text("verdict", ""));
@@ -93,11 +96,25 @@ record ReportData(String journal, String run) {
         Files.exists(folder.syncs())
             ? Json.parse(Files.readString(folder.syncs())).fields()
             : Map.of());
-    addOperations(run, history);
+    addOperations(run, history, findings.stream().mapToLong(Finding::atNanos).max().orElse(0));
     String rest = Json.write(run).replace("<", "\\u003c");
     return TestsWorkload.wrote(history) // What tests print stays as it is.
         ? new ReportData(journal, rest)
         : new ReportData(readable(journal), readable(rest));
+  }
+
+  /** A run ends so soon after an exit that no poll may have seen the node down by its last test. */
+  private static List<JsonObject> withExits(List<JsonObject> events, List<ExitWatch.Exit> exits) {
+    List<JsonObject> all = new ArrayList<>(events);
+    exits.stream()
+        .filter(exit -> !exit.isRestarted())
+        .forEach(
+            exit ->
+                all.add(
+                    new JsonObject(
+                        Json.object(
+                            "time", exit.time(), "node", exit.node(), "condition", "down"))));
+    return all;
   }
 
   /** Returns when something went wrong, or else when faults began. */
@@ -179,7 +196,8 @@ record ReportData(String journal, String run) {
     }
   }
 
-  private static void addOperations(Map<String, Object> run, History history) {
+  private static void addOperations(
+      Map<String, Object> run, History history, long lastFindingNanos) {
     List<Operation> all = history.operations();
     int step = Math.max(1, (all.size() + MAX_OPERATIONS - 1) / MAX_OPERATIONS);
     List<Object> operations = new ArrayList<>();
@@ -196,7 +214,11 @@ record ReportData(String journal, String run) {
     run.put("operations", operations);
     run.put("sampled", step);
     // One microsecond more, so that rounding never puts the last answer after the end.
-    run.put("end", millis(all.stream().mapToLong(Operation::endNanos).max().orElse(0) + 1_000));
+    run.put(
+        "end",
+        millis(
+            Math.max(lastFindingNanos, all.stream().mapToLong(Operation::endNanos).max().orElse(0))
+                + 1_000));
     run.put(
         "workload",
         millis(

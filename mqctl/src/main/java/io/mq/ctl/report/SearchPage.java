@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The report of a search: its table, whose cells link to the reports of their runs, and its
- * findings.
+ * The report of a search: its findings, and then its table. Both link to the reports of their runs.
  *
  * @param sections the verdict first
  * @param tables further ones, each with its headings first
@@ -33,12 +32,30 @@ public record SearchPage(
     }
   }
 
-  /** A verdict in one line, and its evidence. */
-  public record Section(String title, List<String> lines) {}
+  /**
+   * A verdict in one line, and its evidence.
+   *
+   * @param link the relative path of the report of its trial, or empty
+   */
+  public record Section(String title, List<String> lines, String link) {}
 
   /** Writes the page, which works offline. */
   public void write(Path file) throws IOException {
-    StringBuilder html = new StringBuilder("<table>\n<tr>");
+    StringBuilder html = new StringBuilder();
+    for (Section section : sections) {
+      html.append(element("h2", section.title()));
+      if (!section.lines().isEmpty()) {
+        html.append(element("pre", String.join("\n", section.lines())));
+      }
+      if (!section.link().isEmpty()) {
+        html.append(
+            "<p><a href=\""
+                + Report.url(section.link())
+                + "\">The trial, with its timeline and output</a></p>");
+      }
+      html.append('\n');
+    }
+    html.append("<table>\n<tr>");
     columns.forEach(column -> html.append(element("th", column)));
     html.append("</tr>\n");
     for (List<Cell> row : rows) {
@@ -47,12 +64,7 @@ public record SearchPage(
       html.append("</tr>\n");
     }
     html.append("</table>\n").append(element("p", legend));
-    for (Section section : sections) {
-      html.append('\n').append(element("h2", section.title()));
-      if (!section.lines().isEmpty()) {
-        html.append(element("pre", String.join("\n", section.lines())));
-      }
-    }
+
     for (List<List<String>> table : tables) {
       html.append("\n<table>");
       for (int i = 0; i < table.size(); i++) {

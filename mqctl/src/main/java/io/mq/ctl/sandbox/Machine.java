@@ -166,6 +166,11 @@ final class Machine implements AutoCloseable {
     return last == null || (last.isAlive() && !Files.exists(stopped));
   }
 
+  /** Returns the process of the node, if that runs. */
+  Optional<Process> running() {
+    return Optional.ofNullable(node).filter(Process::isAlive);
+  }
+
   /** Returns true once a process has started its child, and that has mounted its {@code /proc}. */
   private static boolean hasOwnPids(Process parent) {
     Path proc = Path.of("/proc", Long.toString(parent.pid()));

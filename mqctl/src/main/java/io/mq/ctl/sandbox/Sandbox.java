@@ -23,7 +23,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /** The machines of one cluster, in a sidecar that has a {@link UserNamespace}. Thread-safe. */
 public final class Sandbox implements Hosts {
@@ -31,7 +34,12 @@ public final class Sandbox implements Hosts {
   /** A forwarded port, and the type of service that marks its packets. */
   private record Route(Port port, int mark) {}
 
+  /** The kill follows at once. If mqctl has ended before it, the node must not stay cut off. */
+  private static final long UNPLUGGED_SECONDS = 5;
+
   private final Path folder;
+  private PacketSwitch network;
+  private HostsFiles hostsFiles;
   private final Map<NodeId, Machine> machines = new ConcurrentHashMap<>();
   private final Map<Route, PortForwarder> forwarders = new HashMap<>();
   private final List<PortForwarder> onClients = new ArrayList<>();
@@ -45,7 +53,7 @@ public final class Sandbox implements Hosts {
 
   /** Creates the network and its machines, boots that of the clients, and publishes the ports. */
   public Network open(SidecarConfig config, FaultTables faults) throws IOException {
-    PacketSwitch network = new PacketSwitch(faults, probes::have);
+    network = new PacketSwitch(faults, probes::have);
     List<NodeId> ids = new ArrayList<>(List.of(NodeId.CLIENT));
     config.nodes().forEach(node -> ids.add(node.id()));
     for (NodeId id : ids) {
@@ -61,22 +69,31 @@ public final class Sandbox implements Hosts {
     for (Port port : wanted.onClients()) {
       forwardOnClients(port);
     }
-    serveNames(wanted.names(), network);
+    hostsFiles = hostsFiles(wanted.names());
+    hostsFiles.reset();
+    serveNames(wanted.names());
     new SandboxConfig(published, wanted.onClients(), wanted.names()).write(folder);
     return network;
   }
 
-  private synchronized void serveNames(List<Names> all, PacketSwitch network) throws IOException {
+  private HostsFiles hostsFiles(List<Names> containers) {
+    List<Path> files = new ArrayList<>(List.of(folder.resolve(SandboxConfig.HOSTS)));
+    containers.forEach(
+        each -> files.add(Path.of(each.stopped()).resolveSibling(SandboxConfig.HOSTS)));
+    return new HostsFiles(files);
+  }
+
+  private synchronized void serveNames(List<Names> all) throws IOException {
     for (Names each : all) {
       network.name(each.node(), each.names().getFirst());
       if (each.hasServer()) {
-        Zone zone = new Zone(all, wanted -> resolves(each.node(), wanted, network));
+        Zone zone = new Zone(all, wanted -> resolves(each.node(), wanted), network::addressOf);
         nameServers.add(new NameServer(machines.get(each.node()), zone));
       }
     }
   }
 
-  private boolean resolves(NodeId asker, Names wanted, PacketSwitch network) {
+  private boolean resolves(NodeId asker, Names wanted) {
     boolean isUp = machines.get(wanted.node()).isUp(Path.of(wanted.stopped()));
     if (!isUp) {
       network.noteRefusal(asker, wanted.node());
@@ -111,7 +128,32 @@ public final class Sandbox implements Hosts {
   @Override
   public Process start(NodeId node, ProcessBuilder command, Optional<Starter> supervisor)
       throws IOException {
+    network.plugBack(node);
     return machines.get(node).start(command, supervisor);
+  }
+
+  @Override
+  public void unplug(NodeId node, Set<NodeId> told) {
+    Optional<Process> doomed = machines.get(node).running();
+    if (doomed.isPresent()) {
+      network.unplug(node, told);
+      var _ =
+          CompletableFuture.runAsync(
+              () -> doomed.filter(Process::isAlive).ifPresent(_ -> network.plugBack(node)),
+              CompletableFuture.delayedExecutor(UNPLUGGED_SECONDS, TimeUnit.SECONDS));
+    }
+  }
+
+  @Override
+  public synchronized void move(NodeId node) throws IOException {
+    machines
+        .get(node)
+        .inNetwork(
+            () -> {
+              network.move(node);
+              return null;
+            });
+    hostsFiles.move(Addresses.of(node), network.addressOf(node));
   }
 
   @Override

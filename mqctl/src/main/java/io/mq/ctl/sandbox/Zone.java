@@ -1,7 +1,7 @@
 package io.mq.ctl.sandbox;
 
 import io.mq.ctl.sandbox.SandboxConfig.Names;
-import io.mq.ctl.sandbox.net.Addresses;
+import io.mq.shared.id.NodeId;
 import java.net.InetAddress;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -44,8 +45,10 @@ final class Zone {
 
   private final List<Names> containers;
   private final Predicate<Names> isUp;
+  private final Function<NodeId, String> addresses;
 
-  Zone(List<Names> containers, Predicate<Names> isUp) {
+  Zone(List<Names> containers, Predicate<Names> isUp, Function<NodeId, String> addresses) {
+    this.addresses = addresses;
     this.containers = containers;
     this.isUp = isUp;
   }
@@ -107,7 +110,7 @@ final class Zone {
     boolean isKnown = false;
     List<byte[]> records = new ArrayList<>();
     for (Names each : containers) {
-      String address = Addresses.of(each.node());
+      String address = addresses.apply(each.node());
       boolean isNamed = each.names().stream().anyMatch(name::equalsIgnoreCase);
       boolean isReverse = name.equalsIgnoreCase(reverse(address));
       if ((isNamed || isReverse) && isUp.test(each)) {

@@ -7,13 +7,19 @@ import io.mq.ctl.search.loop.Outcome;
 import io.mq.ctl.search.loop.Proof;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A verdict of a search with its evidence.
  *
  * @param details lines of logs, and the command that repeats the run
+ * @param folder of the run, within that of the search; empty if there is none
  */
-public record Entry(Status status, String reason, List<String> details) {
+public record Entry(Status status, String reason, List<String> details, String folder) {
+
+  Entry(Status status, String reason, List<String> details) {
+    this(status, reason, details, "");
+  }
 
   private static final int MAX_LISTED = 5;
 
@@ -22,7 +28,7 @@ public record Entry(Status status, String reason, List<String> details) {
   }
 
   static Entry of(Status status, Outcome outcome) {
-    return new Entry(status, outcome.reason(), details(outcome, List.of()));
+    return new Entry(status, outcome.reason(), details(outcome, List.of()), outcome.run().folder());
   }
 
   static Entry of(Cell cell) {
@@ -33,18 +39,36 @@ public record Entry(Status status, String reason, List<String> details) {
   }
 
   static Entry of(Finding finding) {
-    List<String> places = finding.also().stream().map(it -> "shown by: " + it).toList();
+    return of(finding, finding.also());
+  }
+
+  /** Returns the first of some findings that have one cause, with the places of them all. */
+  static Entry ofAlike(List<Finding> alike) {
+    List<String> places =
+        alike.stream()
+            .flatMap(it -> Stream.concat(Stream.of(it.subject().place()), it.also().stream()))
+            .distinct()
+            .toList();
+    return of(alike.getFirst(), places.size() > 1 ? places : List.of());
+  }
+
+  private static Entry of(Finding finding, List<String> shownBy) {
+    List<String> places = shownBy.stream().map(it -> "shown by: " + it).toList();
     return new Entry(
         finding.isProven() ? Status.VIOLATION : Status.UNDECIDED,
         finding.outcome().reason() + " " + rate(finding),
-        details(finding.outcome(), listed(places)));
+        details(finding.outcome(), listed(places)),
+        finding.outcome().run().folder());
   }
 
   /** Returns the first of some doubts, with a list of the others. */
   static Entry of(List<Outcome> doubts) {
     List<String> others = doubts.stream().skip(1).map(Outcome::reason).toList();
     return new Entry(
-        Status.UNDECIDED, doubts.getFirst().reason(), details(doubts.getFirst(), listed(others)));
+        Status.UNDECIDED,
+        doubts.getFirst().reason(),
+        details(doubts.getFirst(), listed(others)),
+        doubts.getFirst().run().folder());
   }
 
   private static String rate(Finding finding) {

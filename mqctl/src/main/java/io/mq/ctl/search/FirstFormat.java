@@ -19,6 +19,7 @@ import io.mq.ctl.search.loop.Proof;
 import io.mq.ctl.search.loop.Recipe;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.loop.Service;
+import io.mq.ctl.search.loop.Topology;
 import io.mq.ctl.search.loop.Trust;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
@@ -104,7 +105,8 @@ final class FirstFormat {
     // That release learnt its points only after the table.
     long calmMillis = points.isPresent() ? rest.number("calmMillis") : 4_000;
     return new Saved(
-        new Calm.Saved(pace, calmMillis, false, List.of(), List.of(), "", obstacle),
+        new Calm.Saved(
+            pace, calmMillis, false, List.of(), List.of(), Topology.UNKNOWN, false, "", obstacle),
         Company.Answer.UNKNOWN,
         new PointCatalog.Saved(
             known,
@@ -112,6 +114,7 @@ final class FirstFormat {
             rest.object("catalog").truth("isCutOff", false)),
         tallies,
         new Trust.Saved(trust, List.of(), rest.truth("toleratesDiskErrors", false)),
+        Saved.START.oddities(),
         findings,
         List.of(),
         slowestMillis,

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -82,6 +83,7 @@ record Grid(Layout layout, Traits traits) {
     // Without data on disk, only a minority may stop, and one or two nodes have none.
     boolean mayStop = system.keepsData() || system.nodes() >= 3;
     return (mayStop || !outage.has(Outage.Trait.STOPS_NODE))
+        && (nodes > 1 || !outage.has(Outage.Trait.NEEDS_CALLERS))
         && (node.hasVolumes() || !outage.has(Outage.Trait.NEEDS_DISK))
         && !faults(outage.has(Outage.Trait.FAILS_CALL) ? Outage.POWER_LOSS : outage, system, nodes)
             .isEmpty();
@@ -98,7 +100,7 @@ record Grid(Layout layout, Traits traits) {
             fault -> {
               FaultKind kind = kind(fault);
               // A partition never cuts a spared node off, while other faults meet its traffic, too.
-              boolean hasPeers = (outage == Outage.CUT_OFF ? system.nodes() : nodes) > 1;
+              boolean hasPeers = (fault.kind().equals("isolate") ? system.nodes() : nodes) > 1;
               return hasPeers || !kind.has(Impact.LINKS) || kind.has(Impact.CLIENT_LINKS);
             })
         .toList();
@@ -197,6 +199,13 @@ record Grid(Layout layout, Traits traits) {
                             it.unsyncedBytes(),
                             OptionalLong.of(it.withinMillis()))));
     boolean isNamed = layout.services().stream().anyMatch(it -> it.selector().equals(move.nodes()));
+    Map<String, String> settings = new TreeMap<>(fault.settings());
+    if (move.form() != Move.Form.WHOLE) {
+      settings.putAll(move.outage().settingsBeyondTable());
+    }
+    if (move.form() == Move.Form.PARTIAL) {
+      settings.put("drop", "some");
+    }
     FaultKind kind = kind(fault);
     return new PlannedFault(
         0,
@@ -204,7 +213,7 @@ record Grid(Layout layout, Traits traits) {
         kind,
         fault.kind(),
         isFirst || isNamed ? move.nodes() : Cue.SAME,
-        kind.read(move.form() == Move.Form.PARTIAL ? Map.of("drop", "some") : fault.settings()),
+        kind.read(settings),
         move.forMillis(),
         cue);
   }

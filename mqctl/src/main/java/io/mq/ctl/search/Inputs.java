@@ -45,12 +45,17 @@ public record Inputs(String command, String files) {
 
   static Inputs of(Trial trial, Options options, Path runsFolder) throws IOException {
     List<Object> command =
-        List.of(
-            RunSpec.of(trial, ChaosLauncher.usedVariables(trial)).command(""),
-            Path.of("").toAbsolutePath(),
-            options.selection(),
-            options.outageMillis(),
-            options.confirmations());
+        new ArrayList<>(
+            List.of(
+                RunSpec.of(trial, ChaosLauncher.usedVariables(trial)).command(""),
+                Path.of("").toAbsolutePath(),
+                options.selection(),
+                options.outageMillis(),
+                options.confirmations()));
+    // With the defaults, a search of a release that lacked these settings is still continued.
+    if (options.longMillis() != Search.LONG_MILLIS) {
+      command.add(options.longMillis());
+    }
     SortedSet<String> files = new TreeSet<>();
     List<Path> roots = new ArrayList<>();
     trial.driver().tests().map(TestPlan::directory).ifPresent(roots::add);

@@ -54,7 +54,9 @@ record Narrator(Consumer<String> out) {
 
   void ended(Job job, Result result, List<Attempt> tried, Progress progress) {
     Outcome outcome = result.outcome();
-    if (job.task() instanceof Task.Repeat) {
+    if (job.task() instanceof Task.Calm && progress.tallies().isEmpty()) {
+      Notes.blindSpots(progress).forEach(out);
+    } else if (job.task() instanceof Task.Repeat) {
       String what = tried.size() == 1 ? tried.getFirst().place() : tried.size() + " trials";
       out.accept(
           what
@@ -64,7 +66,11 @@ record Narrator(Consumer<String> out) {
       List<Cell> cells = progress.cells();
       long done = cells.stream().filter(cell -> !cell.is(Outcome.Kind.UNTRIED)).count();
       String count = cells.isEmpty() ? "" : "[%d/%d] ".formatted(done, cells.size());
-      out.accept(count + tried.getFirst().key() + ": " + outcome.text());
+      String key = tried.getFirst().key();
+      boolean isUnseen =
+          outcome.kind() == Outcome.Kind.BACK
+              && progress.topology().unreached().containsAll(tried.getFirst().nodes());
+      out.accept(count + key + ": " + (isUnseen ? "no test" : outcome.text()));
     } else if (tried.size() > 1 && outcome.symptom().isPresent()) {
       out.accept("A round of " + tried.size() + " trials: " + outcome.text());
     } else if (!tried.isEmpty()) {

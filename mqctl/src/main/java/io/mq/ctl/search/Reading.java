@@ -26,6 +26,7 @@ import io.mq.ctl.search.loop.Outcome;
 import io.mq.ctl.search.loop.Pace;
 import io.mq.ctl.search.loop.Result;
 import io.mq.ctl.search.loop.Service;
+import io.mq.ctl.support.ErrorLine;
 import io.mq.ctl.support.Excerpt;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.history.Operation;
@@ -48,6 +49,7 @@ import java.util.stream.Stream;
 final class Reading {
 
   private static final int LOG_LINES = 5;
+  private static final int SEARCHED_LINES = 1_000;
   private static final int MAX_LOGS = 4;
   private static final int MAX_NAMED = 4;
 
@@ -124,6 +126,7 @@ final class Reading {
             evidence.all(Course.FailedCase.class).stream()
                 .collect(
                     Collectors.toMap(Course.FailedCase::name, Course.FailedCase::runs, Math::max)),
+            evidence.all(Course.TestFailure.class),
             keepFailing,
             evidence.last(Course.SharedReports.class).isPresent()),
         new Result.Sights(
@@ -133,7 +136,8 @@ final class Reading {
             facts.timeline().leaders().stream().filter(it -> it.toNanos() == Long.MAX_VALUE).count()
                 == 1,
             ended,
-            empty));
+            empty,
+            Reach.of(evidence, layout)));
   }
 
   /**
@@ -180,7 +184,7 @@ final class Reading {
   }
 
   /** Returns the median time of the tests that passed; 0 for a built-in workload. */
-  private long usualMillis() {
+  long usualMillis() {
     List<Long> millis =
         tests.stream()
             .filter(Reading::hasPassed)
@@ -221,6 +225,9 @@ final class Reading {
     if (verdict.status() == Status.OK) {
       return back();
     }
+    if (hasLostFiles()) {
+      return outcome(Outcome.Kind.IDLE, "no volume", sentence(verdict.reason()), 0);
+    }
     if (isWell()
         && !faults.begun().isEmpty()
         && facts.faults().stream().allMatch(Reading::metNoTraffic)) {
@@ -228,6 +235,16 @@ final class Reading {
       return outcome(Outcome.Kind.IDLE, "no traffic", reason, 0);
     }
     return unclear(verdict.reason());
+  }
+
+  /** Returns true if the rules have voided a violation, because a new container began empty. */
+  private boolean hasLostFiles() {
+    return moves.getLast().outage() == Outage.RECREATE
+        && facts
+            .evidence()
+            .last(Course.Distortion.class)
+            .filter(it -> facts.named(it.reason()).equals(verdict.reason()))
+            .isPresent();
   }
 
   private Outcome failed(String reason) throws IOException {
@@ -306,7 +323,7 @@ final class Reading {
 
   /** The time that the passing test would have taken anyway is not part of the outage. */
   private long backMillis() {
-    if (tests.isEmpty()) {
+    if (tests.isEmpty() || TestsWorkload.runsOnce(facts.history().history())) {
       return facts
           .evidence()
           .last(Recovery.Healed.class)
@@ -351,7 +368,7 @@ final class Reading {
     List<String> lines = new ArrayList<>();
     layout.services().stream()
         .sorted(Comparator.comparing(each -> !first.equals(Optional.of(each.node()))))
-        .map(this::lastLines)
+        .map(each -> lastLines(each, first.orElse("")))
         .filter(log -> !log.isEmpty())
         .limit(MAX_LOGS)
         .forEach(lines::addAll);
@@ -370,11 +387,15 @@ final class Reading {
     return lines;
   }
 
-  private List<String> lastLines(Service service) {
-    return new NodeLog(result.folder().logs().resolve(service.node() + ".log"))
-        .tail(0, LOG_LINES).stream()
-            .map(line -> service.name() + " | " + Excerpt.of(line))
-            .toList();
+  /** The culprit's log is shown around its error, which may lie far above the end. */
+  private List<String> lastLines(Service service, String culprit) {
+    List<String> lines =
+        new NodeLog(result.folder().logs().resolve(service.node() + ".log"))
+            .tail(0, SEARCHED_LINES);
+    return ErrorLine.around(lines, service.node().equals(culprit) ? 3 * LOG_LINES : LOG_LINES)
+        .stream()
+        .map(line -> service.name() + " | " + Excerpt.of(line))
+        .toList();
   }
 
   private static String sentence(String text) {

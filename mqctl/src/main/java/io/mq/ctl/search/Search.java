@@ -29,11 +29,16 @@ public final class Search implements AutoCloseable {
 
   private static final long LOOK_MILLIS = 2_000;
 
+  /** Longer than the minute after which many clients give up. */
+  public static final long LONG_MILLIS = 65_000;
+
   /**
    * What the user has asked for.
    *
    * @param timeMillis after which no further trial begins
    * @param outageMillis how long each outage lasts; 0 to fit it to the tests
+   * @param longMillis how long the long outages last
+   * @param patientMillis the limit for coming back from an outage that clients are slow to notice
    * @param confirmations on how many new clusters each finding is tried
    * @param jobs how many clusters work at a time; empty for as many as the machine has room for
    * @param isFresh whether to ignore an unfinished search
@@ -42,6 +47,8 @@ public final class Search implements AutoCloseable {
       Selection selection,
       long timeMillis,
       long outageMillis,
+      long longMillis,
+      long patientMillis,
       int confirmations,
       Optional<Integer> jobs,
       boolean isFresh,
@@ -89,8 +96,10 @@ public final class Search implements AutoCloseable {
         new Options(
             grid.check(settings.selection()),
             settings.outageMillis(),
+            settings.longMillis(),
             settings.confirmations(),
             backWithinMillis.orElse(0L),
+            backWithinMillis.map(_ -> settings.patientMillis()).orElse(0L),
             Set.of());
     int most = Nodes.of(trial.system()).areIsolated() ? Machine.mostClusters() : 1;
     Lanes.Capacity capacity =
@@ -101,7 +110,7 @@ public final class Search implements AutoCloseable {
     try (SearchFolder folder =
         SearchFolder.open(settings, inputs, grid.layout(), options, log.steps())) {
       Loop loop = new Loop(grid.layout(), options, capacity, folder.saved());
-      Trials trials = new Trials(launcher, choices, grid, folder.path(), log);
+      Trials trials = new Trials(launcher, choices, grid, options, folder.path(), log);
       int nodes = grid.layout().services().size();
       log.steps()
           .accept("Starting a temporary cluster of " + nodes + (nodes == 1 ? " node." : " nodes."));
@@ -156,7 +165,7 @@ public final class Search implements AutoCloseable {
     running++;
     up.add(job.lane());
     narrator.begins(job, progress.layout());
-    workers.get(job.lane()).begin(job, Narrator.name(job.task()), progress.pace());
+    workers.get(job.lane()).begin(job, Narrator.name(job.task()), Habits.of(progress));
   }
 
   /** Returns why the search cannot continue, if so. */

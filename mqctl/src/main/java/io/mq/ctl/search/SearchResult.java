@@ -95,18 +95,42 @@ public final class SearchResult {
                   + (left().isEmpty() ? "" : " Left: " + some(left()) + ".")
                   + coverage.map(it -> " " + it.sentence()).orElse("")));
     }
-    cells(cell -> cell.finding().isPresent() || cell.is(Outcome.Kind.DOUBT))
+    entries.addAll(byCause());
+    cells(cell -> cell.finding().isEmpty() && cell.is(Outcome.Kind.DOUBT))
         .map(Entry::of)
         .distinct()
         .forEach(entries::add);
-    entries.addAll(beyondTable());
+    entries.addAll(doubts());
     entries.sort(Comparator.comparing(entry -> entry.status() != Status.VIOLATION));
     return entries.isEmpty() ? List.of(ofGoodTable()) : entries;
   }
 
-  /** Returns the findings that no cell shows, and then such doubts. */
-  private List<Entry> beyondTable() {
-    List<Entry> entries = new ArrayList<>(otherFindings().map(Entry::of).toList());
+  /**
+   * Returns one entry for each cause. A finding that only says that a limit has ended names none.
+   */
+  private List<Entry> byCause() {
+    List<List<Finding>> groups = new ArrayList<>();
+    Stream.concat(cells.stream().flatMap(cell -> cell.finding().stream()), otherFindings())
+        .distinct()
+        .sorted(Comparator.comparing(finding -> !finding.isProven()))
+        .forEach(
+            finding ->
+                groups.stream()
+                    .filter(_ -> !finding.outcome().shows(Symptom.Kind::dependsOnTime))
+                    .filter(group -> group.getFirst().isLike(finding.outcome()))
+                    .findFirst()
+                    .ifPresentOrElse(
+                        group -> group.add(finding),
+                        () -> groups.add(new ArrayList<>(List.of(finding)))));
+    return groups.stream().map(Entry::ofAlike).toList();
+  }
+
+  /** Returns the doubts that no cell shows. */
+  private List<Entry> doubts() {
+    List<Entry> entries = new ArrayList<>();
+    progress.oddities().stream()
+        .limit(MAX_NAMED)
+        .forEach(it -> entries.add(Entry.of(Status.UNDECIDED, it)));
     List<Outcome> doubts =
         progress.doubts().stream()
             .filter(doubt -> cells(it -> it.outcome().equals(doubt)).findAny().isEmpty())
@@ -130,7 +154,10 @@ public final class SearchResult {
 
   private Entry ofGoodTable() {
     List<Cell> back = cells(cell -> cell.is(Outcome.Kind.BACK) && cell.twin().isEmpty()).toList();
-    List<String> idle = cells(cell -> cell.is(Outcome.Kind.IDLE)).map(Cell::name).toList();
+    List<String> idle =
+        cells(cell -> cell.is(Outcome.Kind.IDLE) && !progress.unreached().contains(cell.service()))
+            .map(Cell::name)
+            .toList();
     boolean lacksPoints = options.selection().hasPoints() && !progress.seeksPoints();
     String points =
         coverage
@@ -139,6 +166,9 @@ public final class SearchResult {
                 lacksPoints
                     ? "Points need sandbox: true in a cluster file, and were not tried."
                     : "");
+    if (back.isEmpty() && !progress.unreached().isEmpty()) {
+      return Entry.undecided(blindSpots().getFirst());
+    }
     if (back.isEmpty() && coverage.isPresent()) {
       return new Entry(coverage.get().hasTried() ? Status.OK : Status.UNDECIDED, points, List.of());
     }
@@ -153,6 +183,7 @@ public final class SearchResult {
                     back.size() == 1 ? "the fault" : "all " + back.size() + " faults",
                     Math.max(1, Math.ceilDiv(slowest, 1_000)),
                     idle.isEmpty() ? "" : " These had nothing to act on: " + some(idle) + ".")
+            + (progress.unreached().isEmpty() ? "" : " " + blindSpots().getFirst())
             + (points.isEmpty() ? "" : " " + points),
         List.of());
   }
@@ -179,7 +210,7 @@ public final class SearchResult {
         .toList();
   }
 
-  private static String some(List<String> names) {
+  static String some(List<String> names) {
     return String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())))
         + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "");
   }
@@ -216,20 +247,14 @@ public final class SearchResult {
         : "Not tried: " + String.join("; ", parts) + ".";
   }
 
-  /** Returns what the user should know about how the tests were judged. */
+  /** Returns what the tests say nothing about, the services first. */
+  public List<String> blindSpots() {
+    return Notes.blindSpots(progress);
+  }
+
+  /** Returns what the user should know about how the tests were run and judged. */
   public List<String> notes() {
-    List<String> flaky =
-        progress.flaky().stream().map(it -> it.isEmpty() ? "the command" : it).toList();
-    return Stream.of(
-            flaky.isEmpty()
-                ? ""
-                : "Flaky without any fault, so only lasting failures count: " + some(flaky) + ".",
-            progress.runsTestsAlone()
-                ? "One cluster worked at a time, because two runs of the tests get in each other's"
-                    + " way."
-                : "")
-        .filter(note -> !note.isEmpty())
-        .toList();
+    return Notes.all(progress);
   }
 
   private static String text(Cell cell) {
@@ -271,10 +296,10 @@ public final class SearchResult {
   }
 
   private static SearchPage.Cell shown(Cell cell) {
-    String run = cell.outcome().run().folder();
+
     return new SearchPage.Cell(
         cell.twin().map(twin -> "as " + twin.name()).orElse(text(cell)),
-        run.isEmpty() ? "" : run + "/report.html",
+        link(cell.outcome().run().folder()),
         cell.finding().isPresent());
   }
 
@@ -298,11 +323,28 @@ public final class SearchResult {
             .pace()
             .map(pace -> "Each fault lasted " + Durations.format(pace.forMillis()))
             .orElse("No fault was tried")
+        + (hasOutage(Outage.Trait.LONG)
+            ? ", a long one " + Durations.format(options.longMillis())
+            : "")
         + backWithin.map(limit -> "; the limit for coming back was " + limit).orElse("")
+        + (hasOutage(Outage.Trait.SLOW_TO_END)
+                && options.patientMillis() > options.backWithinMillis()
+            ? ", or "
+                + Durations.format(options.patientMillis())
+                + " for clients that may be slow to notice"
+            : "")
         + "."
         + (hasCounts
             ? " In brackets: failed " + (progress.layout().hasTests() ? "test runs." : "requests.")
             : "");
+  }
+
+  private boolean hasOutage(Outage.Trait trait) {
+    return hasTable() && outages().stream().anyMatch(outage -> outage.has(trait));
+  }
+
+  private static String link(String run) {
+    return run.isEmpty() ? "" : run + "/report.html";
   }
 
   SearchPage page() {
@@ -312,7 +354,9 @@ public final class SearchResult {
         String.join(" ", legend(), notTried(), String.join(" ", notes())).strip(),
         entries().stream()
             .map(
-                each -> new SearchPage.Section(each.status() + " " + each.reason(), each.details()))
+                each ->
+                    new SearchPage.Section(
+                        each.status() + " " + each.reason(), each.details(), link(each.folder())))
             .toList(),
         Stream.of(coverage(), points()).filter(table -> table.size() > 1).toList());
   }
@@ -396,7 +440,7 @@ public final class SearchResult {
             it ->
                 new Entry(it.isComplete() ? Status.OK : Status.UNDECIDED, it.sentence(), List.of()))
         .ifPresent(entry -> cases.add(asCase("points", entry)));
-    List<Entry> others = beyondTable();
+    List<Entry> others = Stream.concat(otherFindings().map(Entry::of), doubts().stream()).toList();
     IntStream.range(0, others.size())
         .forEach(i -> cases.add(asCase("points:" + (i + 1), others.get(i))));
     Entry verdict = entries().getFirst();

@@ -9,6 +9,7 @@ import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.launch.Choices;
 import io.mq.ctl.launch.Testbed;
 import io.mq.ctl.search.loop.Layout;
+import io.mq.ctl.search.loop.Options;
 import io.mq.ctl.search.loop.Pace;
 import io.mq.ctl.search.loop.Result;
 import io.mq.ctl.search.loop.Service;
@@ -28,6 +29,9 @@ final class Trials {
 
   private static final long REMIND_SECONDS = 20;
 
+  /** How long the tests may take before their usual time is known. */
+  private static final long FIRST_RUN_MILLIS = 900_000;
+
   /** For so long a test that has failed is run again, to see whether that lasts. */
   private static final long AGAIN_MILLIS = 2_000;
 
@@ -37,11 +41,19 @@ final class Trials {
   private final ChaosLauncher launcher;
   private final Choices choices;
   private final Grid grid;
+  private final Options options;
   private final Path folder;
   private final Search.Log log;
   private final Optional<Long> backWithinMillis;
 
-  Trials(ChaosLauncher launcher, Choices choices, Grid grid, Path folder, Search.Log log) {
+  Trials(
+      ChaosLauncher launcher,
+      Choices choices,
+      Grid grid,
+      Options options,
+      Path folder,
+      Search.Log log) {
+    this.options = options;
     this.launcher = launcher;
     this.choices = choices;
     this.backWithinMillis = choices.backWithinMillis;
@@ -52,7 +64,8 @@ final class Trials {
 
   Testbed open(boolean isSupervised) throws IOException {
     Task.Script none = Task.Script.calm(0, 0, false);
-    Trial trial = trial(grid.equipment(isSupervised), "search", none, Optional.empty());
+    Trial trial =
+        trial(grid.equipment(isSupervised), "search", none, new Habits(Optional.empty(), false));
     return launcher.open(trial, log.details());
   }
 
@@ -60,13 +73,14 @@ final class Trials {
    * Runs a script.
    *
    * @param name for its folder
-   * @param pace from which follows when a test hangs
    */
-  Result run(Testbed testbed, Task.Script script, String name, Optional<Pace> pace)
+  Result run(Testbed testbed, Task.Script script, String name, Habits habits)
       throws IOException, InterruptedException {
-    if (!testbed.wasUsed() && script.limitMillis() > 0 && !script.moves().isEmpty()) {
+    boolean isShortened =
+        script.limitMillis() > 0 && script.limitMillis() < options.backWithinMillis();
+    if (!testbed.wasUsed() && isShortened && !script.moves().isEmpty() && !habits.passesOnce()) {
       // A limit also holds for the first pass on a new cluster, which may need all of the user's.
-      Reading first = firstPass(testbed, pace);
+      Reading first = firstPass(testbed, habits);
       if (!first.isWell()) {
         return Result.unclear(first.outcome().reason());
       }
@@ -74,7 +88,7 @@ final class Trials {
     boolean wasUsed = testbed.wasUsed();
     Reading reading;
     try {
-      reading = read(testbed, script, name, pace);
+      reading = read(testbed, script, name, habits);
     } catch (ClusterException e) {
       if (!wasUsed
           || e.kind() != ClusterException.Kind.UNREACHABLE
@@ -87,7 +101,7 @@ final class Trials {
     boolean keepFailing =
         reading.outcome().shows(Symptom.Kind.TEST_FAILS::equals)
             && (grid.layout().load() == Layout.Load.TEMPLATE
-                || !read(testbed, Task.Script.calm(0, AGAIN_MILLIS, false), "again", pace)
+                || !read(testbed, Task.Script.calm(0, AGAIN_MILLIS, false), "again", habits)
                     .isWell());
     return reading.result(
         keepFailing,
@@ -98,15 +112,15 @@ final class Trials {
   }
 
   /** Lets the tests pass once on a new cluster, so that no later failure is one of its start. */
-  void warmUp(Testbed testbed, Optional<Pace> pace) throws IOException, InterruptedException {
-    if (grid.layout().load() == Layout.Load.TESTS) {
-      var _ = firstPass(testbed, pace);
+  void warmUp(Testbed testbed, Habits habits) throws IOException, InterruptedException {
+    if (grid.layout().load() == Layout.Load.TESTS && !habits.passesOnce()) {
+      var _ = firstPass(testbed, habits);
     }
   }
 
-  private Reading firstPass(Testbed testbed, Optional<Pace> pace)
+  private Reading firstPass(Testbed testbed, Habits habits)
       throws IOException, InterruptedException {
-    return read(testbed, Task.Script.calm(0, 0, false), "first", pace);
+    return read(testbed, Task.Script.calm(0, 0, false), "first", habits);
   }
 
   private List<String> nodes(Predicate<NodeId> test) {
@@ -116,11 +130,14 @@ final class Trials {
         .toList();
   }
 
-  private Reading read(Testbed testbed, Task.Script script, String name, Optional<Pace> pace)
+  private Reading read(Testbed testbed, Task.Script script, String name, Habits habits)
       throws IOException, InterruptedException {
     Grid.Plan plan = grid.plan(script.moves(), script.comebackMillis(), script.lingerMillis());
-    Trial trial = trial(plan.schedule(), name.replaceAll("[^\\w.-]", "_"), script, pace);
+    Trial trial = trial(plan.schedule(), name.replaceAll("[^\\w.-]", "_"), script, habits);
     Thread reminder = Thread.ofVirtual().name("search").start(() -> remind(name));
+    if (script.moves().isEmpty()) {
+      testbed.keepLastPass(false); // It is there to show that the tests pass again and again.
+    }
     RunResult result;
     long lostMillis;
     try (StarvationMeter meter = StarvationMeter.start()) {
@@ -135,7 +152,13 @@ final class Trials {
     if (result.wasInterrupted() || Thread.interrupted()) {
       throw new InterruptedException();
     }
-    return new Reading(result, grid.layout(), script.moves(), plan.moves(), pace, lostMillis);
+    Reading reading =
+        new Reading(result, grid.layout(), script.moves(), plan.moves(), habits.pace(), lostMillis);
+    testbed.keepLastPass(
+        grid.layout().load() == Layout.Load.TESTS
+            && reading.isWell()
+            && Pace.sharesPasses(reading.usualMillis()));
+    return reading;
   }
 
   /** Shows that the search is alive while it waits for a system that does not come back. */
@@ -151,14 +174,23 @@ final class Trials {
   }
 
   private synchronized Trial trial(
-      Schedule schedule, String name, Task.Script script, Optional<Pace> pace) {
+      Schedule schedule, String name, Task.Script script, Habits habits) {
     choices.schedule = Optional.of(schedule);
     choices.fragile = script.fragile().map(Trials::pattern);
-    choices.backWithinMillis =
-        backWithinMillis.map(limit -> script.limitMillis() > 0 ? script.limitMillis() : limit);
+    long fullMillis = options.limitMillis(script.moves());
+    long limitMillis = script.limitMillis() > 0 ? script.limitMillis() : fullMillis;
+    choices.backWithinMillis = backWithinMillis.map(_ -> limitMillis);
     choices.testTimeoutMillis =
-        pace.filter(_ -> grid.layout().load() == Layout.Load.TESTS)
-            .map(known -> known.hangMillis(backWithinMillis.orElseThrow()));
+        Optional.of(
+                habits
+                    .pace()
+                    .map(pace -> pace.hangMillis(script.moves(), fullMillis))
+                    .orElse(FIRST_RUN_MILLIS))
+            .filter(_ -> grid.layout().load() == Layout.Load.TESTS);
+    // Tests that run once cannot ask whether the system is back, so they give it all its time.
+    choices.onceAfterMillis =
+        Optional.of(habits.pace().isPresent() ? limitMillis : AGAIN_MILLIS)
+            .filter(_ -> habits.passesOnce());
     return choices.trial(folder, name);
   }
 

@@ -2,7 +2,6 @@ package io.mq.ctl.search;
 
 import io.mq.ctl.launch.Testbed;
 import io.mq.ctl.search.loop.Job;
-import io.mq.ctl.search.loop.Pace;
 import io.mq.ctl.search.loop.Result;
 import io.mq.ctl.search.loop.Task;
 import io.mq.ctl.support.ClusterException;
@@ -50,13 +49,13 @@ final class Worker implements AutoCloseable {
   }
 
   /** Begins a job, whose end is reported later. */
-  void begin(Job job, String name, Optional<Pace> pace) {
+  void begin(Job job, String name, Habits habits) {
     thread.execute(
         () -> {
           long startNanos = System.nanoTime();
           End end;
           try {
-            end = perform(job, name, pace);
+            end = perform(job, name, habits);
           } catch (IOException | InterruptedException | RuntimeException | Error e) {
             end = new End.Failed(e);
           }
@@ -64,7 +63,7 @@ final class Worker implements AutoCloseable {
         });
   }
 
-  private End perform(Job job, String name, Optional<Pace> pace)
+  private End perform(Job job, String name, Habits habits)
       throws IOException, InterruptedException {
     if (job.isFresh()) {
       discard();
@@ -79,10 +78,10 @@ final class Worker implements AutoCloseable {
       }
       Optional<Task.Script> script = job.task().run();
       if (script.isEmpty()) {
-        trials.warmUp(testbed.orElseThrow(), pace);
+        trials.warmUp(testbed.orElseThrow(), habits);
         return new End.Started();
       }
-      return new End.Ran(trials.run(testbed.orElseThrow(), script.get(), name, pace));
+      return new End.Ran(trials.run(testbed.orElseThrow(), script.get(), name, habits));
     } finally {
       setWorking(false);
     }

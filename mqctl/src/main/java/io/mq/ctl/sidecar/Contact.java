@@ -1,5 +1,7 @@
 package io.mq.ctl.sidecar;
 
+import java.util.List;
+
 /**
  * One connection of a test to a node, or one flow of datagrams. Times are milliseconds since the
  * epoch, and 0 if there is none.
@@ -7,6 +9,7 @@ package io.mq.ctl.sidecar;
  * @param isAccepted whether it has reached the node
  * @param askedMillis since when the test has waited for an answer to what it sent last
  * @param endedMillis if it is still open, the time of the report
+ * @param exchanges its last requests that were answered, if it carries plain HTTP/1
  */
 public record Contact(
     String node,
@@ -16,7 +19,37 @@ public record Contact(
     long lastAnswerMillis,
     long askedMillis,
     long endedMillis,
-    End end) {
+    End end,
+    List<Exchange> exchanges) {
+
+  /** Creates a contact whose contents are not known. */
+  public Contact(
+      String node,
+      long openedMillis,
+      boolean isAccepted,
+      long firstAnswerMillis,
+      long lastAnswerMillis,
+      long askedMillis,
+      long endedMillis,
+      End end) {
+    this(
+        node,
+        openedMillis,
+        isAccepted,
+        firstAnswerMillis,
+        lastAnswerMillis,
+        askedMillis,
+        endedMillis,
+        end,
+        List.of());
+  }
+
+  /**
+   * An HTTP request, and the status of its answer.
+   *
+   * @param request a hash of the method and the path, without the query
+   */
+  public record Exchange(long answeredMillis, int request, int status) {}
 
   /** Clients send a goodbye, such as that of TLS, and close without waiting for an answer. */
   static final long GOODBYE_MILLIS = 100;

@@ -5,8 +5,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SequencedSet;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The latest {@link Contact contacts} of the tests on one host. Bounded and thread-safe. */
@@ -16,6 +19,10 @@ public final class ContactLog {
 
   /** Of those that have ended well, and again of those that have not. */
   private static final int MAX_ENDED = 2_000;
+
+  private static final int MAX_EXCHANGES = 100;
+  private static final Pattern REQUEST = Pattern.compile("[A-Z]{3,10} /[^ ?]*");
+  private static final Pattern RESPONSE = Pattern.compile("HTTP/1\\.[01] ([2-5][0-9]{2})");
 
   /**
    * The contacts since some time.
@@ -39,6 +46,8 @@ public final class ContactLog {
     private long lastAnswerMillis;
     private long askedMillis;
     private long closedMillis;
+    private final Deque<Contact.Exchange> exchanges = new ArrayDeque<>(1);
+    private OptionalInt request = OptionalInt.empty();
 
     private Flow(NodeId node) {
       this.node = node.toString();
@@ -54,6 +63,30 @@ public final class ContactLog {
     public void asked() {
       synchronized (ContactLog.this) {
         askedMillis = askedMillis == 0 ? System.currentTimeMillis() : askedMillis;
+      }
+    }
+
+    /** Takes the first bytes of a packet of the test, which may begin an HTTP request. */
+    public void sent(String start) {
+      Matcher line = REQUEST.matcher(start);
+      synchronized (ContactLog.this) {
+        request = line.lookingAt() ? OptionalInt.of(line.group().hashCode()) : request;
+      }
+    }
+
+    /** Takes the first bytes of a packet of the node, which may begin the answer to that. */
+    public void received(String start) {
+      Matcher line = RESPONSE.matcher(start);
+      synchronized (ContactLog.this) {
+        if (request.isPresent() && line.lookingAt()) {
+          if (exchanges.size() == MAX_EXCHANGES) {
+            exchanges.removeFirst();
+          }
+          exchanges.add(
+              new Contact.Exchange(
+                  System.currentTimeMillis(), request.getAsInt(), Integer.parseInt(line.group(1))));
+          request = OptionalInt.empty();
+        }
       }
     }
 
@@ -99,7 +132,8 @@ public final class ContactLog {
           lastAnswerMillis,
           askedMillis,
           isClosed ? closedMillis : System.currentTimeMillis(),
-          isClosed ? Contact.End.BY_TEST : how);
+          isClosed ? Contact.End.BY_TEST : how,
+          List.copyOf(exchanges));
     }
   }
 

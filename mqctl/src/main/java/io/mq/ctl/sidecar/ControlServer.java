@@ -2,7 +2,7 @@ package io.mq.ctl.sidecar;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.mq.ctl.disk.PowerLoss;
+import io.mq.ctl.disk.Supervisor;
 import io.mq.ctl.disk.Supervisor.Job;
 import io.mq.shared.fault.FaultJson;
 import io.mq.shared.fault.FaultJson.Renewal;
@@ -10,6 +10,7 @@ import io.mq.shared.fault.FaultTable;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,10 +18,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -86,7 +89,6 @@ final class ControlServer implements AutoCloseable {
   private void route(HttpExchange exchange, WatchedNode watched, String action)
       throws IOException, InterruptedException, Refusal {
     NodeId node = watched.id();
-    SupervisedDisks disks = sidecar.disks();
     switch (action) {
       case "GET state" -> respond(exchange, 200, Json.fields(sidecar.status(node)));
       case "GET events" -> events(exchange, watched);
@@ -106,27 +108,61 @@ final class ControlServer implements AutoCloseable {
             exchange,
             checked.apply(clearFaults(sidecar.faults(node), exchange.getRequestURI().getQuery())));
       }
-      case "POST start" -> respond(exchange, 200, Map.of("pid", disks.start(node)));
-      case "POST power-loss" -> {
-        Optional<PowerLoss> loss = disks.of(node, Job.DISK).losePower(number(exchange, "seed"));
-        respond(exchange, 200, loss.map(Json::fields).orElse(Map.of()));
-      }
-      case "POST sync" -> {
-        disks.of(node, Job.DISK).sync();
-        respond(exchange, 200, Map.of());
-      }
-      case "GET disk" -> {
-        long since = number(exchange, "since").orElse(0);
-        respond(exchange, 200, Json.fields(disks.of(node, Job.DISK).record(since)));
-      }
+      case "POST start" -> respond(exchange, 200, Map.of("pid", sidecar.disks().start(node)));
+      case "GET conversations" ->
+          respond(
+              exchange,
+              200,
+              Map.of("conversations", sidecar.conversations().stream().map(Json::fields).toList()));
       case "GET contacts", "GET client-contacts" -> {
         ContactLog log = sidecar.contactsOf(action.equals("GET contacts") ? node : NodeId.CLIENT);
         respond(exchange, 200, Json.fields(log.since(number(exchange, "since").orElse(0))));
       }
       case "POST points" -> respond(exchange, 200, points.answer(Json.parse(body(exchange))));
-      case "GET clock" ->
-          respond(exchange, 200, Json.fields(disks.of(node, Job.CLOCK).clockRecord()));
+      default -> respond(exchange, 200, actOnMachine(exchange, node, action));
+    }
+  }
+
+  /** Serves the requests about a node's cable, address, disk and clock, and returns the answer. */
+  private Map<String, Object> actOnMachine(HttpExchange exchange, NodeId node, String action)
+      throws IOException, InterruptedException, Refusal {
+    SupervisedDisks disks = sidecar.disks();
+    return switch (action) {
+      case "POST unplug" -> {
+        unplug(exchange, node);
+        yield Map.of();
+      }
+      case "POST move" -> {
+        sidecar.hosts().move(node);
+        yield Map.of();
+      }
+      case "POST power-loss" -> {
+        Supervisor disk = disks.of(node, Job.DISK);
+        OptionalLong seed = number(exchange, "seed");
+        unplug(exchange, node);
+        yield disk.losePower(seed).map(Json::fields).orElse(Map.of());
+      }
+      case "POST sync" -> {
+        disks.of(node, Job.DISK).sync();
+        yield Map.of();
+      }
+      case "GET disk" -> {
+        long since = number(exchange, "since").orElse(0);
+        yield Json.fields(disks.of(node, Job.DISK).record(since));
+      }
+      case "GET clock" -> Json.fields(disks.of(node, Job.CLOCK).clockRecord());
       default -> throw new Refusal("nodes that run another program do not support this");
+    };
+  }
+
+  /** Unplugs a node if the request lists the hosts that are still told of its end. */
+  private void unplug(HttpExchange exchange, NodeId node) throws IOException {
+    String body = body(exchange);
+    JsonObject request = Json.parse(body.isEmpty() ? "{}" : body);
+    if (request.has("told")) {
+      Set<NodeId> told = new HashSet<>();
+      request.texts("told").forEach(host -> told.add(NodeId.parse(host).orElse(NodeId.CLIENT)));
+      sidecar.hosts().unplug(node, told);
     }
   }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
+import java.util.Set;
 
 /** Where a {@link Sidecar} starts nodes and connects to them: this machine, or a sandbox. */
 public interface Hosts extends Closeable {
@@ -41,6 +42,17 @@ public interface Hosts extends Closeable {
   /** Starts a node, under its supervisor if it has one. */
   Process start(NodeId node, ProcessBuilder command, Optional<Starter> supervisor)
       throws IOException;
+
+  /**
+   * Hides the coming end of a node from all but some hosts, until its next start. Outside a sandbox
+   * it cannot be hidden.
+   */
+  default void unplug(NodeId node, Set<NodeId> told) {}
+
+  /** Gives a node a new address, to which its names lead from now on. */
+  default void move(NodeId node) throws IOException {
+    throw new IOException("only a sandbox can give a node a new address");
+  }
 
   /** Takes a command of mqctl's own, whose connections to the nodes are not those of a test. */
   default void noteProbe(Process command) {}

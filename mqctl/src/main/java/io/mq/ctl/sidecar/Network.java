@@ -41,6 +41,11 @@ public interface Network extends Closeable {
     throw new Refusal("only a sandbox sees the connections of clients");
   }
 
+  /** Returns what the nodes have sent each other; nothing if this kind of network cannot tell. */
+  default List<Conversation> conversations() {
+    return List.of();
+  }
+
   /**
    * Waits until the network has looked for traffic that escapes the active faults of a node.
    *

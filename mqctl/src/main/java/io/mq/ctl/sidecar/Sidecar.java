@@ -135,6 +135,14 @@ public final class Sidecar implements AutoCloseable {
     return network.contactsOf(host);
   }
 
+  List<Conversation> conversations() {
+    return network.conversations();
+  }
+
+  Hosts hosts() {
+    return hosts;
+  }
+
   Points points() {
     return faults.points();
   }

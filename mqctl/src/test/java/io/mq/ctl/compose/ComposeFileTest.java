@@ -154,14 +154,15 @@ class ComposeFileTest {
         file.nodes().stream().map(node -> node.port().orElseThrow()).toList());
     assertEquals("[8080:n1:80, n2:80]", file.description().get(Fields.PUBLISH).toString());
     Container web = all.get(1);
-    assertEquals(List.of("web-2", "web", "shop-web-2"), web.names());
+    assertEquals(
+        List.of("web-2", "web", "shop-web-2", "web-2.shop_default"), web.names().subList(0, 4));
     assertEquals(List.of("/entry", "serve", "--motto", "a $HOME"), web.program().command());
     assertEquals(
         List.of("PATH=/bin", "MODE=fast", "TOKEN=it's {port}"), web.program().environment());
     assertEquals("always", web.program().restart());
     assertEquals(
         List.of(new Dependency("db", true), new Dependency("migrate", true)), web.dependencies());
-    assertEquals(List.of("db", "postgres", "shop-db-1"), all.get(2).names());
+    assertEquals(List.of("db", "postgres", "shop-db-1"), all.get(2).names().subList(0, 3));
     assertEquals(
         Optional.of(new HealthCheck(List.of("/bin/sh", "-c", "ready"), 90_000, 30_000, 3, 180_000)),
         all.get(2).health());
@@ -328,8 +329,9 @@ class ComposeFileTest {
             """
                 .formatted(longName));
 
-    assertEquals(List.of("n1", "p-n1-1"), all.getFirst().names());
-    assertEquals(List.of("web", "p-web-1"), all.get(2).names());
+    assertEquals(List.of("n1", "p-n1-1"), all.getFirst().names().subList(0, 2));
+    assertEquals(
+        List.of("web", "p-web-1", "web.p_default", "p-web-1.p_default"), all.get(2).names());
     assertTrue(all.getLast().names().getFirst().matches("[0-9a-f]{12}"));
     assertTrue(all.getLast().names().contains(longName));
   }
@@ -380,6 +382,16 @@ class ComposeFileTest {
     assertEquals(
         List.of("podman pull --quiet docker.io/team/new"),
         calls().stream().filter(call -> call.contains(" pull ")).toList());
+  }
+
+  @Test
+  void a_limit_of_0_restarts_is_none() throws Exception {
+    assertEquals(
+        "on-failure",
+        containers("services: {a: {image: app, restart: 'on-failure:0'}}")
+            .getFirst()
+            .program()
+            .restart());
   }
 
   @Test

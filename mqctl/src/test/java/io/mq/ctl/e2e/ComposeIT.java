@@ -274,6 +274,58 @@ class ComposeIT {
         run);
   }
 
+  /** Each run of the test needs the note in the volume, and the one beside it. */
+  @Test
+  void a_recreated_service_keeps_its_volumes_and_is_blamed_only_if_it_has_some() throws Exception {
+    shell("\"$0/image.sh\" " + IMAGE + " && mkdir project");
+    Path file =
+        Files.writeString(
+            folder.resolve("project/compose.yaml"),
+            """
+            name: shop
+            x-redis: &redis {image: "redis:7", healthcheck: {test: [CMD, redis-cli, ping]}}
+            services:
+              kept:
+                <<: *redis
+                command: redis-server --protected-mode no --dir /data --appendonly yes
+                volumes: [data:/data]
+              lost:
+                <<: *redis
+                command: redis-server --protected-mode no --dir / --appendonly yes
+                environment: {NOTE: mine}
+            volumes: {data: {}}
+            x-mq: {run: lost}
+            """);
+    String test =
+        """
+        for host in kept.shop_default lost; do
+          [ -e /written ] || redis-cli -h $host set note "$NOTE"
+          [ "$(redis-cli -h $host get note)" = mine ] || exit 1
+        done
+        : > /written
+        """;
+
+    Ended run =
+        mqctl.run(
+            "",
+            "chaos",
+            "search",
+            "-f",
+            file.toString(),
+            "--only=recreate",
+            "--for=100ms",
+            "--back-within=15s",
+            "--jobs=1",
+            "--runs=" + folder.resolve("runs"),
+            "--",
+            "sh",
+            "-c",
+            test);
+
+    assertSays(
+        0, "kept +back in [^\n]*\nlost +no volume\n.*lost has no volume, so it came back", run);
+  }
+
   @Test
   void a_power_loss_is_refused_if_it_would_miss_the_data() throws Exception {
     shell("tar -c -T /dev/null | podman import - empty");

@@ -197,7 +197,8 @@ class CrashRulesIT {
 
   @Test
   void failed_syncs_in_one_loop_over_files_of_several_types_are_one_finding() throws IOException {
-    String script = "for e in a b c; do echo new > g.$e || exit; done; sync g.a g.b g.c; sync . && echo ok";
+    String script =
+        "for e in a b c; do echo new > g.$e || exit; done; sync g.a g.b g.c; sync . && echo ok";
     String check = "[ ! -s $MQ_SAID ] || [ \"$(cat g.a g.b g.c | grep -c new)\" = 3 ]";
 
     assertSays(4, "failed sync", crash(script, "--check", inData(check), "--only", "failed-sync"));
@@ -211,9 +212,17 @@ class CrashRulesIT {
     String script = ". %s/*.sh; for i in $(seq 9); do save f$i; done".formatted(folder);
     // The eighth check uses up the time, so that states are left over.
     String check =
-        "echo >> %s/checks; [ $(wc -l < %<s/checks) != 8 ] || sleep 600; test -s $MQ_DATA/f".formatted(log);
+        "echo >> %s/checks; [ $(wc -l < %<s/checks) != 8 ] || sleep 600; test -s $MQ_DATA/f"
+            .formatted(log);
     String[] options = {
-      "--check", check, "--writable", log.toString(), "--only=kill", "--jobs=1", "--time=10s", "--check-timeout=5m"
+      "--check",
+      check,
+      "--writable",
+      log.toString(),
+      "--only=kill",
+      "--jobs=1",
+      "--time=10s",
+      "--check-timeout=5m"
     };
     var _ = crash(script, options);
     assertTrue(saved().object("states").number("done") > 0 && !saved().truth("complete", true));

@@ -115,10 +115,13 @@ class SearchIT {
   }
 
   @Test
-  void a_suite_that_cannot_run_twice_is_not_blamed_on_a_fault() throws Exception {
+  void a_suite_that_cannot_run_twice_gets_a_new_cluster_for_each_run() throws Exception {
     writeTest("redis ping; [ $runs = 1 ]");
 
-    assertSays(5, "UNDECIDED Without any fault, .* again and again", search("--back-within 1s"));
+    assertSays(
+        0,
+        "The tests pass only once.*OK The system came back",
+        search("--only kill --back-within 3s"));
   }
 
   @Test

@@ -43,7 +43,7 @@ class DisksTest {
     }
 
     @Override
-    protected Optional<PowerLoss> losePowerOf(NodeId node, OptionalLong seed) {
+    protected Optional<PowerLoss> losePowerOf(NodeId node, OptionalLong seed, Tells tells) {
       cut.add(node);
       waitFor("all nodes lose their power").until(() -> cut.containsAll(ALL));
       return Optional.of(new PowerLoss(0, "power loss", 0, 0, List.of(), 0, "", List.of()));
@@ -79,7 +79,7 @@ class DisksTest {
 
   @Test
   void no_node_waits_for_the_power_loss_of_another() {
-    assertEquals(Set.copyOf(ALL), disks.losePower(ALL, OptionalLong.empty()).keySet());
+    assertEquals(Set.copyOf(ALL), disks.losePower(ALL, OptionalLong.empty(), Tells.ALL).keySet());
   }
 
   @Test

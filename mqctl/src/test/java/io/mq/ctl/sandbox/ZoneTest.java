@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.sandbox.SandboxConfig.Names;
+import io.mq.ctl.sandbox.net.Addresses;
 import io.mq.shared.id.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -30,7 +31,8 @@ class ZoneTest {
                           "",
                           true))
               .toList(),
-          each -> each.node().number() != 2);
+          each -> each.node().number() != 2,
+          Addresses::of);
 
   private static byte[] query(String name, int type) {
     StringBuilder text = new StringBuilder("\0\7\1\0\0\1\0\0\0\0\0\0");

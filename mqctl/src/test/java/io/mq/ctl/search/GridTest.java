@@ -48,7 +48,7 @@ class GridTest {
 
   private static String cells(Grid grid, String only, String skip) {
     Selection selection = grid.check(new Selection(words(only), words(skip)));
-    Options options = new Options(selection, 0, 1, 0, Set.of());
+    Options options = new Options(selection, 0, 0, 1, 0, 0, Set.of());
     return new Loop(grid.layout(), options, new Lanes.Capacity(1, true), Saved.START)
         .progress().cells().stream()
             .sorted(Comparator.comparing(Cell::outage))

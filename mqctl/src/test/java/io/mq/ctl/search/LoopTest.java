@@ -11,6 +11,8 @@ import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.report.JunitFile;
 import io.mq.ctl.report.SearchPage;
 import io.mq.ctl.search.Model.Effect;
+import io.mq.ctl.search.loop.Attempt;
+import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Finding;
 import io.mq.ctl.search.loop.Move;
 import io.mq.ctl.search.loop.Outage;
@@ -18,12 +20,14 @@ import io.mq.ctl.search.loop.Outcome;
 import io.mq.ctl.search.loop.Proof;
 import io.mq.ctl.search.loop.Result;
 import io.mq.ctl.search.loop.Task;
+import io.mq.ctl.search.loop.Topology;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What a search concludes, told as stories about simulated systems. */
@@ -137,8 +141,8 @@ class LoopTest {
         search(shop(Effect.EXITS, (hit, _, _) -> killsDb(hit)), "db", "points");
 
     assertEquals(
-        "UNDECIDED The time has ended; the same command continues. Left: db:kill, db:restart,"
-            + " db:pause, db:cut-off, db:reset, db:slow and 1 more.",
+        "UNDECIDED The time has ended; the same command continues. Left: db:kill, db:vanish,"
+            + " db:late-start, db:new-address, db:reset, db:long-stop and 7 more.",
         search.call(1).verdict());
     assertEquals("VIOLATION EXIT of bug. 1 of 1 new clusters.", search.call(1).verdict());
     assertEquals(
@@ -214,7 +218,11 @@ class LoopTest {
         search(Models.named("exits 15 s after a cut"), "db", "points").withJobs(1).call(HOURS);
 
     assertEquals(
-        List.of("db", "BACK", "BACK", "BACK", "EXIT", "BACK", "BACK", "BACK"), row(search, 0));
+        List.of("db:cut-off"),
+        search.progress().cells().stream()
+            .filter(it -> !it.is(Outcome.Kind.BACK))
+            .map(Cell::name)
+            .toList());
   }
 
   @Test
@@ -319,7 +327,12 @@ class LoopTest {
           Result.Tests old = it.tests();
           Result.Tests tests =
               new Result.Tests(
-                  old.usualMillis(), old.runs(), old.failedCases(), old.keepFailing(), true);
+                  old.usualMillis(),
+                  old.runs(),
+                  old.failedCases(),
+                  old.failures(),
+                  old.keepFailing(),
+                  true);
           return new Result(
               it.outcome(), it.isWell(), false, it.tookMillis(), it.faults(), tests, it.sights());
         };
@@ -368,11 +381,96 @@ class LoopTest {
   }
 
   @Test
+  void a_client_that_needs_three_minutes_to_notice_silence_is_timed_and_not_convicted() {
+    SimulatedSearch search =
+        search(Models.named("a client that needs 183 s to notice silence").fixed(), "db:vanish", "")
+            .call(HOURS);
+
+    assertEquals("OK The system came back from the fault, within 185 s.", search.verdict());
+  }
+
+  @Test
+  void the_outages_that_test_clients_go_only_to_services_that_have_some() {
+    SimulatedSearch search = search(soundShop(), "", "points").withJobs(1).call(HOURS);
+    List<String> cells =
+        search.jobs.stream()
+            .flatMap(
+                it ->
+                    it.job().task() instanceof Task.Try task
+                        ? task.attempts().stream()
+                        : Stream.empty())
+            .map(Attempt::key)
+            .distinct()
+            .toList();
+
+    assertEquals(List.of("db:kill", "db:vanish", "db:late-start"), cells.subList(0, 3));
+    assertTrue(cells.contains("db:long-cut") && !cells.contains("web:long-cut"), cells.toString());
+    assertEquals(List.of("web", "BACK"), row(search(soundShop(), "web:vanish", "").call(HOURS), 0));
+  }
+
+  @Test
+  void a_service_that_no_test_reaches_is_never_back() {
+    Model model =
+        soundShop()
+            .with(
+                it ->
+                    it.topology =
+                        new Topology(List.of(), List.of("n2"), List.of("test_mail"), true));
+    SimulatedSearch search = search(model, "kill", "points").call(HOURS);
+
+    assertEquals(List.of("web", "no test"), row(search, 1));
+    assertTrue(
+        search
+            .verdict()
+            .startsWith("OK The system came back from the fault, within 2 s. No test reaches web,"),
+        search.verdict());
+    assertEquals(3, search.result().blindSpots().size());
+    assertEquals(Status.UNDECIDED, search(model, "web:kill", "").call(HOURS).status());
+  }
+
+  @Test
+  void a_failure_that_convicts_no_one_but_is_unlike_an_outage_is_quoted() {
+    Model hidden = Models.named("charges twice, ordinary tests");
+    SimulatedSearch inTable = search(hidden, "db:reset", "").call(HOURS);
+    Model raw = shop(Effect.WRONG_ONCE, (hit, _, _) -> hit.is(Outage.RESET, "reply INSERT"));
+    SimulatedSearch atPoint = search(raw, "reset before reply INSERT", "").call(HOURS);
+
+    assertTrue(
+        inTable.verdict().matches("UNDECIDED .*db:reset.* a good answer: \"expected 1, got 2\".*"),
+        inTable.verdict());
+    assertTrue(
+        atPoint.verdict().matches("UNDECIDED .* as in no plain outage: \"expected 1, got 2\".*"),
+        atPoint.verdict());
+  }
+
+  @Test
+  void tests_that_pass_only_once_get_a_new_cluster_for_each_run() {
+    SimulatedSearch search =
+        search(Models.named("exits after a reset, tests pass once").fixed(), "", "").call(HOURS);
+
+    assertEquals(Status.OK, search.status(), search.verdict());
+    assertTrue(search.result().notes().getLast().startsWith("The tests pass only once"));
+  }
+
+  @Test
+  void cells_that_fail_for_one_cause_are_one_entry_that_lists_them() {
+    SimulatedSearch search =
+        search(shop(Effect.EXITS, (hit, _, _) -> hit.stops()), "db,kill,restart", "points")
+            .call(HOURS);
+
+    assertEquals(1, search.result().entries().size());
+    assertEquals(
+        List.of("shown by: db:kill", "shown by: db:restart"),
+        search.result().entries().getFirst().details().subList(0, 2));
+  }
+
+  @Test
   void a_job_that_has_ended_and_a_service_without_data_are_named_and_prove_nothing() {
     UnaryOperator<Result> idle =
         it -> {
           Result.Sights sights =
-              new Result.Sights(List.of(), false, 0, false, List.of("n2"), List.of("n1"));
+              new Result.Sights(
+                  List.of(), false, 0, false, List.of("n2"), List.of("n1"), Topology.UNKNOWN);
           return new Result(
               it.outcome(), it.isWell(), false, it.tookMillis(), it.faults(), it.tests(), sights);
         };
@@ -396,7 +494,8 @@ class LoopTest {
             .call(HOURS);
 
     assertEquals(
-        List.of("db", "BACK", "BACK", "BACK", "BACK", "BACK", "BACK", "unclear"), row(search, 0));
+        List.of("db", "BACK", "BACK", "BACK", "BACK", "BACK", "BACK", "unclear", "BACK"),
+        row(search, 0).subList(0, 9));
     assertEquals(Status.UNDECIDED, search.status());
     assertTrue(search.jobs.stream().skip(1).noneMatch(each -> each.job().isSupervised()));
   }

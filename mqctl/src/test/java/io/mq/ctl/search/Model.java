@@ -5,6 +5,7 @@ import io.mq.ctl.search.loop.Layout;
 import io.mq.ctl.search.loop.Move;
 import io.mq.ctl.search.loop.Outage;
 import io.mq.ctl.search.loop.Service;
+import io.mq.ctl.search.loop.Topology;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -91,6 +92,16 @@ final class Model {
 
   double collisions;
 
+  /** Whether its requests are plain HTTP, whose statuses tell an outage from a wrong answer. */
+  boolean speaksHttp;
+
+  /** Whether the tests fail on a cluster on which they have passed before. */
+  boolean passesOnce;
+
+  /** How long its clients need to get over an outage that closes no connection. */
+  long noticeMillis;
+
+  Topology topology = Topology.UNKNOWN;
   boolean elects;
   Trigger trigger = (_, _, _) -> false;
   Effect effect = Effect.DAMAGE;
@@ -106,9 +117,10 @@ final class Model {
 
   /** Adds the nodes of a cluster file. */
   Model nodes(int count) {
+    Set<Outage> fits = EnumSet.complementOf(EnumSet.of(Outage.RECREATE));
+    fits.removeIf(outage -> count == 1 && outage.has(Outage.Trait.NEEDS_CALLERS));
     for (int i = 1; i <= count; i++) {
-      services.add(
-          new Service("n" + i, "n" + i, "n" + i, "n" + i, false, EnumSet.allOf(Outage.class)));
+      services.add(new Service("n" + i, "n" + i, "n" + i, "n" + i, false, fits));
     }
     return this;
   }

@@ -4,6 +4,8 @@ import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.Model.Occasion;
 import io.mq.ctl.search.loop.Move;
 import io.mq.ctl.search.loop.Outage;
+import io.mq.ctl.search.loop.Service;
+import io.mq.ctl.search.loop.Topology;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -20,7 +22,7 @@ final class Models {
 
   /** Returns new models, each with one bug. */
   static List<Model> all() {
-    return Stream.of(smallPrograms(), applications(), servers(), hardships())
+    return Stream.of(smallPrograms(), applications(), realOutages(), servers(), hardships())
         .flatMap(List::stream)
         .toList();
   }
@@ -158,6 +160,7 @@ final class Models {
         .at("n1", Occasion.RESTART, 0, 1, numbered("sync base/%s after start", 12))
         .at("n2", suiteMillis, "request INSERT on 5432 to n1", "reply POST /orders on 80 to client")
         .with(it -> it.failsInOutage = true)
+        .with(it -> it.topology = uncalled(it.services.subList(1, it.services.size())))
         .with(it -> it.startMillis = 8_000)
         .with(it -> it.restartMillis = 2_000);
   }
@@ -194,6 +197,11 @@ final class Models {
             .bug(
                 Effect.EXITS,
                 (hit, _, _) -> hit.move().outage() == Outage.SLOW && hit.node().equals("n1")),
+        application("five replicas, exits when it is slow itself", 1_000, 5)
+            .with(it -> it.processors = 1.5)
+            .bug(
+                Effect.EXITS,
+                (hit, _, _) -> hit.move().outage() == Outage.SLOW && !hit.node().equals("n1")),
         application("stops taking jobs after a pause, patient tests", 1_000, 1)
             .with(it -> it.failsInOutage = false)
             .bug(
@@ -208,6 +216,40 @@ final class Models {
                         || (hit.spot().isEmpty()
                             && hit.move().outage() == Outage.RESET
                             && random.nextDouble() < 0.3)));
+  }
+
+  private static Topology uncalled(List<Service> services) {
+    return new Topology(services.stream().map(Service::node).toList(), List.of(), List.of(), false);
+  }
+
+  private static Model.Trigger onDb(Outage... outages) {
+    return (hit, _, _) ->
+        hit.node().equals("n1")
+            && hit.move().form() == Move.Form.WHOLE
+            && List.of(outages).contains(hit.move().outage());
+  }
+
+  /** The triggers of public reports that a plain restart lacks. */
+  private static List<Model> realOutages() {
+    return List.of(
+        application("waits on a dead connection", 1_000, 1)
+            .bug(Effect.DAMAGE, onDb(Outage.VANISH, Outage.POWER_LOSS)),
+        application("keeps an old address, slow suite", 20_000, 1)
+            .bug(Effect.DAMAGE, onDb(Outage.NEW_ADDRESS)),
+        application("never connects after a late start", 5_000, 1)
+            .bug(Effect.DAMAGE, onDb(Outage.LATE_START)),
+        application("exits after a minute of silence", 1_000, 1)
+            .bug(Effect.EXITS, onDb(Outage.LONG_CUT)),
+        application("exits after a reset, tests pass once", 10_000, 1)
+            .with(it -> it.passesOnce = true)
+            .bug(Effect.EXITS, onDb(Outage.RESET)),
+        application("charges twice, ordinary tests", 300, 1)
+            .with(it -> it.speaksHttp = true)
+            .bug(
+                Effect.WRONG_ONCE,
+                (hit, _, _) ->
+                    hit.is(Outage.RESET, "reply INSERT")
+                        || (hit.spot().isEmpty() && hit.move().outage() == Outage.RESET)));
   }
 
   /** A server under a built-in workload. Most of its points are ordinary, and harmless. */
@@ -305,6 +347,9 @@ final class Models {
         failedCompensation("a test that fails once in 500 runs").with(it -> it.flakiness = 0.002),
         renameBeforeSync("a suite that cannot run twice at once").with(it -> it.collisions = 0.5),
         failedCompensation("a suite whose runs seldom collide").with(it -> it.collisions = 0.02),
+        application("a client that needs 183 s to notice silence", 1_000, 1)
+            .with(it -> it.noticeMillis = 183_000)
+            .bug(Effect.EXITS, onDb(Outage.PAUSE)),
         ackBeforeStore("a busy machine").with(it -> it.otherLoad = 6));
   }
 

@@ -33,7 +33,7 @@ class SearchFolderTest {
 
   private SearchFolder open(Model model, Options options, Inputs inputs) throws IOException {
     Search.Settings settings =
-        new Search.Settings(options.selection(), 1, 0, 3, Optional.empty(), false, runs);
+        new Search.Settings(options.selection(), 1, 0, 0, 0, 3, Optional.empty(), false, runs);
     return SearchFolder.open(settings, inputs, model.layout(), options, _ -> {});
   }
 

@@ -1,5 +1,8 @@
 package io.mq.ctl.search;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
 import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
 import io.mq.ctl.chaos.evidence.Cued.PointReached;
@@ -12,6 +15,7 @@ import io.mq.ctl.search.Model.Spot;
 import io.mq.ctl.search.loop.Move;
 import io.mq.ctl.search.loop.Outage;
 import io.mq.ctl.search.loop.Outcome;
+import io.mq.ctl.search.loop.Pace;
 import io.mq.ctl.search.loop.Result;
 import io.mq.ctl.search.loop.Service;
 import io.mq.ctl.search.loop.Task;
@@ -28,6 +32,7 @@ import java.util.TreeMap;
 final class SimulatedCluster {
 
   static final long BACK_WITHIN_MILLIS = 60_000;
+  static final long PATIENT_MILLIS = 190_000;
 
   /** Judging a run and writing its report. */
   private static final long OVERHEAD_MILLIS = 500;
@@ -46,14 +51,18 @@ final class SimulatedCluster {
   private long now;
 
   private long brokenAt = NEVER;
+  private boolean hasPassed;
 
   SimulatedCluster(Model model, Random random) {
     this.model = model;
     this.random = random;
   }
 
-  Result run(Task.Script script, boolean hasCompany) {
-    return new Run(script, hasCompany).play();
+  Result run(Task.Script script, boolean hasCompany, boolean runsOnce) {
+    Run run = new Run(script, hasCompany);
+    Result result = runsOnce ? run.playOnce() : run.play();
+    hasPassed = result.isWell();
+    return result;
   }
 
   /** The state of one run. */
@@ -73,15 +82,32 @@ final class SimulatedCluster {
     private long clearedAt = now;
     private int testRuns;
     private boolean lasts;
+    private long noticeMillis;
 
     Run(Task.Script script, boolean hasCompany) {
       this.script = script;
       this.hasCompany = hasCompany;
     }
 
+    /** The faults meet an idle system, and the tests run when the limit has ended. */
+    Result playOnce() {
+      assertFalse(hasPassed, "the tests cannot run on a used cluster");
+      for (int i = 0; i < script.moves().size(); i++) {
+        play(i, script.moves().get(i));
+      }
+      now = Math.max(now + script.lingerMillis(), clearedAt) + limitMillis() + model.suiteMillis;
+      return judge();
+    }
+
     Result play() {
-      now += model.suiteMillis > 0 ? model.suiteMillis : CLIENTS_MILLIS;
-      if (brokenAt <= now) {
+      if (model.passesOnce) {
+        now += model.suiteMillis;
+        return failure(Symptom.Kind.KEEPS_FAILING, "used", false);
+      }
+      boolean keepsPass =
+          hasPassed && !script.moves().isEmpty() && Pace.sharesPasses(model.suiteMillis);
+      now += keepsPass ? 0 : model.suiteMillis > 0 ? model.suiteMillis : CLIENTS_MILLIS;
+      if (brokenAt <= now && !keepsPass) {
         now += model.effect == Effect.EXITS ? 0 : limitMillis();
         return result(Outcome.Kind.DOUBT, Optional.empty(), false);
       }
@@ -90,7 +116,10 @@ final class SimulatedCluster {
       }
       if (!hasEnded()) {
         work(Math.max(script.lingerMillis(), clearedAt + script.lingerMillis() - now));
-        work(Math.max(0, servesAt - now) + 2 * model.suiteMillis);
+        // The run of the tests that is under way ends, and one more must pass.
+        work(Math.max(0, servesAt - now));
+        work(
+            model.suiteMillis == 0 ? 0 : 2 * model.suiteMillis - (now - start) % model.suiteMillis);
       }
       return judge();
     }
@@ -223,7 +252,10 @@ final class SimulatedCluster {
                   it -> see(it, node, end + model.restartMillis, 1, end + model.restartMillis));
         }
       }
-      if (model.failsInOutage && move.outage() != Outage.SLOW) {
+      if (move.outage() == Outage.VANISH) {
+        noticeMillis = model.noticeMillis;
+      }
+      if (model.failsInOutage && !model.speaksHttp && move.outage() != Outage.SLOW) {
         fail("", 1 + (int) (move.forMillis() / interval));
       }
     }
@@ -313,6 +345,10 @@ final class SimulatedCluster {
         now += (script.moves().size() - begun.size() - missed.size()) * script.comebackMillis();
         return failure(Symptom.Kind.KEEPS_FAILING, "bug", false);
       }
+      if (noticeMillis > limitMillis()) {
+        return failure(Symptom.Kind.NOT_BACK, "slow", false);
+      }
+      now += noticeMillis;
       if (!begun.isEmpty() && stalls()) {
         return failure(Symptom.Kind.NOT_BACK, "stall", false);
       }
@@ -340,7 +376,9 @@ final class SimulatedCluster {
     }
 
     private long limitMillis() {
-      return script.limitMillis() > 0 ? script.limitMillis() : BACK_WITHIN_MILLIS;
+      return script.limitMillis() > 0
+          ? script.limitMillis()
+          : SimulatedSearch.options("", "").limitMillis(script.moves());
     }
 
     private Result result(Outcome.Kind kind, Optional<Symptom> symptom, boolean isWell) {
@@ -358,19 +396,31 @@ final class SimulatedCluster {
               text + " of " + symptom.map(Symptom::cause).orElse("nothing") + ".",
               evidence,
               failures,
-              model.restartMillis),
+              model.restartMillis + noticeMillis),
           isWell,
           symptom.filter(it -> it.cause().equals("stall")).isPresent(),
           now - start,
           new Result.Faults(begun, missed, !begun.isEmpty()),
-          new Result.Tests(model.suiteMillis, testRuns, failedCases, lasts, false),
+          new Result.Tests(model.suiteMillis, testRuns, failedCases, quotes(), lasts, false),
           new Result.Sights(
               script.countsPoints() ? List.copyOf(points.values()) : List.of(),
               false,
               loadEndNanos,
               model.elects,
               List.of(),
-              List.of()));
+              List.of(),
+              model.topology));
+    }
+
+    /** Each case fails in its own words. An outage is said to be one, and so is not quoted. */
+    private List<Course.TestFailure> quotes() {
+      return failedCases.entrySet().stream()
+          .filter(it -> it.getKey().equals("bug"))
+          .map(
+              it ->
+                  new Course.TestFailure(
+                      0, "bug", "expected 1, got 2", model.speaksHttp, it.getValue()))
+          .toList();
     }
 
     private long nanos() {

@@ -66,8 +66,10 @@ final class SimulatedSearch {
     return new Options(
         new Selection(words.apply(only), words.apply(skip)),
         0,
+        Search.LONG_MILLIS,
         3,
         SimulatedCluster.BACK_WITHIN_MILLIS,
+        SimulatedCluster.PATIENT_MILLIS,
         Set.of(without));
   }
 
@@ -141,7 +143,10 @@ final class SimulatedSearch {
       clusters.put(job.lane(), new SimulatedCluster(model, random));
     }
     Optional<Result> result =
-        job.task().run().map(script -> clusters.get(job.lane()).run(script, count > 1));
+        job.task()
+            .run()
+            .map(
+                script -> clusters.get(job.lane()).run(script, count > 1, progress().passesOnce()));
     long millis =
         (job.isFresh() ? model.startMillis : 0) + result.map(Result::tookMillis).orElse(0L);
     // Half of a run is waiting, which a busy machine does not make longer.

@@ -30,12 +30,12 @@ class SimulationTest {
   /** The times until the first violation, by the names of the models. */
   private record Figures(Map<String, List<Long>> millis) {
 
-    static Figures of(List<Model> models, Heuristic... without) {
+    static Figures of(List<Model> models, int seeds, Heuristic... without) {
       Map<String, List<Long>> millis = new LinkedHashMap<>();
       for (Model model : models) {
         millis.put(
             model.name,
-            LongStream.range(0, SEEDS).mapToObj(seed -> timeToFind(model, seed, without)).toList());
+            LongStream.range(0, seeds).mapToObj(seed -> timeToFind(model, seed, without)).toList());
       }
       return new Figures(millis);
     }
@@ -75,7 +75,7 @@ class SimulationTest {
 
   @BeforeAll
   static void search() {
-    figures = Figures.of(Models.all());
+    figures = Figures.of(Models.all(), SEEDS);
   }
 
   @Test
@@ -90,7 +90,11 @@ class SimulationTest {
   void no_fixed_system_is_accused() {
     Map<Status, Integer> verdicts = new EnumMap<>(Status.class);
     for (Model model : Models.all()) {
-      boolean isHard = model.flakiness > 0 || model.collisions > 0 || model.otherLoad > 0;
+      boolean isHard =
+          model.flakiness > 0
+              || model.collisions > 0
+              || model.otherLoad > 0
+              || model.noticeMillis > 0;
       for (long seed = 0; seed < (isHard ? 6 * SEEDS : Math.ceilDiv(SEEDS, 5)); seed++) {
         SimulatedSearch search =
             new SimulatedSearch(model.fixed(), seed, SimulatedSearch.options("", ""));
@@ -108,13 +112,16 @@ class SimulationTest {
   void each_heuristic_finds_some_kind_of_bug_sooner() {
     for (Heuristic heuristic : Heuristic.values()) {
       Model model = Models.named(witness(heuristic));
-      double with = Figures.meanSeconds(figures.millis().get(model.name));
-      double without = Figures.meanSeconds(Figures.of(List.of(model), heuristic).all());
+      // This one helps only the unlucky searches, about one in ten.
+      int seeds = heuristic == Heuristic.RETRY_SINGLE_FAILURE ? Math.max(SEEDS, 20) : SEEDS;
+      double with = Figures.meanSeconds(Figures.of(List.of(model), seeds).all());
+      double without = Figures.meanSeconds(Figures.of(List.of(model), seeds, heuristic).all());
       System.out.printf(
           "without %s: \"%s\" takes %.0f s instead of %.0f s%n",
           heuristic, model.name, without, with);
       if (System.getProperty("search.seeds") != null) {
-        System.out.println(Figures.line("  all models", Figures.of(Models.all(), heuristic).all()));
+        System.out.println(
+            Figures.line("  all models", Figures.of(Models.all(), SEEDS, heuristic).all()));
       }
 
       assertTrue(without > 1.1 * with, heuristic + " does not pay");
@@ -126,14 +133,15 @@ class SimulationTest {
     return switch (heuristic) {
       case RAREST_FIRST -> "a test that fails once in 20 runs";
       case LIKELIEST_FAULT_FIRST -> "empty newest log";
-      case WEIGHTED_SHARES, EARLIER_TRIALS -> "exits 15 s after a cut";
+      case EARLIER_TRIALS -> "exits 15 s after a cut";
+      case DEPENDENCIES_FIRST -> "keeps an old address, slow suite";
       case ROUNDS -> "segment removed before its copy is synced";
       case RESTART_TO_CHECK -> "trusts a log that it never synced";
       case CONFIRM_FIRST, SHORT_FIRST_LIMIT -> "stops taking jobs after a pause, patient tests";
       case RETRY_SINGLE_FAILURE -> "charges twice, patient tests";
       case UNSYNCED_STAKE -> "catch-up without syncs";
       case MINUTE_OF_CALM -> "checkpoint retried once a minute";
-      case SHARED_CELLS -> "five replicas, exits on a slow database";
+      case WEIGHTED_SHARES, SHARED_CELLS -> "five replicas, exits when it is slow itself";
       case SIDE_BY_SIDE -> "paused lease holder";
     };
   }

@@ -52,7 +52,8 @@ final class SyscallTest {
     assertFalse(reports(filter, ARM64, 63, 0), "read");
     assertTrue(reports(filter, ARM64, 276, 0), "renameat2");
     assertFalse(reports(filter, ARM64, 52, 0), "fchmod");
-    assertTrue(reports(Syscall.filter(Architecture.ARM64, Syscall.Reports.MODES), ARM64, 52, 0), "fchmod");
+    assertTrue(
+        reports(Syscall.filter(Architecture.ARM64, Syscall.Reports.MODES), ARM64, 52, 0), "fchmod");
     assertEquals(Optional.of(Syscall.FSYNC), Syscall.of(Architecture.ARM64, ARM64, 82));
   }
 

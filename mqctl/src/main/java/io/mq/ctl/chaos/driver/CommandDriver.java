@@ -77,7 +77,8 @@ public final class CommandDriver implements Driver {
     return tests.prepare(
         backWithinMillis()
             .map(limit -> hasServed ? limit : Math.max(PREPARE_MILLIS, limit))
-            .orElse(PREPARE_MILLIS));
+            .orElse(PREPARE_MILLIS),
+        run.site().hasJustPassed());
   }
 
   @Override
@@ -119,14 +120,7 @@ public final class CommandDriver implements Driver {
               .orElseGet(run::convergeMillis));
     }
     tests.noteGaps();
-    if (tests.hasSharedReports()) {
-      run.evidence().add(new Course.SharedReports(run.clock().nanos()));
-    }
-    tests
-        .failedCases()
-        .forEach(
-            (name, runs) ->
-                run.evidence().add(new Course.FailedCase(run.clock().nanos(), name, runs)));
+    tests.report(run.evidence());
     run.evidence()
         .add(new Course.Drain(run.clock().nanos(), 0, "")); // Tests leave nothing to read.
   }

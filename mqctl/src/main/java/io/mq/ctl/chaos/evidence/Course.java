@@ -58,6 +58,35 @@ public final class Course {
    */
   public record FailedCase(long time, String name, int runs) implements Observation {}
 
+  /**
+   * Why such a case failed in so many runs, unless its words say that it got no answer.
+   *
+   * @param wasAnswered whether each of its requests is known to have got a good answer
+   */
+  public record TestFailure(long time, String name, String quote, boolean wasAnswered, int runs)
+      implements Observation {}
+
+  /**
+   * How far the tests have reached.
+   *
+   * @param nodes those to which they were seen to connect
+   * @param skipped the cases that have skipped themselves
+   * @param startsContainers whether their output says that they start containers of their own
+   */
+  public record TestReach(
+      long time, List<String> nodes, List<String> skipped, boolean startsContainers)
+      implements Observation {}
+
+  /**
+   * Which nodes of a sandbox have talked to which.
+   *
+   * @param connections who has connected to whom since the cluster started
+   * @param data who has sent data to whom in this run
+   */
+  public record Talks(long time, List<Talk> connections, List<Talk> data) implements Observation {}
+
+  public record Talk(String from, String to) {}
+
   /** The tests leave reports in their working directory, which all their runs share. */
   public record SharedReports(long time) implements Observation {}
 

@@ -4,12 +4,14 @@ import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.system.NodeExit;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.ErrorLine;
 import io.mq.shared.id.NodeId;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
@@ -30,6 +32,7 @@ public final class ExitWatch {
 
   private static final long POLL_MILLIS = 100;
   private static final int MAX_RECORDED = 1_000;
+  private static final int LAST_LINES = 30;
   private static final int MAX_LINE_CHARS = 300;
 
   /** A node that ends more often than this with no fault in between is in a crash loop. */
@@ -40,7 +43,8 @@ public final class ExitWatch {
    *
    * @param isRestarted whether its restart policy has started it again
    * @param holdsTests whether it is the container in which the user's tests run
-   * @param lastLines what it printed last
+   * @param lastLines what it printed last, or around its error
+   * @param cause the line that says why it has ended. Earlier releases did not save it
    */
   public record Exit(
       long time,
@@ -48,7 +52,8 @@ public final class ExitWatch {
       int code,
       boolean isRestarted,
       boolean holdsTests,
-      List<String> lastLines)
+      List<String> lastLines,
+      Optional<String> cause)
       implements Observation {}
 
   private record Key(NodeId node, long atMillis) {
@@ -168,6 +173,7 @@ public final class ExitWatch {
           exit.code().isPresent()
               ? clock.nanosOf(Instant.ofEpochMilli(exit.atMillis()))
               : clock.nanos();
+      List<String> lines = exit.lastLines().get().stream().map(ExitWatch::printable).toList();
       evidence.add(
           new Exit(
               time,
@@ -175,7 +181,8 @@ public final class ExitWatch {
               exit.code().orElse(UNKNOWN),
               isRestarted,
               system.hostsTests(exit.node()),
-              exit.lastLines().get().stream().map(ExitWatch::printable).toList()));
+              ErrorLine.around(lines, LAST_LINES).stream().map(String::strip).toList(),
+              ErrorLine.of(lines)));
     }
     log.accept(
         "%s ended by itself, and %s"
@@ -194,7 +201,7 @@ public final class ExitWatch {
 
   private static String printable(String line) {
     String plain =
-        line.replaceAll("\u001b\\[[0-9;?]*[A-Za-z]", "").replaceAll("\\p{C}", " ").strip();
+        line.replaceAll("\u001b\\[[0-9;?]*[A-Za-z]", "").replaceAll("\\p{C}", " ").stripTrailing();
     return plain.length() > MAX_LINE_CHARS ? plain.substring(0, MAX_LINE_CHARS) + "..." : plain;
   }
 

@@ -8,7 +8,8 @@ import java.util.List;
 public interface Witness {
 
   /** Those that every run asks. */
-  List<Witness> ALL = List.of(new NodeWitness(), new DiskWitness(), new ClockWitness());
+  List<Witness> ALL =
+      List.of(new NodeWitness(), new DiskWitness(), new ClockWitness(), new TalkWitness());
 
   /**
    * Adds what has happened since the start of the run. A cluster may have served earlier runs.

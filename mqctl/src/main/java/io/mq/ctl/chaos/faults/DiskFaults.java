@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.disk.FileDamage;
 import io.mq.ctl.disk.PowerLoss;
 import io.mq.ctl.fault.Disks;
+import io.mq.ctl.fault.Tells;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.BitFlip;
@@ -24,6 +25,10 @@ import java.util.OptionalLong;
 final class DiskFaults {
 
   private static final Setting<String> DROP = Setting.choice("drop", List.of("all", "some"));
+
+  /** A client without a timeout would wait for ever, which says nothing about the nodes' data. */
+  private static final Setting<Tells> TELLS = MachineFaults.TELLS.orElse(Tells.CLIENTS);
+
   private static final Setting<Long> AT_FSYNC =
       Setting.number("atFsync")
           .orElse(0L)
@@ -36,7 +41,7 @@ final class DiskFaults {
 
   static final FaultKind POWER_LOSS =
       FaultKind.named("power-loss", "Kill nodes and discard the data they had not fsynced")
-          .settings(DROP)
+          .settings(DROP, TELLS)
           .needs(Need.DISKS, Need.PROCESSES)
           .impacts(Impact.RESTARTS, Impact.DROPS_UNSYNCED)
           .planner(DiskFaults::planPowerLoss)
@@ -150,7 +155,10 @@ final class DiskFaults {
             ? OptionalLong.of(target.random().nextLong())
             : OptionalLong.empty();
     Map<NodeId, PowerLoss> losses =
-        system.disks().get().losePower(target.select(fault.nodes()), seed);
+        system
+            .disks()
+            .get()
+            .losePower(target.select(fault.nodes()), seed, fault.settings().get(TELLS));
     List<NodeId> nodes = List.copyOf(losses.keySet());
     return new Injected(
         "lost power, which dropped " + PowerLoss.total(losses.values()),

@@ -57,6 +57,9 @@ public record SupportedFaults(Traits traits) {
       if (fault.settings().has(Effects.MESSAGES)) {
         requireSelectable(fault);
       }
+      if (MachineFaults.alsoMoves(fault)) {
+        var _ = named(MachineFaults.NEW_ADDRESS.name());
+      }
       if (MemberFaults.addsNode(fault) && !traits.isMqnode()) {
         throw ClusterException.usage(fault.describe() + ": " + Members.NO_NEW_NODES + ".");
       }

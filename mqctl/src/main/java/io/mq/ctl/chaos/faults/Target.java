@@ -170,12 +170,17 @@ public final class Target {
 
   /** Stops nodes. In a schedule, stops only a minority if they do not keep their data. */
   List<NodeId> stop(List<NodeId> nodes, boolean gracefully) {
-    boolean mayStopAll = system.traits().keepsData() || mayLoseData;
-    int most = mayStopAll ? nodes.size() : Minority.of(all().size());
-    List<NodeId> ended = system.stop(nodes.subList(0, Math.min(most, nodes.size())), gracefully);
+    List<NodeId> ended = system.stop(stoppable(nodes), gracefully);
     stopped.addAll(ended);
     lookForEscape(ended);
     return ended;
+  }
+
+  /** Returns those of some nodes that {@link #stop} would stop. */
+  List<NodeId> stoppable(List<NodeId> nodes) {
+    boolean mayStopAll = system.traits().keepsData() || mayLoseData;
+    int most = mayStopAll ? nodes.size() : Minority.of(all().size());
+    return nodes.subList(0, Math.min(most, nodes.size()));
   }
 
   /** Returns the limit for faults that destroy data. */

@@ -17,6 +17,12 @@ public enum Need {
   /** A network that tells ports apart, and also carries the traffic of the clients. */
   SANDBOX("it needs sandbox: true in the cluster file"),
 
+  /** Nodes that have their data after a restart, so that any number of them may stop. */
+  DATA("it needs keeps_data: true in the cluster file"),
+  /** Nodes that know each other by name, so that one can change its address. */
+  NAMES("it needs sandbox: true in the cluster file, and host names in the place of {ip}"),
+  /** Nodes that are containers. */
+  CONTAINERS("it needs a compose file"),
   /** Control of the writes and syncs of a running node. */
   DISKS(
       "it needs keeps_data: true in the cluster file, and either -f or a cluster that was created"

@@ -5,6 +5,7 @@ import io.mq.ctl.clock.ClockRecord;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.fault.Machines;
 import io.mq.ctl.fault.NodePoints;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.FaultEvidence;
@@ -168,6 +169,11 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
 
   /** Returns the disks, unless the nodes inject faults into them on their own. */
   default Optional<Disks> disks() {
+    return Optional.empty();
+  }
+
+  /** Returns the machines of the nodes, if they run in a sandbox. */
+  default Optional<Machines> machines() {
     return Optional.empty();
   }
 

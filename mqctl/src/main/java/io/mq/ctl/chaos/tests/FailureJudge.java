@@ -96,7 +96,7 @@ final class FailureJudge {
         .map(time -> new Loss(time, time, false));
   }
 
-  private Window window(int index) {
+  Window window(int index) {
     Window known = cases.get(index).window().orElse(whole);
     // Nothing after the last case can be mistaken for a part of it.
     return index == cases.size() - 1

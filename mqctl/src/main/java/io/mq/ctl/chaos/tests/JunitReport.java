@@ -2,15 +2,17 @@ package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.chaos.tests.TestCase.Status;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.Reader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
@@ -27,6 +29,9 @@ final class JunitReport {
 
   private static final long WRITING_MILLIS = 200;
 
+  /** The lines that {@code go test} prints around each test. */
+  private static final Pattern GO_FRAME = Pattern.compile("\\s*((=== [A-Z]+|--- [A-Z]+:) .*)?");
+
   private final List<TestCase> cases = new ArrayList<>();
   private final List<Double> durations = new ArrayList<>();
   private final List<Double> suites = new ArrayList<>();
@@ -42,7 +47,7 @@ final class JunitReport {
     XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
     factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
     // As text, because the parser prints its complaints about bytes to the standard error.
-    try (Reader in = new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8)) {
+    try (Reader in = Reports.open(file)) {
       XMLStreamReader xml = factory.createXMLStreamReader(in);
       xml.nextTag();
       if (!xml.getLocalName().startsWith("testsuite")
@@ -51,10 +56,24 @@ final class JunitReport {
       }
       JunitReport report = new JunitReport();
       report.readAll(xml);
-      return report.withWindows(startMillis, Files.getLastModifiedTime(file).toMillis());
+      return withoutParents(
+          report.withWindows(startMillis, Files.getLastModifiedTime(file).toMillis()));
     } catch (IOException | XMLStreamException e) {
       return List.of(); // The command is then judged as a whole.
     }
+  }
+
+  /** In Go, a test fails when its subtest does. It counts only if it has also said something. */
+  private static List<TestCase> withoutParents(List<TestCase> cases) {
+    NavigableSet<String> failed = new TreeSet<>();
+    cases.stream().filter(TestCase::hasFailed).forEach(each -> failed.add(each.name()));
+    Predicate<TestCase> isSum =
+        each ->
+            each.hasFailed()
+                && Objects.toString(failed.ceiling(each.name() + "/"), "")
+                    .startsWith(each.name() + "/")
+                && each.details().stream().allMatch(GO_FRAME.asMatchPredicate());
+    return cases.stream().filter(isSum.negate()).toList();
   }
 
   private void readAll(XMLStreamReader xml) throws XMLStreamException {
@@ -71,34 +90,43 @@ final class JunitReport {
   private static TestCase readCase(XMLStreamReader xml) throws XMLStreamException {
     String group = attribute(xml, "classname");
     String name = OutputTail.name((group.isEmpty() ? "" : group + ".") + attribute(xml, "name"));
-    TestCase found = new TestCase(name, Status.PASSED, "", List.of(), Optional.empty());
+    TestCase found = TestCase.of(name, Status.PASSED);
+    boolean isTodo = false;
     while (xml.next() != XMLStreamConstants.END_ELEMENT) {
       if (!xml.isStartElement()) {
         continue;
       }
       String element = xml.getLocalName();
       String type = attribute(xml, "type");
-      String message = attribute(xml, "message");
-      String text = text(xml);
-      if (element.matches("failure|error") && !found.hasFailed()) {
-        List<String> details = TestResult.last(text.strip().lines().toList(), MAX_DETAIL_LINES);
-        String said =
-            (type.matches("\\w+\\.[\\w.$]+|\\w+(Error|Exception)") && !message.startsWith(type)
-                    ? type + ": "
-                    : "")
-                + message;
-        found =
-            new TestCase(
-                name,
-                Status.ofFailure(type, message.isEmpty() ? text : message),
-                said.substring(0, Math.min(said.length(), MAX_MESSAGE_CHARS)),
-                List.copyOf(details),
-                Optional.empty());
+      isTodo |= element.equals("skipped") && type.equals("todo");
+      TestCase failure =
+          failure(name, type, attribute(xml, "message"), text(xml), element.startsWith("flaky"));
+      // Surefire keeps each attempt, and an early one may have got the only wrong answer.
+      boolean isWrongAttempt =
+          element.matches("(flaky|rerun)(Failure|Error)")
+              && failure.status() == Status.FAILED_CHECK
+              && found.status() != Status.FAILED_CHECK;
+      if (isWrongAttempt || (element.matches("failure|error") && !found.hasFailed())) {
+        found = failure;
       } else if (element.equals("skipped") && !found.hasFailed()) {
-        found = new TestCase(name, Status.SKIPPED, "", List.of(), Optional.empty());
+        found = TestCase.of(name, Status.SKIPPED);
       }
     }
-    return found;
+    return isTodo ? TestCase.of(name, Status.SKIPPED) : found;
+  }
+
+  private static TestCase failure(
+      String name, String type, String message, String text, boolean passedLater) {
+    boolean namesClass =
+        type.matches("\\w+\\.[\\w.$]+|\\w+(Error|Exception)") && !message.startsWith(type);
+    String said = (namesClass ? type + ": " : "") + message;
+    return new TestCase(
+        name,
+        Status.ofFailure(type, message.isEmpty() ? text : message),
+        said.substring(0, Math.min(said.length(), MAX_MESSAGE_CHARS)),
+        List.copyOf(TestResult.last(text.strip().lines().toList(), MAX_DETAIL_LINES)),
+        Optional.empty(),
+        passedLater);
   }
 
   /** Reads to the end of an element. */
@@ -133,7 +161,11 @@ final class JunitReport {
   private List<TestCase> withWindows(long startMillis, long writtenMillis) {
     double total = durations.stream().mapToDouble(Double::doubleValue).sum();
     double slack = SLACK_MILLIS + cases.size() / 2.0;
-    boolean isSerial = suites.size() == 1 && total <= suites.getFirst() + slack;
+    // The duration of a case that was repeated is that of its last attempt.
+    boolean isSerial =
+        suites.size() == 1
+            && cases.stream().noneMatch(TestCase::passedLater)
+            && total <= suites.getFirst() + slack;
     if (!isSerial) {
       return cases;
     }

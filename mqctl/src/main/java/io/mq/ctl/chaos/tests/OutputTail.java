@@ -65,8 +65,16 @@ final class OutputTail {
     if (isCut()) {
       lines.add("[" + (total - MAX_BYTES) + " earlier bytes were dropped]");
     }
-    raw().stripTrailing().lines().forEach(line -> lines.add(printable(line, MAX_LINE_CHARS)));
+    raw()
+        .replaceFirst("^\\x{FEFF}", "")
+        .stripTrailing()
+        .lines()
+        .forEach(line -> lines.add(line(line)));
     return lines;
+  }
+
+  static String line(String text) {
+    return printable(text, MAX_LINE_CHARS);
   }
 
   /** Returns a user's text as one printable line that is short enough for a headline. */

@@ -1,7 +1,11 @@
 package io.mq.ctl.chaos.tests;
 
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -144,12 +148,27 @@ final class Reports {
   }
 
   private static List<TestCase> tap(Path file) {
-    OutputTail text = new OutputTail();
-    try {
-      text.drain(Files.newInputStream(file));
-      return TapReport.read(text.lines());
-    } catch (IOException e) {
+    try (BufferedReader in = open(file)) {
+      return TapReport.read(in.lines().map(OutputTail::line).toList());
+    } catch (IOException | UncheckedIOException e) {
       return List.of();
+    }
+  }
+
+  /** Opens a report as text. The runners of .NET begin it with a byte order mark. */
+  static BufferedReader open(Path file) throws IOException {
+    BufferedReader in =
+        new BufferedReader(
+            new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8));
+    try {
+      in.mark(1);
+      if (in.read() != '\uFEFF') {
+        in.reset();
+      }
+      return in;
+    } catch (IOException e) {
+      in.close();
+      throw e;
     }
   }
 }

@@ -10,9 +10,24 @@ import java.util.regex.Pattern;
  * @param message why it has failed, as the runner sums that up
  * @param details the lines that the runner has printed about the failure
  * @param window when it ran; empty if that may be any time of its command
+ * @param passedLater whether the runner has repeated it after that failure, until it passed
  */
 record TestCase(
-    String name, Status status, String message, List<String> details, Optional<Window> window) {
+    String name,
+    Status status,
+    String message,
+    List<String> details,
+    Optional<Window> window,
+    boolean passedLater) {
+
+  TestCase(
+      String name, Status status, String message, List<String> details, Optional<Window> window) {
+    this(name, status, message, details, window, false);
+  }
+
+  static TestCase of(String name, Status status) {
+    return new TestCase(name, status, "", List.of(), Optional.empty());
+  }
 
   /** The types and beginnings of messages with which runners mark a failed comparison. */
   private static final Pattern CHECK =
@@ -48,10 +63,10 @@ record TestCase(
   }
 
   TestCase atAnyTime() {
-    return new TestCase(name, status, message, details, Optional.empty());
+    return new TestCase(name, status, message, details, Optional.empty(), passedLater);
   }
 
   TestCase during(Window when) {
-    return new TestCase(name, status, message, details, Optional.of(when));
+    return new TestCase(name, status, message, details, Optional.of(when), passedLater);
   }
 }

@@ -4,6 +4,8 @@ import io.mq.ctl.cluster.state.AssertionFolder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Where test commands run: on this machine, in a sandbox or in a container. Thread-safe. */
 public interface TestHost {
@@ -43,6 +45,15 @@ public interface TestHost {
   /** Returns true if {@link #traffic} cannot tell the clients apart. */
   default boolean mixesClients() {
     return false;
+  }
+
+  /**
+   * Returns the cases of each command that have passed here without faults. The caller adds to it.
+   * A host that serves several runs keeps it, since a later one may not begin with a pass of its
+   * own.
+   */
+  default Map<String, Set<String>> passedCases() {
+    return new ConcurrentHashMap<>();
   }
 
   /** Returns a private folder that commands see at the same path as mqctl. */

@@ -68,7 +68,7 @@ final class TestRecorder {
               clock.nanos(), test.op(), isEvidence ? String.join("\n", tail) : null, null, 0);
       case CANCELLED ->
           history.info(clock.nanos(), test.op(), null, 0, end.error(result.detail(), tail));
-      case FAILED, TOLERATED, UNREACHABLE, UNCLEAR, SKIPPED, HUNG, UNSTARTABLE ->
+      case FAILED, TOLERATED, UNREACHABLE, UNCLEAR, REJECTED, SKIPPED, HUNG, UNSTARTABLE ->
           history.fail(clock.nanos(), test.op(), null, 0, end.error(result.detail(), tail));
     }
     if (keepsOutput && (log.length() < MAX_LOG_CHARS || end == TestEnd.FAILED)) {

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.chaos.tests.TestCase.Status;
 import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.support.ErrorLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,9 +15,26 @@ import java.util.stream.Stream;
  *
  * @param detail such as {@code exit code 1}
  * @param output printable lines
- * @param failedCases the names of those that failed although they may have got an answer
+ * @param failures of the cases that failed although they may have got an answer
  */
-record TestResult(TestEnd end, String detail, List<String> output, List<String> failedCases) {
+record TestResult(TestEnd end, String detail, List<String> output, List<Failure> failures) {
+
+  /**
+   * How a case has failed.
+   *
+   * @param quote the line that says why; empty if it says that there was no answer
+   * @param wasAnswered whether each of its requests is known to have got a good answer
+   */
+  record Failure(String name, String quote, boolean wasAnswered) {}
+
+  /**
+   * Which failures are not held against the system.
+   *
+   * @param isFragile tests whether a case fails under any outage
+   * @param allowsOutages whether the system may answer with errors, or late, until it is back
+   */
+  record Leniency(
+      Optional<Pattern> tolerated, Predicate<String> isFragile, boolean allowsOutages) {}
 
   TestResult(TestEnd end, String detail, List<String> output) {
     this(end, detail, output, List.of());
@@ -33,7 +51,12 @@ record TestResult(TestEnd end, String detail, List<String> output, List<String> 
 
   /** The ways in which a case can fail, from the least to the most telling. */
   private static final List<TestEnd> WEIGHTS =
-      List.of(TestEnd.TOLERATED, TestEnd.UNREACHABLE, TestEnd.UNCLEAR, TestEnd.FAILED);
+      List.of(
+          TestEnd.TOLERATED,
+          TestEnd.UNREACHABLE,
+          TestEnd.REJECTED,
+          TestEnd.UNCLEAR,
+          TestEnd.FAILED);
 
   /**
    * All that is known of a command that has ended by itself.
@@ -51,17 +74,18 @@ record TestResult(TestEnd end, String detail, List<String> output, List<String> 
       long toMillis) {}
 
   /** Judges each failed case by itself. The command has the end of the worst one. */
-  static TestResult of(Ended run, Optional<Pattern> tolerated) {
-    return of(run, tolerated, _ -> false);
-  }
-
-  /** Does the same, but never holds a failure against a case that fails under any outage. */
-  static TestResult of(Ended run, Optional<Pattern> tolerated, Predicate<String> isFragile) {
+  static TestResult of(Ended run, Leniency leniency) {
     String code = "exit code " + run.exitCode();
     List<TestCase> ran =
         run.cases().stream().filter(each -> each.status() != Status.SKIPPED).toList();
     if (ran.stream().anyMatch(TestCase::hasFailed)) {
-      return ofFailures(run, ran, tolerated, isFragile);
+      TestResult result = ofFailures(run, ran, leniency);
+      // Reruns are how a suite rides out an outage. They excuse all but a wrong answer.
+      boolean isExcused =
+          run.exitCode() == 0
+              && ran.stream().filter(TestCase::hasFailed).allMatch(TestCase::passedLater)
+              && result.failures().isEmpty();
+      return isExcused ? new TestResult(TestEnd.PASSED, code, run.output()) : result;
     }
     return switch (run.exitCode()) {
       case 0 ->
@@ -70,23 +94,17 @@ record TestResult(TestEnd end, String detail, List<String> output, List<String> 
                   TestEnd.SKIPPED, "all " + run.cases().size() + " of its cases", run.output())
               : new TestResult(TestEnd.PASSED, code, run.output());
       case NOT_EXECUTABLE, NOT_FOUND -> new TestResult(TestEnd.UNSTARTABLE, code, run.output());
-      default ->
-          ofFailures(
-              run,
-              List.of(new TestCase("", Status.FAILED, "", List.of(), Optional.empty())),
-              tolerated,
-              isFragile);
+      default -> ofFailures(run, List.of(TestCase.of("", Status.FAILED)), leniency);
     };
   }
 
-  private static TestResult ofFailures(
-      Ended run, List<TestCase> cases, Optional<Pattern> tolerated, Predicate<String> isFragile) {
+  private static TestResult ofFailures(Ended run, List<TestCase> cases, Leniency leniency) {
     FailureJudge judge =
         new FailureJudge(cases, run.traffic(), run.outages(), run.fromMillis(), run.toMillis());
     long failures = cases.stream().filter(TestCase::hasFailed).count();
     TestEnd worst = null;
     TestCase blamed = null;
-    List<String> failed = new ArrayList<>();
+    List<Failure> failed = new ArrayList<>();
     for (int i = 0; i < cases.size(); i++) {
       TestCase each = cases.get(i);
       if (!each.hasFailed()) {
@@ -98,15 +116,28 @@ record TestResult(TestEnd end, String detail, List<String> output, List<String> 
       List<String> excuses =
           failures == 1 && !isCheck ? concat(words, ListedSource.without(run.output())) : words;
       TestEnd end =
-          tolerated.filter(pattern -> excuses.stream().anyMatch(pattern.asPredicate())).isPresent()
+          leniency
+                  .tolerated()
+                  .filter(pattern -> excuses.stream().anyMatch(pattern.asPredicate()))
+                  .isPresent()
               ? TestEnd.TOLERATED
               : judge.judge(i, words);
       if (run.exitCode() == TEMPORARY_FAILURE && !(isCheck && end == TestEnd.FAILED)) {
         end = TestEnd.TOLERATED;
       }
       if (end == TestEnd.FAILED || end == TestEnd.UNCLEAR) {
-        failed.add(each.name());
-        end = isFragile.test(each.name()) ? TestEnd.UNCLEAR : end;
+        HttpAnswers answers =
+            leniency.allowsOutages()
+                ? HttpAnswers.of(run.traffic(), judge.window(i))
+                : HttpAnswers.UNKNOWN;
+        if (answers == HttpAnswers.ERROR) {
+          end = TestEnd.REJECTED;
+        } else {
+          failed.add(new Failure(each.name(), quote(words), answers == HttpAnswers.GOOD));
+          boolean isBelieved =
+              answers != HttpAnswers.GAVE_UP && !leniency.isFragile().test(each.name());
+          end = isBelieved ? end : TestEnd.UNCLEAR;
+        }
       }
       if (worst == null || WEIGHTS.indexOf(end) > WEIGHTS.indexOf(worst)) {
         worst = end;
@@ -114,6 +145,10 @@ record TestResult(TestEnd end, String detail, List<String> output, List<String> 
       }
     }
     return new TestResult(worst, detail(run.exitCode(), blamed, failures), run.output(), failed);
+  }
+
+  private static String quote(List<String> words) {
+    return Clue.last(words) == Clue.NO_ANSWER ? "" : ErrorLine.ofTest(words).orElse("");
   }
 
   /** A failed check is about its message, and not about the errors that the test has handled. */

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.tests;
 
+import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.tests.Template.Command;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -39,6 +41,11 @@ public final class TestRun implements AutoCloseable {
 
   private static final long RETRY_MILLIS = 500;
 
+  /** See {@link #pauseMillis}. */
+  private static final long MAX_PAUSE_MILLIS = 5_000;
+
+  private static final int PAUSE_PARTS = 8;
+
   private final TestPlan plan;
   private final Map<String, String> options;
   private final int clients;
@@ -53,6 +60,9 @@ public final class TestRun implements AutoCloseable {
 
   /** Whether a failure on an answer counts all the same; see {@link TestPlan#FRAGILE}. */
   private final boolean isTrusted;
+
+  /** See {@link TestsWorkload#ONCE_AFTER}. */
+  private final Optional<Long> onceAfterMillis;
 
   /** When the latest test began that has passed. */
   private final AtomicLong passedNanos = new AtomicLong(-1);
@@ -86,6 +96,9 @@ public final class TestRun implements AutoCloseable {
     this.runner = new TestRunner(plan, options, host, recorder, seed);
     this.awaitsReturn = options.containsKey(TestsWorkload.BACK_WITHIN);
     this.isTrusted = options.containsKey(TestPlan.FRAGILE);
+    this.onceAfterMillis =
+        Optional.ofNullable(options.get(TestsWorkload.ONCE_AFTER))
+            .map(time -> TestRunner.millis(TestsWorkload.ONCE_AFTER, time));
     this.mustAllPass =
         Availability.parse(options.getOrDefault(Availability.OPTION, "0"))
             .filter(share -> share.compareTo(BigDecimal.ONE) == 0)
@@ -96,12 +109,14 @@ public final class TestRun implements AutoCloseable {
    * Runs what comes before the faults.
    *
    * @param patienceMillis for the system to serve a single command
+   * @param hasJustPassed whether the run before this one has ended with a pass of the command
    * @return false if that has failed, so that faults would show nothing
    */
-  public boolean prepare(long patienceMillis) throws InterruptedException {
+  public boolean prepare(long patienceMillis, boolean hasJustPassed) throws InterruptedException {
     runner.start();
     isDecided = !awaitSetup() || !chooseCommands();
-    Optional<Command> first = template.first();
+    Optional<Command> first =
+        template.first().filter(_ -> !hasJustPassed && onceAfterMillis.isEmpty());
     if (first.isPresent()
         && runAlone(first.get(), Phase.BEFORE, patienceMillis) != TestEnd.PASSED) {
       isDecided = true;
@@ -141,7 +156,8 @@ public final class TestRun implements AutoCloseable {
    */
   private TestEnd runAlone(Command command, Phase phase, long patienceMillis)
       throws InterruptedException {
-    long endMillis = clock.millis() + patienceMillis;
+    long beganMillis = clock.millis();
+    long endMillis = beganMillis + patienceMillis;
     while (true) {
       boolean isLast = plan.template().isPresent() || clock.millis() >= endMillis;
       TestEnd end = runner.run("c1", command, phase);
@@ -149,8 +165,20 @@ public final class TestRun implements AutoCloseable {
       if (isLast || convicts || !mayBeOutage(end) || end == TestEnd.HUNG || hasFailed()) {
         return end;
       }
-      Thread.sleep(RETRY_MILLIS);
+      Thread.sleep(
+          Math.max(RETRY_MILLIS, Math.min(pauseMillis(beganMillis), endMillis - clock.millis())));
     }
+  }
+
+  /**
+   * Returns how long to wait before the next run of a command that keeps failing. The pause grows,
+   * so that a long wait for one cluster leaves the processors to others. A share of passes that is
+   * demanded would be distorted by that.
+   */
+  private long pauseMillis(long failingSinceMillis) {
+    return awaitsReturn && !options.containsKey(Availability.OPTION)
+        ? Math.min(MAX_PAUSE_MILLIS, (clock.millis() - failingSinceMillis) / PAUSE_PARTS)
+        : 0;
   }
 
   private boolean mayBeOutage(TestEnd end) {
@@ -164,6 +192,9 @@ public final class TestRun implements AutoCloseable {
 
   /** Starts the drivers and the {@code anytime_} commands. */
   public void start() {
+    if (onceAfterMillis.isPresent()) {
+      return;
+    }
     int drivers = template.drivers().isEmpty() ? 0 : template.isSingleton() ? 1 : clients;
     for (int i = 1; i <= drivers; i++) {
       startClient(i, template.drivers());
@@ -178,10 +209,13 @@ public final class TestRun implements AutoCloseable {
     threads.execute(
         () -> {
           try {
+            long passingMillis = clock.millis();
             while (!isOver()) {
+              long beganNanos = clock.nanos();
               long nextMillis = clock.millis() + MIN_INTERVAL_MILLIS;
               runInTurn("c" + number, commands.get(random.nextInt(commands.size())));
-              Thread.sleep(Math.max(0, nextMillis - clock.millis()));
+              passingMillis = hasPassedSince(beganNanos) ? clock.millis() : passingMillis;
+              sleepUntil(nextMillis + pauseMillis(passingMillis), this::isOver);
             }
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -190,6 +224,12 @@ public final class TestRun implements AutoCloseable {
             isDecided = true;
           }
         });
+  }
+
+  private void sleepUntil(long millis, BooleanSupplier isPointless) throws InterruptedException {
+    while (clock.millis() < millis && !isPointless.getAsBoolean()) {
+      Thread.sleep(Math.clamp(millis - clock.millis(), 1, MIN_INTERVAL_MILLIS));
+    }
   }
 
   private void runInTurn(String client, Command command) throws InterruptedException {
@@ -225,19 +265,17 @@ public final class TestRun implements AutoCloseable {
     }
   }
 
-  /** Returns true if a test has passed that began at that nanosecond of the run, or later. */
+  /**
+   * Returns true if a test has passed that began at that nanosecond of the run, or later. If none
+   * runs during the faults, none is waited for.
+   */
   public boolean hasPassedSince(long nanos) {
-    return passedNanos.get() >= nanos;
+    return onceAfterMillis.isPresent() || passedNanos.get() >= nanos;
   }
 
-  /** Counts the runs in which each case has failed although it may have got an answer. */
-  public Map<String, Integer> failedCases() {
-    return runner.failedCases();
-  }
-
-  /** Returns true if a command has left a report in the working directory. */
-  public boolean hasSharedReports() {
-    return runner.hasSharedReports();
+  /** Adds what the runs have shown besides their results to the evidence. */
+  public void report(EvidenceLog log) {
+    runner.report(clock.nanos(), log);
   }
 
   /** Returns true if more faults would show nothing: a test has failed, or none will start. */
@@ -284,6 +322,9 @@ public final class TestRun implements AutoCloseable {
    * @param patienceMillis for the system to serve a single command again
    */
   public void finish(long patienceMillis) throws InterruptedException {
+    if (onceAfterMillis.isPresent()) {
+      sleepUntil(clock.millis() + onceAfterMillis.get(), this::hasFailed);
+    }
     Optional<Command> last = template.last();
     if (last.isEmpty() || hasFailed()) {
       return;
@@ -291,7 +332,7 @@ public final class TestRun implements AutoCloseable {
     if (last.get().kind() == Kind.FINALLY && recorder.has(TestEnd.HUNG)) {
       recorder.doubt(last.get().name() + " did not run, because a test had to be killed");
     } else {
-      var _ = runAlone(last.get(), Phase.AFTER, patienceMillis);
+      var _ = runAlone(last.get(), Phase.AFTER, onceAfterMillis.isPresent() ? 0 : patienceMillis);
     }
   }
 

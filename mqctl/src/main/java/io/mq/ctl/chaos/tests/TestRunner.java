@@ -1,8 +1,11 @@
 package io.mq.ctl.chaos.tests;
 
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.tests.Template.Command;
 import io.mq.ctl.chaos.tests.TestRecorder.Begun;
 import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
 import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.config.Durations;
@@ -22,10 +25,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -38,7 +39,6 @@ final class TestRunner implements AutoCloseable {
   private static final long POLL_MILLIS = 10;
 
   private static final long LISTING_MILLIS = 60_000;
-  private static final int MAX_FAILED_CASES = 200;
 
   /** The jobs of one mqctl share a working directory, and so the reports in it. */
   private static final Overlaps IN_DIRECTORY = new Overlaps();
@@ -48,7 +48,10 @@ final class TestRunner implements AutoCloseable {
   private final Reports reports;
 
   /** The cases of each command that passed before the faults. */
-  private final Map<String, Set<String>> passedBefore = new ConcurrentHashMap<>();
+  private final Map<String, Set<String>> passedBefore;
+
+  /** The cases that needed a rerun before the faults, so that another one says nothing. */
+  private final Set<String> flaky = ConcurrentHashMap.newKeySet();
 
   private volatile Supplier<List<Outage>> outages = List::of;
   private volatile boolean mayHaveReachedNode;
@@ -59,9 +62,8 @@ final class TestRunner implements AutoCloseable {
   private final long seed;
   private final String timeout;
   private final long timeoutMillis;
-  private final Optional<Pattern> tolerated;
-  private final Predicate<String> isFragile;
-  private final Map<String, Integer> failedCases = new ConcurrentHashMap<>();
+  private final TestResult.Leniency leniency;
+  private final TestSights sights = new TestSights();
 
   /** Guarded by this object. */
   private final List<SdkFiles> followed = new ArrayList<>();
@@ -79,29 +81,22 @@ final class TestRunner implements AutoCloseable {
     this.seed = seed;
     this.timeout = options.getOrDefault(TestPlan.TIMEOUT, TestPlan.DEFAULT_TIMEOUT);
     this.timeoutMillis = millis(TestPlan.TIMEOUT, timeout);
-    this.tolerated = Optional.ofNullable(options.get(TestPlan.TOLERATE)).map(Pattern::compile);
-    this.isFragile =
-        Optional.ofNullable(options.get(TestPlan.FRAGILE))
-            .map(pattern -> Pattern.compile(pattern).asMatchPredicate())
-            .orElse(_ -> false);
+    this.passedBefore = host.passedCases();
+    this.leniency =
+        new TestResult.Leniency(
+            Optional.ofNullable(options.get(TestPlan.TOLERATE)).map(Pattern::compile),
+            Optional.ofNullable(options.get(TestPlan.FRAGILE))
+                .map(pattern -> Pattern.compile(pattern).asMatchPredicate())
+                .orElse(_ -> false),
+            options.containsKey(TestsWorkload.BACK_WITHIN));
   }
 
-  /** Counts the runs in which each case has failed since the faults began. */
-  Map<String, Integer> failedCases() {
-    return new TreeMap<>(failedCases);
-  }
-
-  boolean hasSharedReports() {
-    return reports.areInDirectory();
-  }
-
-  private void countFailures(TestResult result, List<TestCase> cases, Command command) {
-    // A suite that stops at its first failure says nothing about its other cases.
-    boolean isPartial = cases.size() < passedBefore.getOrDefault(command.name(), Set.of()).size();
-    result.failedCases().stream()
-        .map(name -> isPartial || failedCases.size() >= MAX_FAILED_CASES ? "" : name)
-        .distinct()
-        .forEach(name -> failedCases.merge(name, 1, Integer::sum));
+  /** Adds what the runs have shown besides their results to the evidence. */
+  void report(long nanos, EvidenceLog log) {
+    if (reports.areInDirectory()) {
+      log.add(new Course.SharedReports(nanos));
+    }
+    sights.report(nanos, log);
   }
 
   static long millis(String option, String text) {
@@ -214,18 +209,48 @@ final class TestRunner implements AutoCloseable {
           new TestResult.Ended(
               code.getAsInt(),
               output,
-              reports.read(
-                  command.words(), folder.path(), fromMillis, inDirectory.wasAlone(), output),
+              withoutFlakes(
+                  reports.read(
+                      command.words(), folder.path(), fromMillis, inDirectory.wasAlone(), output),
+                  phase),
               here.wasAlone() || !host.mixesClients() ? traffic : traffic.mixed(),
               outages.get(),
               fromMillis,
               System.currentTimeMillis());
-      TestResult result = TestResult.of(ended, tolerated, isFragile);
-      if (phase != Phase.BEFORE) {
-        countFailures(result, ended.cases(), command);
-      }
-      return inPhase(result, ended.cases(), command, phase);
+      return judge(ended, process.output().isCut(), command, phase);
     }
+  }
+
+  private List<TestCase> withoutFlakes(List<TestCase> cases, Phase phase) {
+    if (phase == Phase.BEFORE) {
+      cases.stream().filter(TestCase::passedLater).map(TestCase::name).forEach(flaky::add);
+    }
+    return cases.stream()
+        .map(
+            it ->
+                it.passedLater() && flaky.contains(it.name())
+                    ? TestCase.of(it.name(), TestCase.Status.PASSED)
+                    : it)
+        .toList();
+  }
+
+  private TestResult judge(TestResult.Ended ended, boolean isCut, Command command, Phase phase) {
+    TestResult result = TestResult.of(ended, leniency);
+    boolean isExcused = result.end() == TestEnd.TOLERATED || result.end() == TestEnd.UNREACHABLE;
+    if (isCut && isExcused && TapReport.lacksFirstResult(ended.output())) {
+      result =
+          new TestResult(
+              TestEnd.UNCLEAR,
+              "the start of its report was dropped; write it to a .tap file",
+              result.output());
+    }
+    sights.ran(ended);
+    if (phase != Phase.BEFORE) {
+      sights.judged(
+          result,
+          ended.cases().size() < passedBefore.getOrDefault(command.name(), Set.of()).size());
+    }
+    return inPhase(result, ended.cases(), command, phase);
   }
 
   private TestResult inPhase(

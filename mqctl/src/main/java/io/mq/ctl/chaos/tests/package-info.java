@@ -3,8 +3,9 @@
  * which assertions they and the nodes report.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code chaos.load}, {@code chaos.workload}, {@code
- * ctl.config}, {@code ctl.support}, {@code ctl.cluster.host}, {@code ctl.cluster.state} and the
- * contacts of {@code ctl.sidecar}; nothing of faults but their times.
+ * ctl.config}, {@code ctl.support}, {@code ctl.cluster.host}, {@code ctl.cluster.state}, the
+ * contacts of {@code ctl.sidecar}, the names of {@code ctl.point}, and of {@code chaos.evidence}
+ * the records in which failures are reported; nothing of faults but their times.
  *
  * <p>{@link io.mq.ctl.chaos.tests.TestRun} decides what runs when, and a {@link
  * io.mq.ctl.chaos.tests.TestHost} where. The prefixes of a {@link io.mq.ctl.chaos.tests.Template}

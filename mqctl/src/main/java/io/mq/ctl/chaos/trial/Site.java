@@ -9,5 +9,13 @@ import java.util.Optional;
  *
  * @param testHost where the user's commands run; empty for nodes that are no cluster
  * @param isShared whether it may have the data of other runs, before this one or after it
+ * @param hasJustPassed whether the last pass of the tests in the run before counts as the first of
+ *     this one
  */
-public record Site(SystemUnderTest system, Optional<TestHost> testHost, boolean isShared) {}
+public record Site(
+    SystemUnderTest system, Optional<TestHost> testHost, boolean isShared, boolean hasJustPassed) {
+
+  public Site(SystemUnderTest system, Optional<TestHost> testHost, boolean isShared) {
+    this(system, testHost, isShared, false);
+  }
+}

@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Breach;
 import io.mq.ctl.chaos.verdict.InvariantChecker.Kind;
 import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
+import io.mq.ctl.support.ErrorLine;
 import io.mq.shared.json.Json;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The rules about nodes that have ended by themselves. */
@@ -21,9 +21,6 @@ final class ExitRules {
 
   /** SIGHUP, SIGINT, SIGKILL and SIGTERM, which another process or the kernel has sent. */
   private static final Set<Integer> FROM_OUTSIDE = Set.of(129, 130, 137, 143);
-
-  /** A line that is likely to say why a program has ended. It only explains. */
-  private static final Pattern COMPLAINT = Pattern.compile("(?i)error|exception|fatal|panic");
 
   private ExitRules() {}
 
@@ -112,11 +109,8 @@ final class ExitRules {
   }
 
   private static String lastWords(Exit exit) {
-    List<String> lines = exit.lastLines().reversed();
-    return lines.stream()
-        .filter(line -> COMPLAINT.matcher(line).find() && !line.startsWith("at "))
-        .findFirst()
-        .or(() -> lines.stream().findFirst())
+    return exit.cause()
+        .or(() -> ErrorLine.of(exit.lastLines()))
         .map(line -> ": \"" + line.replace('"', '\'') + '"')
         .orElse("");
   }

@@ -38,6 +38,11 @@ public record Symptom(
       return this == ASSERTION || this == WRONG_RESULT;
     }
 
+    /** Returns true if it says no more than that the system was not back when its limit ended. */
+    public boolean isLateness() {
+      return this == NOT_BACK || this == KEEPS_FAILING;
+    }
+
     /** Returns true if a machine that is too busy can cause it. */
     public boolean dependsOnTime() {
       return !isWrongResult() && this != EXIT && this != TEST_FAILS;

@@ -4,11 +4,9 @@ import io.mq.ctl.chaos.verdict.Symptom.Kind;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
-import io.mq.ctl.support.Excerpt;
+import io.mq.ctl.support.ErrorLine;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -46,7 +44,7 @@ final class TestSymptom {
             .max()
             .orElse(0);
     return symptom(
-        end == TestEnd.FAILED ? Kind.KEEPS_FAILING : Kind.NOT_BACK,
+        end == TestEnd.FAILED || end == TestEnd.REJECTED ? Kind.KEEPS_FAILING : Kind.NOT_BACK,
         "NOT BACK",
         says + " and did not pass again within " + limit,
         Math.max(passedNanos, facts.clearedNanos()));
@@ -58,12 +56,8 @@ final class TestSymptom {
 
   /** Quotes the line of a test's output that most likely says what was wrong. */
   private static String lastWords(Operation test) {
-    List<String> lines = String.valueOf(test.error()).lines().skip(1).toList().reversed();
-    return lines.stream()
-        .filter(line -> line.toLowerCase(Locale.ROOT).matches(".*(assert|error|expected).*"))
-        .findFirst()
-        .or(() -> lines.stream().findFirst())
-        .map(line -> ": \"" + Excerpt.of(line.strip()).replace('"', '\'') + '"')
+    return ErrorLine.ofTest(String.valueOf(test.error()).lines().skip(1).toList())
+        .map(line -> ": \"" + line.replace('"', '\'') + '"')
         .orElse("");
   }
 }

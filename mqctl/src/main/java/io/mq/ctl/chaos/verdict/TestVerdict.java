@@ -61,7 +61,9 @@ public final class TestVerdict {
   /** The rule that a test must have run while a fault acted. */
   static Optional<Answer> unmetFaults(Facts facts) {
     // A fault at a point may lie between two tests, as in a recovery, and the next one checks it.
-    if (!facts.isOfTests() || facts.spans().stream().anyMatch(fault -> !fault.point().isEmpty())) {
+    if (!facts.isOfTests()
+        || TestsWorkload.runsOnce(facts.history().history())
+        || facts.spans().stream().anyMatch(fault -> !fault.point().isEmpty())) {
       return Optional.empty();
     }
     List<FaultSpan> faults = facts.spans();

@@ -70,7 +70,7 @@ final class TestChecker {
     history.operations().stream()
         .filter(TestsWorkload.DOUBT::is)
         .forEach(doubt -> doubt(doubt.topic()));
-    if (backWithin.isEmpty()) {
+    if (backWithin.isEmpty() && !TestsWorkload.runsOnce(history)) {
       requireCoverage(during);
     }
     report();
@@ -117,7 +117,7 @@ final class TestChecker {
                   + "; if that is why, let it exit with 75, or name its error with --tolerate");
       case FAILED -> violation(test, "");
       case UNSTARTABLE -> doubt(test, "");
-      case UNREACHABLE, HUNG -> {
+      case UNREACHABLE, REJECTED, HUNG -> {
         if (history.faults().isEmpty()
             || history.faults().getFirst().index() > test.returnIndex()) {
           doubt(test, " without any fault");
@@ -171,7 +171,7 @@ final class TestChecker {
     }
     switch (TestEnd.of(test)) {
       case PASSED -> {}
-      case FAILED, UNREACHABLE, UNCLEAR -> violation(test, when);
+      case FAILED, UNREACHABLE, UNCLEAR, REJECTED -> violation(test, when);
       case UNSTARTABLE, CANCELLED, TOLERATED, SKIPPED -> doubt(test, when);
       case HUNG -> {
         // Only an earlier run of the same command shows that the limit is long enough.

@@ -24,6 +24,8 @@ public enum TestEnd {
   /** It failed, and its connections do not tell whether it got a wrong answer or none. */
   UNCLEAR("failed, perhaps for lack of an answer"),
 
+  /** It failed after an HTTP status of 500 or more, in a run that allows for outages. */
+  REJECTED("failed on an HTTP error"),
   /** It skipped all its cases, or after the faults one that had passed before them. */
   SKIPPED("was skipped"),
 
@@ -59,6 +61,7 @@ public enum TestEnd {
     return this == TOLERATED
         || this == UNREACHABLE
         || this == UNCLEAR
+        || this == REJECTED
         || this == SKIPPED
         || this == HUNG;
   }

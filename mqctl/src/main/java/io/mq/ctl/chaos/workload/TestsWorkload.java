@@ -37,6 +37,12 @@ public final class TestsWorkload implements Workload {
   /** The option that narrows the tolerance of {@link #BACK_WITHIN} to some cases. */
   public static final String FRAGILE = "fragile";
 
+  /**
+   * The option for tests that pass only once on a cluster. They run a single time, so long after
+   * the faults have ended.
+   */
+  public static final String ONCE_AFTER = "once-after";
+
   /** The field of a verdict with the output of the test that decided it, in lines. */
   public static final String OUTPUT = "test_output";
 
@@ -81,6 +87,11 @@ public final class TestsWorkload implements Workload {
   /** Returns true if a history is one of this workload. */
   public static boolean wrote(History history) {
     return history.header().workload().equals(NAME);
+  }
+
+  /** Returns true if the tests of a history were not meant to run during the faults. */
+  public static boolean runsOnce(History history) {
+    return history.header().options().containsKey(ONCE_AFTER);
   }
 
   @Override

@@ -11,7 +11,6 @@ import io.mq.ctl.cluster.host.SharedImages;
 import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.launch.Choices;
 import io.mq.ctl.report.JunitFile;
-import io.mq.ctl.report.SearchPage;
 import io.mq.ctl.search.Entry;
 import io.mq.ctl.search.Search;
 import io.mq.ctl.search.SearchResult;
@@ -23,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,8 +33,8 @@ import picocli.CommandLine.Option;
     description = {
       "Break each service in turn and see if the system comes back",
       "",
-      "Kills, restarts, pauses, cuts off, resets and slows each service, and cuts the",
-      "power of those with data. After each fault, waits until the tests pass again.",
+      "Kills, pauses, cuts off and slows each service, lets it vanish, move or stay",
+      "away, and cuts its power. After each fault, waits until the tests pass again.",
       "Also tries each fault at each point: a call on a file, a request or a reply.",
       "Findings are confirmed on new clusters. If the time ends first, the same",
       "command continues. Exit code 4 for a violation, 5 if undecided."
@@ -47,8 +47,13 @@ import picocli.CommandLine.Option;
 final class ChaosSearchCommand extends BaseCommand {
 
   private static final long TIME_MILLIS = 600_000;
+
+  /** With the usual limit of a minute, just over the three that some sound clients need. */
+  private static final long EXTRA_PATIENCE_MILLIS = 130_000;
+
   private static final int MAX_CONFIRMATIONS = 100;
   private static final int MAX_JOBS = 64;
+  private static final int MAX_COLUMNS = 7;
 
   @Mixin FileOptions files = new FileOptions();
 
@@ -87,6 +92,12 @@ final class ChaosSearchCommand extends BaseCommand {
       paramLabel = "TIME",
       description = "Duration of each fault (default: 3s to 15s, to outlast a run of the tests)")
   TimeSpan outage;
+
+  @Option(
+      names = "--long",
+      paramLabel = "TIME",
+      description = "Duration of long-stop and long-cut (default: 65s)")
+  TimeSpan longOutage;
 
   @Option(
       names = "--confirm",
@@ -131,16 +142,20 @@ final class ChaosSearchCommand extends BaseCommand {
     if (jobs != null) {
       requireRange("--jobs", jobs, 1, MAX_JOBS);
     }
+    Choices choices = choices();
+    boolean hasOwnLimit = choices.backWithinMillis.isPresent();
+    DriverOptions.tolerateOutages(choices);
     Search.Settings settings =
         new Search.Settings(
             new Selection(List.copyOf(only), List.copyOf(skip)),
             DriverOptions.millis("--time", time).orElse(TIME_MILLIS),
             DriverOptions.millis("--for", outage).orElse(0L),
+            DriverOptions.millis("--long", longOutage).orElse(Search.LONG_MILLIS),
+            choices.backWithinMillis.orElse(0L) + (hasOwnLimit ? 0 : EXTRA_PATIENCE_MILLIS),
             confirmations,
             Optional.ofNullable(jobs),
             isFresh,
             runs);
-    Choices choices = choices();
     ChaosLauncher launcher = new ChaosLauncher(context().clusters(), this::cluster);
     Search.Log log = new Search.Log(this::note, isVerbose() ? this::note : _ -> {});
     SearchResult result;
@@ -175,8 +190,24 @@ final class ChaosSearchCommand extends BaseCommand {
             Optional.empty());
     Choices choices = new Choices(system, this::cluster);
     driver.choose(choices, spec.commandLine().getParseResult(), false);
-    DriverOptions.tolerateOutages(choices);
     return choices;
+  }
+
+  /** Prints a wide table in parts, each with the names of the services. */
+  private void printTable(SearchResult result) {
+    List<String> columns = result.columns();
+    for (int from = 1; from < columns.size(); from += MAX_COLUMNS) {
+      int[] part =
+          IntStream.concat(
+                  IntStream.of(0),
+                  IntStream.range(from, Math.min(from + MAX_COLUMNS, columns.size())))
+              .toArray();
+      Table table = new Table(IntStream.of(part).mapToObj(columns::get).toArray(String[]::new));
+      result
+          .rows()
+          .forEach(row -> table.add(IntStream.of(part).mapToObj(i -> row.get(i).text()).toArray()));
+      printer().rows(table);
+    }
   }
 
   private void print(SearchResult result) {
@@ -186,9 +217,7 @@ final class ChaosSearchCommand extends BaseCommand {
       return;
     }
     if (result.hasTable()) {
-      Table table = new Table(result.columns().toArray(String[]::new));
-      result.rows().forEach(row -> table.add(row.stream().map(SearchPage.Cell::text).toArray()));
-      printer().rows(table);
+      printTable(result);
     }
     if (result.hasTable() && !isQuiet()) {
       out().println(result.legend());
@@ -199,9 +228,8 @@ final class ChaosSearchCommand extends BaseCommand {
       printer().rows(table);
     }
     out().println(style().text(result.notTried()));
-    if (!isQuiet()) {
-      result.notes().forEach(note -> out().println(style().text(note)));
-    }
+    (isQuiet() ? result.blindSpots() : result.notes())
+        .forEach(note -> out().println(style().text(note)));
     List<Entry> entries = result.entries();
     for (Entry entry : isQuiet() ? entries.subList(0, 1) : entries) {
       out().println(entry.status() + " " + style().text(entry.reason()));

@@ -2,6 +2,7 @@ package io.mq.ctl.cli.chaos;
 
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.tests.TestPlan;
+import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.support.ClusterException;
 import java.nio.file.Path;
@@ -60,6 +61,12 @@ final class TestOptions {
   String fragile;
 
   @Option(
+      names = "--once-after",
+      paramLabel = "TIME",
+      description = "Run a test that cannot be repeated only once, so long after the faults")
+  TimeSpan onceAfter;
+
+  @Option(
       names = "--await-setup",
       paramLabel = "TIME",
       description = "Wait this long for a node to report setup_complete")
@@ -74,6 +81,7 @@ final class TestOptions {
           "--test-timeout",
           "--tolerate",
           "--fragile",
+          "--once-after",
           "--await-setup");
       return Optional.empty();
     }
@@ -87,6 +95,9 @@ final class TestOptions {
     }
     if (!command.isEmpty() && template != null) {
       throw ClusterException.usage("--tests and -- COMMAND exclude each other.");
+    }
+    if (template != null) {
+      refuse(parsed, "does not apply to --tests", "--once-after");
     }
     refuse(
         parsed,
@@ -116,6 +127,7 @@ final class TestOptions {
     List<WorkloadPlan.Option> given = new ArrayList<>();
     addTime(given, TestPlan.TIMEOUT, timeout);
     addTime(given, TestPlan.AWAIT_SETUP, awaitSetup);
+    addTime(given, TestsWorkload.ONCE_AFTER, onceAfter);
     if (tolerate != null) {
       try {
         Predicate<String> excuses = Pattern.compile(tolerate).asPredicate();

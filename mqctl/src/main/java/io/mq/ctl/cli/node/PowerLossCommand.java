@@ -7,6 +7,7 @@ import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.complete.Completions.ActsOn;
 import io.mq.ctl.fault.ProgramDisks;
+import io.mq.ctl.fault.Tells;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -49,7 +50,7 @@ public final class PowerLossCommand extends NodesCommand implements ActsOn {
 
   private ExitCode ofOtherProgram(Cluster cluster, List<NodeId> selected) {
     OptionalLong part = seed == null ? OptionalLong.empty() : OptionalLong.of(seed);
-    var losses = new ProgramDisks(cluster).losePower(selected, part);
+    var losses = new ProgramDisks(cluster).losePower(selected, part, Tells.CLIENTS);
     ExitCode result = report("Cut the power of", selected, List.copyOf(losses.keySet()));
     losses.forEach((node, loss) -> note(loss.describe(node.toString())));
     return result;

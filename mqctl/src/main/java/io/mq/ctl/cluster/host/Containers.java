@@ -5,6 +5,7 @@ import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.config.Container;
 import io.mq.ctl.config.Container.Image;
 import io.mq.ctl.config.Fields;
@@ -88,9 +89,29 @@ public final class Containers {
 
   /** Returns the name by which users know a node: that of its service or replica, if it has one. */
   public static String nameOf(ClusterState state, NodeId node) {
-    String service = of(state, node).map(Container::service).orElse(node.toString());
+    if (of(state, node).isEmpty()) {
+      return hostName(state, node);
+    }
+    String service = of(state, node).orElseThrow().service();
     List<NodeId> replicas = where(state, each -> each.service().equals(service), true);
     return replicas.size() > 1 ? service + "-" + (replicas.indexOf(node) + 1) : service;
+  }
+
+  /** Returns the host name that a cluster file gives a node, unless it is also that of another. */
+  private static String hostName(ClusterState state, NodeId node) {
+    return state
+        .program()
+        .map(ProgramState::program)
+        .flatMap(
+            program ->
+                Optional.of(program.names(node).getFirst())
+                    .filter(
+                        name ->
+                            state.nodeIds().stream()
+                                    .filter(id -> program.names(id).contains(name))
+                                    .count()
+                                == 1))
+        .orElse(node.toString());
   }
 
   /** From now on, a service that exits with 0 is down, and no longer a job that is done. */
@@ -98,6 +119,11 @@ public final class Containers {
     if (!state.description().get(Fields.CONTAINERS).isEmpty()) {
       ClusterFolder.writePrivately(new Containers(folder, state).common().resolve("started"), "");
     }
+  }
+
+  /** Lets the next start of a node create a new container. Its volumes stay. */
+  public static void recreate(ClusterFolder folder, ClusterState state, NodeId node) {
+    ClusterFolder.writePrivately(new Containers(folder, state).own(node).resolve("recreate"), "");
   }
 
   /** Replaces the name of a service or container with its nodes, such as {@code n1,n2}. */

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  */
 public final class ExitFile {
 
-  private static final int LAST_LINES = 30;
+  private static final int LAST_LINES = 1_000;
   private static final int MAX_EXITS = 1_000;
 
   /** What {@code container.sh} appends: the time, the size of the log, the code, and the policy. */

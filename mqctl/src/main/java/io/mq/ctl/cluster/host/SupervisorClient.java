@@ -9,6 +9,7 @@ import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.disk.DiskRecord;
 import io.mq.ctl.disk.PowerLoss;
 import io.mq.ctl.sidecar.ContactLog;
+import io.mq.ctl.sidecar.Conversation;
 import io.mq.ctl.sidecar.NodeStart;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Http;
@@ -84,14 +85,60 @@ public final class SupervisorClient {
     }
   }
 
-  /** Cuts the power of a node, and returns what it has lost if it ran. */
-  public static Optional<PowerLoss> losePower(ClusterState state, NodeId node, OptionalLong seed) {
+  /**
+   * Cuts the power of a node, and returns what it has lost if it ran.
+   *
+   * @param told the only hosts whose connections are closed; if empty, all are
+   */
+  public static Optional<PowerLoss> losePower(
+      ClusterState state, NodeId node, OptionalLong seed, Optional<List<NodeId>> told) {
     String query = seed.isPresent() ? "?seed=" + (seed.getAsLong() + node.number()) : "";
     try {
-      JsonObject answer = ask(state, node, "POST", "power-loss" + query);
+      JsonObject answer = send(state, node, silent("power-loss" + query, told));
       return answer.has("cause") ? Optional.of(answer.as(PowerLoss.class)) : Optional.empty();
     } catch (IOException e) {
       throw failed("cut the power of", node, e);
+    }
+  }
+
+  private static HttpRequest silent(String route, Optional<List<NodeId>> told) {
+    Map<String, Object> body = new LinkedHashMap<>();
+    told.ifPresent(hosts -> body.put("told", hosts.stream().map(NodeId::toString).toList()));
+    return HttpRequest.json("POST", "/admin/" + route, Json.write(body));
+  }
+
+  /** Hides the coming end of a node of a sandbox from all but some hosts. */
+  public static void unplug(ClusterState state, NodeId node, Optional<List<NodeId>> told) {
+    try {
+      var _ = send(state, node, silent("unplug", told));
+    } catch (IOException e) {
+      throw failed("unplug", node, e);
+    }
+  }
+
+  /** Gives a node of a sandbox a new address. */
+  public static void move(ClusterState state, NodeId node) {
+    try {
+      var _ = ask(state, node, "POST", "move");
+    } catch (IOException e) {
+      throw failed("change the address of", node, e);
+    }
+  }
+
+  /**
+   * Returns what the nodes of a sandbox have sent each other. Empty if the sidecar has ended, or is
+   * that of an earlier release.
+   */
+  public static Optional<List<Conversation>> conversations(ClusterState state) {
+    try {
+      List<Conversation> all = new ArrayList<>();
+      for (JsonObject each :
+          ask(state, state.nodeIds().getFirst(), "GET", "conversations").objects("conversations")) {
+        all.add(each.as(Conversation.class));
+      }
+      return Optional.of(all);
+    } catch (IOException e) {
+      return Optional.empty();
     }
   }
 

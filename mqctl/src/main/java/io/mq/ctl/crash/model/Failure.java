@@ -2,8 +2,6 @@ package io.mq.ctl.crash.model;
 
 import static io.mq.ctl.disk.Loss.PAGE;
 
-import java.util.stream.IntStream;
-import java.util.function.IntPredicate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -11,6 +9,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * A call to fail in a further run of the command.

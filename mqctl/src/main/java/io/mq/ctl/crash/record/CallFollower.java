@@ -333,7 +333,8 @@ final class CallFollower {
     if (errno == 0 && open.isSynchronous()) {
       boolean isDataOnly = (open.flags() & Linux.O_SYNC) != Linux.O_SYNC;
       String verb = isDataOnly ? "O_DSYNC" : "O_SYNC";
-      folder.add(new Call.Sync(verb, file.number, folder.path(file), 0, Long.MAX_VALUE, isDataOnly));
+      folder.add(
+          new Call.Sync(verb, file.number, folder.path(file), 0, Long.MAX_VALUE, isDataOnly));
     }
     return new Answer.Fail(errno);
   }

@@ -1,6 +1,5 @@
 package io.mq.ctl.crash.record;
 
-import io.mq.ctl.trace.Syscall.Reports;
 import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.record.Recording.End;
@@ -8,6 +7,7 @@ import io.mq.ctl.disk.PinnedFile;
 import io.mq.ctl.trace.Architecture;
 import io.mq.ctl.trace.Caller;
 import io.mq.ctl.trace.Syscall;
+import io.mq.ctl.trace.Syscall.Reports;
 import io.mq.ctl.trace.Tracer;
 import io.mq.ctl.trace.Tracer.Answer;
 import io.mq.ctl.trace.Tracer.Held;

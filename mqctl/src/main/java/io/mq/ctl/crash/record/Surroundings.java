@@ -6,14 +6,14 @@ import static io.mq.ctl.linux.Linux.EROFS;
 import static io.mq.ctl.linux.Linux.EXDEV;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.mq.ctl.trace.Tracer.Held;
-import io.mq.ctl.trace.Syscall;
-import io.mq.ctl.trace.Caller;
-import io.mq.ctl.linux.Linux;
 import io.mq.ctl.crash.record.Outside.Obstacle;
 import io.mq.ctl.disk.PinnedFile;
+import io.mq.ctl.linux.Linux;
 import io.mq.ctl.linux.MountTable;
 import io.mq.ctl.linux.MountTable.Mount;
+import io.mq.ctl.trace.Caller;
+import io.mq.ctl.trace.Syscall;
+import io.mq.ctl.trace.Tracer.Held;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +69,11 @@ final class Surroundings {
 
   Outside result() {
     return new Outside(
-        isTouched, Set.copyOf(writtenThrough), Set.copyOf(missed), Set.copyOf(read), Optional.ofNullable(obstacle));
+        isTouched,
+        Set.copyOf(writtenThrough),
+        Set.copyOf(missed),
+        Set.copyOf(read),
+        Optional.ofNullable(obstacle));
   }
 
   /** Returns the path by which the command knows a file or directory. */

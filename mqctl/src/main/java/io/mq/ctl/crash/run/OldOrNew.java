@@ -1,6 +1,5 @@
 package io.mq.ctl.crash.run;
 
-import java.util.stream.Stream;
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.CallLog;
 import io.mq.ctl.crash.model.Failure;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * The rule without a script: each file that exists before and after the command is old or new. A

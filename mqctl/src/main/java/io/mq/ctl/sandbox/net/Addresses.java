@@ -20,6 +20,7 @@ public final class Addresses {
   /** 255.255.255.255. */
   static final int LOCAL_BROADCAST = -1;
 
+  private static final int FIRST_MOVED = 101;
   private static final int CLIENT = 254;
 
   private Addresses() {}
@@ -30,7 +31,11 @@ public final class Addresses {
    * @throws IllegalArgumentException if the node's number is out of range
    */
   public static String of(NodeId host) {
-    return "10.77.0." + (bits(host) & 255);
+    return text(bits(host));
+  }
+
+  static String text(int address) {
+    return "10.77.0." + (address & 255);
   }
 
   static int bits(NodeId host) {
@@ -42,6 +47,12 @@ public final class Addresses {
           "a sandbox has addresses for n1 to n" + MAX_NODE + "; got " + host);
     }
     return NETWORK | host.number();
+  }
+
+  /** Returns the address after one, among those for hosts that move. They come round again. */
+  static int nextToMoveTo(int address) {
+    int last = address & 255;
+    return NETWORK | (last < FIRST_MOVED || last >= MAX_NODE ? FIRST_MOVED : last + 1);
   }
 
   /** Returns true for the addresses of broadcasts and multicast groups. */

@@ -38,7 +38,7 @@ final class ContactTracker {
         || packet.typeOfService() == PacketSwitch.PUBLISHED_TRAFFIC) {
       return;
     }
-    Key key = new Key(Addresses.bits(to), packet.ports(), packet.isTcp());
+    Key key = new Key(packet.destination(), packet.ports(), packet.isTcp());
     ContactLog.Flow flow = flows.get(key);
     boolean isFirst = !packet.isTcp() || (packet.has(Packet.SYN) && !packet.has(Packet.ACK));
     if (flow == null && isFirst && !isOwnPort.test(packet.ports() >>> Short.SIZE)) {
@@ -52,6 +52,7 @@ final class ContactTracker {
     }
     if (!packet.isTcp() || packet.hasTcpData()) {
       flow.asked();
+      flow.sent(packet.isTcp() ? packet.dataAsText(FirstWord.MAX_BYTES) : "");
     }
     if (packet.has(Packet.FIN)) {
       flow.closedByTest();
@@ -81,6 +82,7 @@ final class ContactTracker {
     }
     if (!packet.isTcp() || packet.hasTcpData()) {
       flow.answered();
+      flow.received(packet.isTcp() ? packet.dataAsText(FirstWord.MAX_BYTES) : "");
     }
     if (packet.has(Packet.RST | Packet.FIN)) {
       flows.remove(key).end(packet.has(Packet.RST) ? Contact.End.BROKEN : Contact.End.BY_NODE);

@@ -50,15 +50,34 @@ final class HostNetwork {
         disableOffloads(host);
         host.bringUp(LOOPBACK);
         host.bringUp(ETH0);
-        host.addAddress(ETH0, address, Addresses.PREFIX_BITS, Addresses.BROADCAST);
-        // Without a default route, attempts to reach the world fail at once.
-        host.addRoute(ETH0, Addresses.MULTICAST, Addresses.MULTICAST_BITS);
-        host.addRoute(ETH0, Addresses.LOCAL_BROADCAST, Integer.SIZE);
+        setAddress(host, address);
         return cable;
       } catch (IOException e) {
         cable.close();
         throw e;
       }
+    }
+  }
+
+  private static void setAddress(Netlink host, int address) throws IOException {
+    host.addAddress(ETH0, address, Addresses.PREFIX_BITS, Addresses.BROADCAST);
+    // Without a default route, attempts to reach the world fail at once.
+    host.addRoute(ETH0, Addresses.MULTICAST, Addresses.MULTICAST_BITS);
+    host.addRoute(ETH0, Addresses.LOCAL_BROADCAST, Integer.SIZE);
+  }
+
+  /**
+   * Gives {@code eth0} of the calling thread's host another address. The host still takes packets
+   * for its first one, by which mqctl and the clients know it. That goes to the loopback device,
+   * where a server does not look for an address to announce.
+   */
+  static void move(int first, int from, int to) throws IOException {
+    try (Netlink host = new Netlink()) {
+      if (from == first) {
+        host.addAddress(LOOPBACK, first, Integer.SIZE, 0);
+      }
+      host.removeAddress(ETH0, from, Addresses.PREFIX_BITS); // The routes go with it.
+      setAddress(host, to);
     }
   }
 

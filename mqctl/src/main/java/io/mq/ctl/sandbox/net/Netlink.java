@@ -25,6 +25,7 @@ final class Netlink implements AutoCloseable {
   private static final int RTM_NEWLINK = 16;
   private static final int RTM_SETLINK = 19;
   private static final int RTM_NEWADDR = 20;
+  private static final int RTM_DELADDR = 21;
   private static final int RTM_NEWROUTE = 24;
 
   /** {@code NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE}. */
@@ -109,6 +110,15 @@ final class Netlink implements AutoCloseable {
         ints(device.index()),
         attribute(IFA_LOCAL, address(address)),
         attribute(IFA_BROADCAST, address(broadcast)));
+  }
+
+  void removeAddress(Device device, int address, int prefixBits) throws IOException {
+    request(
+        "take an address from " + device.name(),
+        RTM_DELADDR,
+        bytes(AF_INET, prefixBits, 0, 0),
+        ints(device.index()),
+        attribute(IFA_LOCAL, address(address)));
   }
 
   void addRoute(Device device, int destination, int prefixBits) throws IOException {

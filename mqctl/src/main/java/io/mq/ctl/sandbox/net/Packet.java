@@ -28,6 +28,7 @@ final class Packet {
   private static final int SOURCE_AT = 12;
   private static final int MORE_FRAGMENTS = 0x2000;
   private static final int FRAGMENT_OFFSET = 0x1fff;
+  private static final byte ICMP = 1;
   private static final byte TCP = 6;
   private static final byte UDP = 17;
 
@@ -37,6 +38,10 @@ final class Packet {
   private static final int DATA_OFFSET_AT = 12;
   private static final int FLAGS_AT = 13;
   private static final int TCP_CHECKSUM_AT = 16;
+  private static final int ICMP_BYTES = 8;
+
+  /** The type and the code of an ICMP message. */
+  private static final char HOST_UNREACHABLE = 0x0301;
 
   private final byte[] array;
   private final ByteBuffer bytes;
@@ -79,6 +84,10 @@ final class Packet {
 
   int source() {
     return bytes.getInt(SOURCE_AT);
+  }
+
+  int destination() {
+    return bytes.getInt(DESTINATION_AT);
   }
 
   int typeOfService() {
@@ -144,12 +153,38 @@ final class Packet {
     return new String(array, from, Math.min(maxBytes, size() - from), StandardCharsets.ISO_8859_1);
   }
 
-  /** Tells from its raw bytes, since the switch asks it of every packet. */
+  // These tell from the raw bytes of a packet, since the switch asks them of every one.
+
   static boolean acceptsConnection(MemorySegment packet) {
-    int flagsAt = (packet.get(ValueLayout.JAVA_BYTE, 0) & 0xf) * Integer.BYTES + FLAGS_AT;
-    return packet.get(ValueLayout.JAVA_BYTE, PROTOCOL_AT) == TCP
-        && flagsAt < packet.byteSize()
-        && (packet.get(ValueLayout.JAVA_BYTE, flagsAt) & (SYN | ACK)) == (SYN | ACK);
+    return (tcpFlags(packet) & (SYN | ACK)) == (SYN | ACK);
+  }
+
+  static boolean opensConnection(MemorySegment packet) {
+    return (tcpFlags(packet) & (SYN | ACK)) == SYN;
+  }
+
+  static boolean isDatagram(MemorySegment packet) {
+    return packet.get(ValueLayout.JAVA_BYTE, PROTOCOL_AT) == UDP;
+  }
+
+  static boolean carriesData(MemorySegment packet) {
+    if ((tcpFlags(packet) & ACK) == 0) {
+      return isDatagram(packet);
+    }
+    int tcp = headerBytes(packet);
+    int tcpBytes = (packet.get(ValueLayout.JAVA_BYTE, tcp + DATA_OFFSET_AT) >> 4 & 0xf) * 4;
+    return packet.byteSize() > tcp + tcpBytes;
+  }
+
+  private static int tcpFlags(MemorySegment packet) {
+    int flagsAt = headerBytes(packet) + FLAGS_AT;
+    return packet.get(ValueLayout.JAVA_BYTE, PROTOCOL_AT) == TCP && flagsAt < packet.byteSize()
+        ? packet.get(ValueLayout.JAVA_BYTE, flagsAt)
+        : 0;
+  }
+
+  private static int headerBytes(MemorySegment packet) {
+    return (packet.get(ValueLayout.JAVA_BYTE, 0) & 0xf) * Integer.BYTES;
   }
 
   /** Returns this fragment with the ports that only the first one has in its bytes. */
@@ -177,16 +212,31 @@ final class Packet {
     return reset(DESTINATION_AT, SOURCE_AT, Integer.rotateLeft(ports, Short.SIZE), ACKNOWLEDGED_AT);
   }
 
+  /** Returns what the sender of this packet gets on a network where no host has its address. */
+  Packet hostUnreachable() {
+    int quoted = Math.min(size(), headerBytes() + Long.BYTES);
+    ByteBuffer error = ByteBuffer.allocate(MIN_BYTES + ICMP_BYTES + quoted + quoted % 2);
+    putHeader(error, ICMP, DESTINATION_AT, SOURCE_AT);
+    error.putChar(MIN_BYTES, HOST_UNREACHABLE).put(MIN_BYTES + ICMP_BYTES, array, 0, quoted);
+    error.putChar(MIN_BYTES + Character.BYTES, checksum(error, MIN_BYTES, error.capacity(), 0));
+    return new Packet(error.array());
+  }
+
+  /** Begins a packet between the addresses that this one has at two places. */
+  private void putHeader(ByteBuffer packet, byte protocol, int fromAt, int toAt) {
+    packet.put(0, (byte) 0x45); // Version 4, and a header of 5 words.
+    packet.putChar(LENGTH_AT, (char) packet.capacity());
+    packet.put(PROTOCOL_AT - 1, Byte.MAX_VALUE); // The time to live.
+    packet.put(PROTOCOL_AT, protocol);
+    packet.putInt(SOURCE_AT, bytes.getInt(fromAt));
+    packet.putInt(DESTINATION_AT, bytes.getInt(toAt));
+    packet.putChar(CHECKSUM_AT, checksum(packet, 0, MIN_BYTES, 0));
+  }
+
   /** Builds a reset, which needs exactly the sequence number that its receiver expects next. */
   private Packet reset(int fromAt, int toAt, int resetPorts, int sequenceAt) {
     ByteBuffer reset = ByteBuffer.allocate(MIN_BYTES + TCP_BYTES);
-    reset.put(0, (byte) 0x45); // Version 4, and a header of 5 words.
-    reset.putChar(LENGTH_AT, (char) reset.capacity());
-    reset.put(PROTOCOL_AT - 1, Byte.MAX_VALUE); // The time to live.
-    reset.put(PROTOCOL_AT, TCP);
-    reset.putInt(SOURCE_AT, bytes.getInt(fromAt));
-    reset.putInt(DESTINATION_AT, bytes.getInt(toAt));
-    reset.putChar(CHECKSUM_AT, checksum(reset, 0, MIN_BYTES, 0));
+    putHeader(reset, TCP, fromAt, toAt);
     reset.putInt(MIN_BYTES, resetPorts);
     reset.putInt(MIN_BYTES + SEQUENCE_AT, bytes.getInt(headerBytes() + sequenceAt));
     reset.put(MIN_BYTES + DATA_OFFSET_AT, (byte) 0x50); // A header of 5 words.

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import io.mq.ctl.sidecar.Contact;
 import io.mq.ctl.sidecar.ContactLog;
+import io.mq.ctl.sidecar.Conversation;
 import io.mq.ctl.sidecar.FaultTables;
 import io.mq.ctl.sidecar.Network;
 import io.mq.shared.fault.Effect.NetworkEffect;
@@ -18,6 +19,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
@@ -46,9 +48,19 @@ public final class PacketSwitch implements Network {
   /** Enough for the longest headers of IP and TCP, and the first word of the data. */
   private static final int HEADER_BYTES = 120 + FirstWord.MAX_BYTES;
 
-  private record Host(NodeId id, Cable cable) {}
+  private record Host(NodeId id, Cable cable, Outlet outlet) {}
 
+  /** By the addresses that they had at first. */
   private final Map<Integer, Host> hosts = new ConcurrentHashMap<>();
+
+  /** By their present addresses. */
+  private final Map<Integer, Host> addresses = new ConcurrentHashMap<>();
+
+  /** The addresses that hosts have moved away from. */
+  private final Set<Integer> vacated = ConcurrentHashMap.newKeySet();
+
+  private final Conversations conversations = new Conversations();
+  private int lastMovedTo;
   private final Map<NodeId, ContactTracker> trackers = new ConcurrentHashMap<>();
   private final IntPredicate isOwnPort;
   private final FaultyLinks links;
@@ -98,9 +110,53 @@ public final class PacketSwitch implements Network {
     if (hosts.containsKey(address)) {
       throw new IllegalStateException(id + " is already plugged in");
     }
-    Host host = new Host(id, HostNetwork.create(address));
+    Host host = new Host(id, HostNetwork.create(address), new Outlet());
     hosts.put(address, host);
+    addresses.put(address, host);
     Thread.ofPlatform().daemon().name("switch-" + id).start(() -> pump(host));
+  }
+
+  /**
+   * Lets a host fall silent, for all but some others, until it is {@link #plugBack plugged back}.
+   */
+  public void unplug(NodeId id, Set<NodeId> told) {
+    hosts.get(Addresses.bits(id)).outlet().unplug(told);
+  }
+
+  public void plugBack(NodeId id) {
+    hosts.get(Addresses.bits(id)).outlet().plugIn();
+  }
+
+  /**
+   * Gives a host a new address. Only the clients' host can still reach it at its first one. The
+   * calling thread must be in the host's network namespace.
+   */
+  public synchronized void move(NodeId id) throws IOException {
+    int from = present(id);
+    do {
+      lastMovedTo = Addresses.nextToMoveTo(lastMovedTo);
+    } while (addresses.containsKey(lastMovedTo) || hosts.containsKey(lastMovedTo));
+    HostNetwork.move(Addresses.bits(id), from, lastMovedTo);
+    vacated.add(from);
+    addresses.put(lastMovedTo, addresses.remove(from));
+  }
+
+  /** Returns the address at which the other nodes reach a host now. */
+  public synchronized String addressOf(NodeId id) {
+    return Addresses.text(present(id));
+  }
+
+  private int present(NodeId id) {
+    return addresses.entrySet().stream()
+        .filter(each -> each.getValue().id().equals(id))
+        .findFirst()
+        .orElseThrow()
+        .getKey();
+  }
+
+  @Override
+  public List<Conversation> conversations() {
+    return conversations.all();
   }
 
   private void pump(Host sender) {
@@ -117,20 +173,17 @@ public final class PacketSwitch implements Network {
         if (Packet.acceptsConnection(bytes)) {
           messages.accepted(sender.id(), headers(bytes));
         }
-        for (Host receiver : receivers(sender, bytes.get(ADDRESS, Packet.DESTINATION_AT))) {
-          ContactTracker tracker = trackers.get(sender.id());
-          if (tracker != null && !Addresses.isForAll(bytes.get(ADDRESS, Packet.DESTINATION_AT))) {
-            tracker.sent(receiver.id(), headers(bytes));
+        int destination = bytes.get(ADDRESS, Packet.DESTINATION_AT);
+        List<Host> receivers = receivers(sender, destination);
+        if (receivers.isEmpty() && vacated.contains(destination)) {
+          deliver(sender.id(), headers(bytes).hostUnreachable());
+        }
+        for (Host receiver : receivers) {
+          if (!Addresses.isForAll(destination)) {
+            note(sender, receiver, bytes);
           }
-          if (messages.isWatching()
-              && messages.takes(sender.id(), receiver.id(), bytes, headers(bytes))) {
-            continue;
-          }
-          if (links.isClear(sender.id(), receiver.id())) {
-            deliver(receiver, bytes);
-          } else {
-            Packet packet = fragments.withPorts(new Packet(bytes.toArray(JAVA_BYTE)));
-            links.carry(sender.id(), receiver.id(), packet);
+          if (arePluggedIn(sender, receiver, bytes)) {
+            carry(sender, receiver, bytes, fragments);
           }
         }
       }
@@ -139,11 +192,47 @@ public final class PacketSwitch implements Network {
     }
   }
 
+  private void note(Host sender, Host receiver, MemorySegment bytes) {
+    conversations.note(sender.id(), receiver.id(), bytes);
+    ContactTracker tracker = trackers.get(sender.id());
+    if (tracker != null) {
+      tracker.sent(receiver.id(), headers(bytes));
+    }
+  }
+
+  private boolean arePluggedIn(Host sender, Host receiver, MemorySegment bytes) {
+    Outlet.Fate fate =
+        sender.outlet().isFiltering()
+            ? sender.outlet().meet(receiver.id(), headers(bytes))
+            : Outlet.Fate.PASSES;
+    if (fate == Outlet.Fate.REFUSED) {
+      deliver(sender.id(), headers(bytes).resetForSender());
+    }
+    return fate == Outlet.Fate.PASSES
+        && (!receiver.outlet().isFiltering() || receiver.outlet().hears(sender.id()));
+  }
+
+  private void carry(Host sender, Host receiver, MemorySegment bytes, Fragments fragments) {
+    if (messages.isWatching()
+        && messages.takes(sender.id(), receiver.id(), bytes, headers(bytes))) {
+      return;
+    }
+    if (links.isClear(sender.id(), receiver.id())) {
+      deliver(receiver, bytes);
+    } else {
+      Packet packet = fragments.withPorts(new Packet(bytes.toArray(JAVA_BYTE)));
+      links.carry(sender.id(), receiver.id(), packet);
+    }
+  }
+
   private List<Host> receivers(Host sender, int destination) {
     if (Addresses.isForAll(destination)) {
       return hosts.values().stream().filter(host -> !host.equals(sender)).toList();
     }
-    Host receiver = hosts.get(destination);
+    Host receiver = addresses.get(destination);
+    if (receiver == null && sender.id().equals(NodeId.CLIENT)) {
+      receiver = hosts.get(destination);
+    }
     return receiver == null ? List.of() : List.of(receiver);
   }
 
@@ -172,6 +261,7 @@ public final class PacketSwitch implements Network {
    * Records a contact that has failed without a packet, because the node's name did not resolve.
    */
   public void noteRefusal(NodeId host, NodeId node) {
+    conversations.noteAttempt(host, node);
     Optional.ofNullable(trackers.get(host))
         .ifPresent(tracker -> tracker.log().open(node).end(Contact.End.BROKEN));
   }

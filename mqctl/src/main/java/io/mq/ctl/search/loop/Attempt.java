@@ -22,6 +22,10 @@ public record Attempt(
    */
   public enum Share {
     TABLE(32),
+    /** The long outages of the table. They mostly wait, so they begin beside the others. */
+    LONG_CELLS(32),
+    /** Under a built-in workload, the cells that test how the nodes find each other again. */
+    CELLS_OF_PEERS(2),
     /** Confirming and shortening findings. */
     FINDINGS(16),
     WORK(8),
@@ -43,7 +47,7 @@ public record Attempt(
   }
 
   public boolean isCell() {
-    return share == Share.TABLE;
+    return share == Share.TABLE || share == Share.LONG_CELLS || share == Share.CELLS_OF_PEERS;
   }
 
   /** Returns true if it has an outage after which a node must catch up. */

@@ -30,6 +30,7 @@ public final class Calm {
    * @param hasRoles whether three or more nodes have elected one of themselves
    * @param ended the nodes that are jobs, and have done their work
    * @param empty the nodes that write nothing to their volumes
+   * @param passesOnce whether the tests fail when they run again on the same cluster
    * @param supervisorProblem why no cluster works under supervisors, or empty
    * @param obstacle the run that has failed, and so has ended the search
    */
@@ -39,6 +40,8 @@ public final class Calm {
       boolean hasRoles,
       List<String> ended,
       List<String> empty,
+      Topology topology,
+      boolean passesOnce,
       String supervisorProblem,
       Optional<Outcome> obstacle) {}
 
@@ -49,6 +52,8 @@ public final class Calm {
   private Optional<Pace> pace;
   private long nextMillis;
   private boolean hasRoles;
+  private Topology topology;
+  private boolean passesOnce;
   private String supervisorProblem;
   private Optional<Outcome> obstacle;
 
@@ -63,6 +68,8 @@ public final class Calm {
     hasRoles = saved.hasRoles();
     ended = new TreeSet<>(saved.ended());
     empty = new TreeSet<>(saved.empty());
+    topology = saved.topology();
+    passesOnce = saved.passesOnce();
     supervisorProblem = saved.supervisorProblem();
     obstacle = saved.obstacle();
   }
@@ -74,6 +81,8 @@ public final class Calm {
         hasRoles,
         List.copyOf(ended),
         List.copyOf(empty),
+        topology,
+        passesOnce,
         supervisorProblem,
         obstacle);
   }
@@ -90,12 +99,21 @@ public final class Calm {
     return hasRoles;
   }
 
+  Topology topology() {
+    return topology;
+  }
+
+  boolean passesOnce() {
+    return passesOnce;
+  }
+
   boolean hasEnded(String node) {
     return ended.contains(node);
   }
 
+  /** Tests that run only after a fault bring no point about for it. */
   boolean seeksPoints() {
-    return layout.hasPoints() && options.selection().hasPoints();
+    return !passesOnce && layout.hasPoints() && options.selection().hasPoints();
   }
 
   boolean canSupervise() {
@@ -139,12 +157,31 @@ public final class Calm {
       hasRoles =
           result.sights().hasOneLeader() && layout.hasOneProgram() && layout.targetCount() >= 3;
       empty.addAll(result.sights().empty());
+      topology = result.sights().topology();
     }
+    topology = topology.plus(result.sights().topology());
     empty.retainAll(result.sights().empty());
     supervisedFailure.ifPresent(failure -> supervisorProblem = failure.reason());
     supervisedFailure = Optional.empty();
     boolean wantsMinute = seeksPoints() && !hasNamedPoint && options.uses(Heuristic.MINUTE_OF_CALM);
     nextMillis = wantsMinute && millis < MINUTE_MILLIS ? MINUTE_MILLIS : 0;
+  }
+
+  /**
+   * Takes a run without faults that has failed. If the tests passed at first, they may only need a
+   * new cluster for each of their runs.
+   *
+   * @return true if that is tried next
+   */
+  boolean tryEachRunAnew(Result result) {
+    boolean fits =
+        layout.load() == Layout.Load.TESTS
+            && pace.isEmpty()
+            && !passesOnce
+            && result.tests().usualMillis() > 0
+            && result.outcome().shows(Symptom.Kind.KEEPS_FAILING::equals);
+    passesOnce |= fits;
+    return fits;
   }
 
   /** A program may not work under a supervisor, which must not cost the trials that need none. */

@@ -42,6 +42,7 @@ public record Finding(
   /** With more, another repeat costs more than the runs without faults that it saves. */
   private static final int ENOUGH_REPEATS = 4;
 
+  private static final long MIN_LATE_MILLIS = 60_000;
   private static final int MAX_TRIES = 12;
   private static final int MAX_ALSO = 100;
 
@@ -77,7 +78,7 @@ public record Finding(
     return proof.isProven();
   }
 
-  boolean isLike(Outcome other) {
+  public boolean isLike(Outcome other) {
     return outcome
         .symptom()
         .filter(own -> other.symptom().filter(own::isLike).isPresent())
@@ -86,7 +87,12 @@ public record Finding(
 
   /** Returns true unless it is plain that other trials on this machine cannot have caused it. */
   boolean needsQuiet() {
-    return !isProven() && !isOwnFault(outcome);
+    return !isProven() && !isOwnFault(outcome) && !isLateByMinutes();
+  }
+
+  /** Other trials do not hold a system up for minutes, and must not have to wait so long. */
+  private boolean isLateByMinutes() {
+    return outcome.shows(Symptom.Kind::isLateness) && first.limitMillis() >= MIN_LATE_MILLIS;
   }
 
   private static boolean isOwnFault(Outcome run) {
@@ -139,7 +145,11 @@ public record Finding(
     // A test that fails once does not confirm a system that stays broken.
     boolean isAsBad = mayBeChance || !result.mayBeChance();
     // An exit is repeated beside other trials, so only an exit or a checker can confirm it there.
-    boolean counts = needsQuiet() || isProven() || isOwnFault(result.outcome());
+    boolean counts =
+        needsQuiet()
+            || isProven()
+            || isOwnFault(result.outcome())
+            || (isLateByMinutes() && result.outcome().shows(Symptom.Kind::isLateness));
     boolean shows = result.accuses() && isAsBad && counts;
     int runs = result.tests().runs();
     if (proof.repeats() == 0 && shows) {

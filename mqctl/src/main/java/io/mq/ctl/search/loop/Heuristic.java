@@ -6,6 +6,8 @@ public enum Heuristic {
   RAREST_FIRST,
   /** Each point gets its likeliest fault before any point gets a second one. */
   LIKELIEST_FAULT_FIRST,
+  /** The table begins with the services that others connect to, and with the likeliest outages. */
+  DEPENDENCIES_FIRST,
   /** The kinds of work get unequal shares of the time. */
   WEIGHTED_SHARES,
   /** With a built-in workload, many attempts share one cluster and one check. */

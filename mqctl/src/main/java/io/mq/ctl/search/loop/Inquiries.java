@@ -123,7 +123,7 @@ final class Inquiries {
         limitMillis > 0
             && finding.proof().repeats() == 0
             && result.outcome().kind() == Outcome.Kind.BACK
-            && result.outcome().backMillis() > limitMillis / 2;
+            && (result.outcome().backMillis() > limitMillis / 2 || known.calm.passesOnce());
     if (isSlow) {
       findings.dismiss(finding::equals);
     } else {

@@ -23,6 +23,7 @@ final class Knowledge {
   final PointCatalog catalog;
   final Ledger ledger;
   final Trust trust;
+  final Oddities oddities;
   final Findings findings;
   private final Map<String, Attempt> fruitful = new LinkedHashMap<>();
   private long slowestMillis;
@@ -41,6 +42,7 @@ final class Knowledge {
     catalog = new PointCatalog(saved.catalog(), layout, options);
     ledger = new Ledger(saved.tallies());
     trust = new Trust(saved.trust(), options);
+    oddities = new Oddities(saved.oddities());
     findings = new Findings(saved.findings(), options, ledger);
     saved.fruitful().forEach(this::addFruitful);
     slowestMillis = saved.slowestMillis();
@@ -53,6 +55,7 @@ final class Knowledge {
         catalog.saved(),
         ledger.all(),
         trust.saved(),
+        oddities.saved(),
         findings.all(),
         fruitful(),
         slowestMillis,
@@ -141,7 +144,13 @@ final class Knowledge {
 
   /** Returns true if the table has such a cell. */
   boolean hasCell(Service service, Outage outage) {
-    return service.fits().contains(outage) && options.selection().includes(service, outage);
+    boolean isPointless =
+        outage.has(Outage.Trait.NEEDS_CALLERS)
+            && !calm.topology().isCalled(service.node())
+            && !options.selection().names(outage);
+    return !isPointless
+        && service.fits().contains(outage)
+        && options.selection().includes(service, outage);
   }
 
   /** Returns the attempts that show what an outage does to a node at no particular point. */

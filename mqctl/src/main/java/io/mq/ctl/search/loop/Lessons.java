@@ -53,9 +53,14 @@ final class Lessons {
         && task.script().fragile().isPresent();
   }
 
-  /** Returns true if the system has missed a limit that was shorter than the user's. */
-  private static boolean isCutShort(Task.Try task, Result result) {
-    return task.script().limitMillis() > 0 && result.outcome().shows(Symptom.Kind.NOT_BACK::equals);
+  /**
+   * Returns true if the system has missed a limit that was too short to suspect it. The ordinary
+   * limit is enough for that, also where a verdict needs the longer one.
+   */
+  private boolean isCutShort(Task.Try task, Result result) {
+    return task.script().limitMillis() > 0
+        && task.script().limitMillis() < known.options.backWithinMillis()
+        && result.outcome().shows(Symptom.Kind.NOT_BACK::equals);
   }
 
   /**
@@ -115,8 +120,13 @@ final class Lessons {
     Outcome outcome = state == State.PASSED ? result.outcome() : round.doubt(index);
     known.ledger.record(attempt, state, outcome, wasFair, result.tookMillis() / round.reached());
     if (attempt.isCell() && state == State.PASSED) {
-      known.trust.rodeOut(attempt, result.tests().failedCases());
-      known.cameBackAfter(Math.max(1, outcome.backMillis()));
+      known.trust.rodeOut(attempt, result.tests());
+      // The minutes that a client needs after a silent outage say nothing about a restart.
+      known.cameBackAfter(
+          attempt.moves().getFirst().isSlowToEnd() ? 0 : Math.max(1, outcome.backMillis()));
+    }
+    if (state == State.PASSED && outcome.kind() == Outcome.Kind.BACK) {
+      known.oddities.survived(attempt, result);
     }
   }
 
@@ -142,7 +152,7 @@ final class Lessons {
         new Finding.Sighting(
             past.isEmpty() ? own : history,
             wasAlone,
-            outcome.shows(Symptom.Kind.KEEPS_FAILING::equals) ? task.script().limitMillis() : 0,
+            outcome.shows(Symptom.Kind::isLateness) ? task.script().limitMillis() : 0,
             result.tests().failedCases().keySet().stream()
                 .filter(name -> !own.fragile().orElse(List.of()).contains(name))
                 .sorted()
@@ -153,6 +163,7 @@ final class Lessons {
 
   /** Takes a run without faults in which some cases may have failed, but passed in the end. */
   void noteFlakes(Result result) {
+    result.tests().failures().forEach(known.oddities::addUsual);
     known.trust.failedWithoutFault(result.tests().failedCases().keySet());
     dismissFlakes();
   }

@@ -115,6 +115,13 @@ public final class Loop {
     }
     List<Shares.Offer> offers = new ArrayList<>(rounds.offers(leftMillis));
     inquiries.offer().ifPresent(offers::add);
+    // A long outage would hold up the pair of runs that lets it wait beside the other trials.
+    if (lanes.most() > 1
+        && known.company.answer() == Company.Answer.UNKNOWN
+        && offers.size() > 1
+        && lanes.limit() > 1) {
+      offers.removeIf(offer -> offer.share() == Share.LONG_CELLS);
+    }
     // A long run holds up the end of a call, and any job that must run alone. So it never fills a
     // gap in which other work is only waiting.
     calm.filter(it -> offers.isEmpty() ? lanes.busy() == 0 : it.millis() <= leftMillis)
@@ -133,13 +140,14 @@ public final class Loop {
   }
 
   /**
-   * A search that finds its bug at once should not wait for this, so by default it comes after as
-   * much work.
+   * A search that finds its bug at once should not wait for this, so by default it comes after half
+   * as much work as the first run took.
    */
   private boolean isPairWorthIt(long leftMillis) {
     return known.company.answer() == Company.Answer.UNKNOWN
         && lanes.limit() > 1
-        && (lanes.isFixed() || shares.totalMillis() - shares.spentMillis(Share.CALM) >= calmMillis)
+        && (lanes.isFixed()
+            || shares.totalMillis() - shares.spentMillis(Share.CALM) >= calmMillis / 2)
         && leftMillis > 2 * calmMillis
         && known.plan().stream().filter(known::isOpen).limit(WORTH_A_PAIR).count() == WORTH_A_PAIR;
   }
@@ -242,7 +250,10 @@ public final class Loop {
         !known.layout.keepsData()
             && Attempt.moves(round.attempts()).stream()
                 .anyMatch(it -> it.outage().has(Outage.Trait.STOPS_NODE));
-    return round.result().isWell() && !hasLostData && known.layout.load() != Layout.Load.TEMPLATE;
+    return round.result().isWell()
+        && !hasLostData
+        && !known.calm.passesOnce()
+        && known.layout.load() != Layout.Load.TEMPLATE;
   }
 
   private void end(Job job, List<Attempt> begun, long millis, boolean isKept) {
@@ -259,7 +270,9 @@ public final class Loop {
 
   private void calmed(Job job, Task.Script script, Result result, boolean wasAlone, long millis) {
     if (result.outcome().kind() != Outcome.Kind.BACK) {
-      failedWithoutFaults(result, wasAlone, job.isSupervised());
+      if (!known.calm.tryEachRunAnew(result)) {
+        failedWithoutFaults(result, wasAlone, job.isSupervised());
+      }
       return;
     }
     calmMillis = known.calm.pace().isEmpty() ? millis : calmMillis;

@@ -95,7 +95,12 @@ public record Move(
 
   /** Returns the longest time that it takes, apart from the wait for the system to serve. */
   public long millis() {
-    return delayMillis + aim.map(Aim::withinMillis).orElse(0L) + forMillis;
+    return delayMillis + aim.map(Aim::withinMillis).orElse(0L) + outage.beginMillis() + forMillis;
+  }
+
+  /** Returns true if the system gets the longer limit for coming back from it. */
+  boolean isSlowToEnd() {
+    return form == Form.WHOLE && outage.has(Outage.Trait.SLOW_TO_END);
   }
 
   private boolean isRelative() {

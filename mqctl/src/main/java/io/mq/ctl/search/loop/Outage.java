@@ -52,12 +52,50 @@ public enum Outage {
       Set.of(),
       new Fault("delay", Map.of("delayMillis", "300")),
       new Fault("client-delay", Map.of("delayMillis", "300"))),
-  POWER_LOSS("lost power", Set.of(Trait.STOPS_NODE, Trait.NEEDS_DISK), new Fault("power-loss")) {
+  POWER_LOSS(
+      "lost power",
+      Set.of(Trait.STOPS_NODE, Trait.NEEDS_DISK, Trait.SLOW_TO_END),
+      new Fault("power-loss")) {
     @Override
     OptionalInt rankAt(Point point) {
       return rankIf(point.unsyncedBytes() > 0, 1);
     }
+
+    // These losses are about the files. Dead connections would only make each of them slow.
+    @Override
+    public Map<String, String> settingsBeyondTable() {
+      return Map.of("tells", "all");
+    }
   },
+  /** The tests are told, since a test that waits for ever is no fault of the system. */
+  VANISH(
+      "vanished",
+      Set.of(Trait.STOPS_NODE, Trait.NEEDS_CALLERS, Trait.SLOW_TO_END),
+      new Fault("vanish", Map.of("tells", "clients"))),
+  NEW_ADDRESS(
+      "came back at a new address",
+      Set.of(Trait.STOPS_NODE, Trait.NEEDS_CALLERS, Trait.SLOW_TO_END),
+      new Fault("new-address")),
+  LATE_START(
+      "was down while the services that use it started",
+      Set.of(Trait.STOPS_NODE, Trait.NEEDS_CALLERS),
+      new Fault("late-start")) {
+    @Override
+    long beginMillis() {
+      return 30_000;
+    }
+  },
+  RECREATE("was recreated", Set.of(Trait.STOPS_NODE), new Fault("recreate")),
+  LONG_STOP(
+      "was down for long",
+      Set.of(Trait.STOPS_NODE, Trait.NEEDS_CALLERS, Trait.SLOW_TO_END, Trait.LONG),
+      new Fault("kill")),
+  /** A client that has not noticed an outage spends no retries, so silence is no long refusal. */
+  LONG_CUT(
+      "was cut off for long",
+      Set.of(Trait.NEEDS_CALLERS, Trait.SLOW_TO_END, Trait.LONG),
+      new Fault("isolate"),
+      new Fault("client-cut")),
   DISK_FAIL("had one sync fail", Trait.OF_DISK_ERRORS, new Fault("disk-fail")) {
     @Override
     OptionalInt rankAt(Point point) {
@@ -81,6 +119,15 @@ public enum Outage {
   /** What follows from an outage for the cluster on which it is tried. */
   public enum Trait {
     STOPS_NODE,
+    /** It tests the services that connect to the node, so there must be some. */
+    NEEDS_CALLERS,
+    /**
+     * A sound client may need minutes to get over it: to notice a dead connection, to forget an
+     * address, or to end the pause between two attempts.
+     */
+    SLOW_TO_END,
+    /** It outlasts the retries of most clients. */
+    LONG,
     /** It needs data in a volume, and a cluster under supervisors. */
     NEEDS_DISK,
     /** It fails one call, so it has no column. The program runs on for a moment, and is killed. */
@@ -103,6 +150,22 @@ public enum Outage {
   /** Returns the outages that have a column in the table. */
   public static List<Outage> columns() {
     return Stream.of(values()).filter(each -> !each.has(Trait.FAILS_CALL)).toList();
+  }
+
+  /** Returns the columns, beginning with those that trigger the most bugs in public reports. */
+  static List<Outage> likeliestFirst() {
+    List<Outage> first = List.of(KILL, VANISH, LATE_START, NEW_ADDRESS, RESET, LONG_STOP, LONG_CUT);
+    return Stream.concat(first.stream(), columns().stream()).distinct().toList();
+  }
+
+  /** Returns the settings of its first fault in a move that is no cell. */
+  public Map<String, String> settingsBeyondTable() {
+    return Map.of();
+  }
+
+  /** Returns the longest time that its fault may need to take effect. */
+  long beginMillis() {
+    return 0;
   }
 
   /** Returns the outages that fit a point, the likeliest to find something first. */

@@ -58,6 +58,12 @@ public record Outcome(
     return symptom.map(Symptom::kind).filter(test).isPresent();
   }
 
+  /** Returns the same run for a service of which the tests say nothing by passing. */
+  Outcome unseen(String service) {
+    String why = service + " runs, but no test reaches it, so it may no longer work.";
+    return new Outcome(Kind.IDLE, symptom, "no test", why, run, failures, backMillis);
+  }
+
   /** Returns the same run as one that proves nothing. */
   Outcome doubted(String why) {
     return new Outcome(Kind.DOUBT, Optional.empty(), "unclear", why, run, failures, backMillis);

@@ -1,5 +1,7 @@
 package io.mq.ctl.search.loop;
 
+import java.util.List;
+
 /**
  * The times of all trials of a search.
  *
@@ -12,6 +14,7 @@ public record Pace(long usualMillis, long atMillis, long forMillis) {
   private static final long SHORTEST_MILLIS = 3_000;
   private static final long LONGEST_MILLIS = 15_000;
   private static final long LATEST_MILLIS = 1_000;
+  private static final long SLOW_SUITE_MILLIS = 2_000;
   private static final long SETTLE_MILLIS = 500;
 
   /**
@@ -27,6 +30,19 @@ public record Pace(long usualMillis, long atMillis, long forMillis) {
         chosenMillis > 0 ? chosenMillis : Math.clamp(fitting, SHORTEST_MILLIS, LONGEST_MILLIS));
   }
 
+  /**
+   * Returns true if a pass of the tests is too costly to have one both after a trial and before the
+   * next.
+   */
+  public static boolean sharesPasses(long usualMillis) {
+    return usualMillis >= SLOW_SUITE_MILLIS;
+  }
+
+  /** Returns true if a case that has passed in a plain outage may just not have met it. */
+  boolean outlastsOutage() {
+    return usualMillis > forMillis;
+  }
+
   /** Tests show by passing that the system serves. Built-in clients need a moment to add data. */
   long settleMillis() {
     return usualMillis > 0 ? 0 : SETTLE_MILLIS;
@@ -40,7 +56,11 @@ public record Pace(long usualMillis, long atMillis, long forMillis) {
   }
 
   /** Returns the time after which a test hangs: it may wait out the outage and the comeback. */
-  public long hangMillis(long backWithinMillis) {
-    return Math.ceilDiv(atMillis + forMillis + backWithinMillis + 3 * usualMillis, 1_000) * 1_000;
+  public long hangMillis(List<Move> moves, long backWithinMillis) {
+    long longest =
+        moves.stream()
+            .mapToLong(it -> it.outage().beginMillis() + it.forMillis())
+            .reduce(forMillis, Math::max);
+    return Math.ceilDiv(atMillis + longest + backWithinMillis + 3 * usualMillis, 1_000) * 1_000;
   }
 }

@@ -81,6 +81,27 @@ public final class Progress {
     return known.catalog.saved();
   }
 
+  public Topology topology() {
+    return known.calm.topology();
+  }
+
+  /** Returns true if each run of the tests gets a new cluster, because they fail on a used one. */
+  public boolean passesOnce() {
+    return known.calm.passesOnce();
+  }
+
+  /** Returns the failures of the tests that convict no one, but are unlike those of an outage. */
+  public List<Outcome> oddities() {
+    return known.oddities.all();
+  }
+
+  /** Returns the services that faults can hit, and that no test has reached. */
+  public List<Service> unreached() {
+    return known.layout.targets().stream()
+        .filter(it -> topology().unreached().contains(it.node()) && !known.calm.hasEnded(it.node()))
+        .toList();
+  }
+
   /** Returns the test cases that have failed without any fault; an empty name is the command. */
   public List<String> flaky() {
     return known.trust.saved().flaky();
@@ -155,10 +176,15 @@ public final class Progress {
             .map(Finding::outcome)
             .or(() -> tally.filter(Tally::isFinal).flatMap(Tally::outcome))
             .orElse(Outcome.UNTRIED);
+    if (outcome.kind() == Outcome.Kind.BACK
+        && topology().unreached().containsAll(attempt.nodes())) {
+      outcome = outcome.unseen(service.name());
+    }
     List<String> hit = attempt.nodes().size() == 1 ? attempt.nodes() : outcome.run().victims();
+    boolean wasTried = outcome.kind() != Outcome.Kind.UNTRIED;
     Optional<Service> twin =
         Optional.of(hit)
-            .filter(_ -> outcome.kind() != Outcome.Kind.UNTRIED && !hit.isEmpty())
+            .filter(_ -> wasTried && !hit.isEmpty())
             .map(nodes -> known.layout.service(nodes.getLast()))
             .filter(other -> !other.equals(service));
     long millis = twin.isPresent() ? 0 : tally.map(Tally::spentMillis).orElse(0L);

@@ -1,5 +1,6 @@
 package io.mq.ctl.search.loop;
 
+import io.mq.ctl.chaos.evidence.Course.TestFailure;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
 import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
 import io.mq.ctl.chaos.evidence.Cued.PointReached;
@@ -37,6 +38,7 @@ public record Result(
    * @param runs how often they ran, apart from the runs before the faults
    * @param failedCases counts the runs in which each case failed although it may have got an
    *     answer; the empty name stands for the whole command
+   * @param failures why they failed
    * @param keepFailing whether a test that had to pass failed again when it was run once more
    * @param shareReports whether they leave reports in their working directory
    */
@@ -44,6 +46,7 @@ public record Result(
       long usualMillis,
       int runs,
       Map<String, Integer> failedCases,
+      List<TestFailure> failures,
       boolean keepFailing,
       boolean shareReports) {}
 
@@ -62,7 +65,8 @@ public record Result(
       long loadEndNanos,
       boolean hasOneLeader,
       List<String> ended,
-      List<String> empty) {}
+      List<String> empty,
+      Topology topology) {}
 
   /** Returns the result of a run that has left no evidence. */
   public static Result unclear(String reason) {
@@ -72,8 +76,8 @@ public record Result(
         false,
         0,
         new Faults(List.of(), List.of(), false),
-        new Tests(0, 0, Map.of(), false, false),
-        new Sights(List.of(), false, 0, false, List.of(), List.of()));
+        new Tests(0, 0, Map.of(), List.of(), false, false),
+        new Sights(List.of(), false, 0, false, List.of(), List.of(), Topology.UNKNOWN));
   }
 
   /** Returns true if the run has a symptom that its moves may have caused. */

@@ -88,7 +88,9 @@ final class Rounds {
         .filter(cell -> known.trust.isUnsettled(cell) && !known.isHopeless(cell))
         .filter(
             cell ->
-                !known.trust.hasComeBack(cell) || known.ledger.runs(cell.key()) < Trust.MAX_RUNS)
+                !known.trust.hasComeBack(cell)
+                    || (known.ledger.runs(cell.key()) < Trust.MAX_RUNS
+                        && !known.pace().outlastsOutage()))
         .toList();
   }
 
@@ -161,7 +163,7 @@ final class Rounds {
             first.isCell() ? 0 : known.lingerMillis(first.isLong()),
             known.comebackMillis() * (runs + 1),
             known.fragile(round),
-            first.isCell() && runs == 0 ? shortLimitMillis() : 0,
+            first.isCell() && runs == 0 ? shortLimitMillis(moves) : 0,
             !first.isCell());
     return new Lanes.Demand(
         new Task.Try(round, script),
@@ -173,14 +175,17 @@ final class Rounds {
   /**
    * When tests that have ridden out all outages keep failing on their answers, the outage has most
    * likely hit a narrow window by luck. That is not worth the whole limit, which the repeats get.
+   * Nor is the longer limit needed to suspect a system, or all of it for tests that run only once.
    */
-  private long shortLimitMillis() {
+  private long shortLimitMillis(List<Move> moves) {
+    Options options = known.options;
     long millis = Math.max(MIN_LIMIT_MILLIS, 3 * known.pace().forMillis());
+    boolean isSlowToEnd = options.limitMillis(moves) > options.backWithinMillis();
     boolean isWorthIt =
         known.layout.load() == Layout.Load.TESTS
-            && known.options.uses(Heuristic.SHORT_FIRST_LIMIT)
-            && known.trust.isSteady()
-            && known.options.backWithinMillis() > 2 * millis;
-    return isWorthIt ? millis : 0;
+            && options.uses(Heuristic.SHORT_FIRST_LIMIT)
+            && (known.calm.passesOnce() || (known.trust.isSteady() && !isSlowToEnd))
+            && options.backWithinMillis() > 2 * millis;
+    return isWorthIt ? millis : isSlowToEnd ? options.backWithinMillis() : 0;
   }
 }

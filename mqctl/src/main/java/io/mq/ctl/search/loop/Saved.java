@@ -18,6 +18,7 @@ public record Saved(
     PointCatalog.Saved catalog,
     List<Tally> tallies,
     Trust.Saved trust,
+    Oddities.Saved oddities,
     List<Finding> findings,
     List<Attempt> fruitful,
     long slowestMillis,
@@ -26,11 +27,21 @@ public record Saved(
   /** A search that has not begun. */
   public static final Saved START =
       new Saved(
-          new Calm.Saved(Optional.empty(), 0, false, List.of(), List.of(), "", Optional.empty()),
+          new Calm.Saved(
+              Optional.empty(),
+              0,
+              false,
+              List.of(),
+              List.of(),
+              Topology.UNKNOWN,
+              false,
+              "",
+              Optional.empty()),
           Company.Answer.UNKNOWN,
           new PointCatalog.Saved(List.of(), List.of(), false),
           List.of(),
           new Trust.Saved(Map.of(), List.of(), false),
+          new Oddities.Saved(List.of(), List.of()),
           List.of(),
           List.of(),
           0,

@@ -76,6 +76,11 @@ public record Selection(List<String> only, List<String> skip) {
     return places(only).stream().anyMatch(place -> place.pattern().matches(point.name()));
   }
 
+  /** Returns true if {@code --only} names an outage. */
+  boolean names(Outage outage) {
+    return terms(only).stream().anyMatch(term -> term.fault().equals(outage.word()));
+  }
+
   private boolean choosesPoints() {
     return only.contains(POINTS) || !places(only).isEmpty();
   }

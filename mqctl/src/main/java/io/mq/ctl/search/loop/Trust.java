@@ -59,9 +59,14 @@ public final class Trust {
     return cells.getOrDefault(cell.key(), Runs.NONE);
   }
 
-  void rodeOut(Attempt cell, Map<String, Integer> failedCases) {
+  void rodeOut(Attempt cell, Result.Tests tests) {
+    Map<String, Integer> now = new TreeMap<>(tests.failedCases());
+    // That may be the very bug, whose window the outage hits in each of its trials.
+    tests.failures().stream()
+        .filter(Oddities::isLoneWrongAnswer)
+        .forEach(it -> now.computeIfPresent(it.name(), (_, runs) -> runs > 1 ? runs - 1 : null));
     Map<String, Integer> failed = new TreeMap<>(runs(cell).failedCases());
-    failedCases.forEach((name, runs) -> failed.merge(name, runs, Integer::sum));
+    now.forEach((name, runs) -> failed.merge(name, runs, Integer::sum));
     cells.put(cell.key(), new Runs(runs(cell).count() + 1, failed));
   }
 
@@ -108,8 +113,7 @@ public final class Trust {
     }
     boolean believesNone =
         names.contains(WHOLE)
-            // If the suite outlasts an outage, its other cases may just not have met one.
-            || pace.usualMillis() > pace.forMillis()
+            || pace.outlastsOutage()
             || !plain.stream().allMatch(this::hasComeBack)
             || (toleratesDiskErrors && hasDiskError(moves));
     return believesNone ? Optional.empty() : Optional.of(List.copyOf(names));

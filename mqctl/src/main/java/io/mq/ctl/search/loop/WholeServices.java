@@ -1,6 +1,7 @@
 package io.mq.ctl.search.loop;
 
 import io.mq.ctl.search.loop.Attempt.Share;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -9,18 +10,23 @@ import java.util.stream.Stream;
 /** The source of the table: each outage of each service, at no particular point. */
 final class WholeServices implements Source {
 
-  /** By column, so that the likeliest outages come first. */
   @Override
   public List<Attempt> attempts(Knowledge known) {
+    boolean isOrdered = known.options.uses(Heuristic.DEPENDENCIES_FIRST);
     Set<Attempt> attempts = new LinkedHashSet<>();
-    for (Outage outage : Outage.columns()) {
+    for (Outage outage : isOrdered ? Outage.likeliestFirst() : Outage.columns()) {
       for (Service service : known.layout.targets()) {
         if (known.hasCell(service, outage) && known.calm.idle(service, outage).isEmpty()) {
           attempts.addAll(covering(known, service, outage));
         }
       }
     }
-    return List.copyOf(attempts);
+    Topology topology = known.calm.topology();
+    return attempts.stream()
+        .sorted(
+            Comparator.comparing(
+                (Attempt it) -> isOrdered && it.nodes().stream().noneMatch(topology::isCalled)))
+        .toList();
   }
 
   /** Returns the attempts that fill a cell: its own, or those of equal replicas. */
@@ -65,8 +71,14 @@ final class WholeServices implements Source {
   private static Attempt attempt(
       Knowledge known, String key, Outage outage, String selector, List<Service> victims) {
     Pace pace = known.pace();
-    Move move = Move.after(pace.atMillis(), outage, selector, pace.forMillis()).in(Move.Form.WHOLE);
+    boolean isLong = outage.has(Outage.Trait.LONG);
+    long forMillis = isLong ? known.options.longMillis() : pace.forMillis();
+    Move move = Move.after(pace.atMillis(), outage, selector, forMillis).in(Move.Form.WHOLE);
+    Share share = isLong ? Share.LONG_CELLS : Share.TABLE;
+    if (!known.layout.hasTests() && outage.has(Outage.Trait.NEEDS_CALLERS)) {
+      share = Share.CELLS_OF_PEERS;
+    }
     return new Attempt(
-        key, "", Share.TABLE, List.of(move), victims.stream().map(Service::node).toList(), "");
+        key, "", share, List.of(move), victims.stream().map(Service::node).toList(), "");
   }
 }

@@ -37,6 +37,7 @@ import io.mq.ctl.events.EventFeed;
 import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
 import io.mq.ctl.fault.Faults;
+import io.mq.ctl.fault.Machines;
 import io.mq.ctl.fault.Minority;
 import io.mq.ctl.fault.NodePoints;
 import io.mq.ctl.fault.ProgramDisks;
@@ -70,6 +71,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
   private final ClientLogs clientLogs = new ClientLogs();
   private final long sidecarLogSize;
   private final Optional<ProgramState> sidecar;
+  private final Optional<Machines> machines;
   private final Map<NodeId, Long> logSizes = new TreeMap<>();
 
   protected ClusterSystem(Cluster cluster) {
@@ -80,6 +82,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
     nodes().forEach(node -> logSizes.put(node, cluster.log(node).size()));
     sidecarLogSize = new NodeLog(cluster.folder().sidecarLogFile()).size();
     sidecar = cluster.state().program().filter(SidecarProcess::isRunning);
+    machines = Optional.of(cluster).filter(it -> it.state().isSandboxed()).map(Machines::new);
   }
 
   /** Returns the traits of a cluster that runs another program. */
@@ -87,6 +90,12 @@ public abstract class ClusterSystem implements SystemUnderTest {
     Offers offers = Offers.of(Need.PROCESSES, Need.PAUSE, Need.NETWORK);
     if (program.isSandboxed()) {
       offers = offers.with(Need.PACKETS, Need.SANDBOX);
+    }
+    if (program.isSandboxed() && !program.usesAddresses()) {
+      offers = offers.with(Need.NAMES);
+    }
+    if (program.keepsData()) {
+      offers = offers.with(Need.DATA);
     }
     Optional<String> noNetworkFaults = program.system().flatMap(OtherSystem::noNetworkFaults);
     if (noNetworkFaults.isPresent()) {
@@ -108,6 +117,9 @@ public abstract class ClusterSystem implements SystemUnderTest {
               : offers.without("it needs at least three nodes", Need.WIPE, Need.MEMBERS);
     }
     List<Container> containers = program.description().get(Fields.CONTAINERS);
+    if (!containers.isEmpty()) {
+      offers = offers.with(Need.CONTAINERS);
+    }
     Optional<String> noDiskFaults = Container.diskRefusal(containers);
     if (noDiskFaults.isPresent()) {
       offers = offers.without(noDiskFaults.get(), Need.DISKS);
@@ -267,7 +279,9 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final Optional<String> distortion() {
-    return Inside.unsharedFile(cluster.folder(), cluster.state())
+    return machines
+        .flatMap(Machines::takeLoss)
+        .or(() -> Inside.unsharedFile(cluster.folder(), cluster.state()))
         .or(() -> Copies.changedInput(cluster.folder(), cluster.state()));
   }
 
@@ -295,6 +309,11 @@ public abstract class ClusterSystem implements SystemUnderTest {
       case NodeKind.Mqnode _ -> Optional.empty();
       case NodeKind.Other _ -> Optional.of(new ProgramDisks(cluster));
     };
+  }
+
+  @Override
+  public final Optional<Machines> machines() {
+    return machines;
   }
 
   @Override

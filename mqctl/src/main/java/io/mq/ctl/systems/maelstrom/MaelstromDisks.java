@@ -10,6 +10,7 @@ import io.mq.ctl.disk.Supervisor;
 import io.mq.ctl.disk.Supervisor.Job;
 import io.mq.ctl.fault.Disks;
 import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.fault.Tells;
 import io.mq.shared.fault.Effect.SlowForce;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultTable;
@@ -114,7 +115,7 @@ final class MaelstromDisks extends Disks implements AutoCloseable {
   }
 
   @Override
-  protected Optional<PowerLoss> losePowerOf(NodeId node, OptionalLong seed) {
+  protected Optional<PowerLoss> losePowerOf(NodeId node, OptionalLong seed, Tells tells) {
     afflicted.add(node);
     OptionalLong own = seed.isPresent() ? OptionalLong.of(seed.getAsLong() + node.number()) : seed;
     return supervisors.get(node).losePower(own);

@@ -59,9 +59,10 @@ podman() {
     "${options[@]}" "$@"
 }
 
-# The container keeps its own files across restarts, as with docker restart, until its data is wiped.
+# The container keeps its own files across restarts, as with docker restart, until it is recreated or
+# its data is wiped.
 create_once() {
-  [[ ! -e $volumes/.container-created ]] || return 0
+  [[ ! -e $volumes/.container-created || -e $folder/recreate ]] || return 0
   rm -rf "$folder/store" "$folder/id"
   local name i
   for ((i = 0; i < ${#access[@]}; i += 3)); do
@@ -81,6 +82,9 @@ create_once() {
     tar -C "$run/tree" -c "./$workdir" | podman cp --archive=false - node:/
     podman init node > /dev/null
   fi
+  rm -f "$folder/recreate"
+  # What the first container has written to its volumes is as synced as it was.
+  [[ ! -e $volumes/.container-created ]] || return 0
   : > "$volumes/.container-created"
   find "${volumes%/*}" \( -type f -o -type d \) -exec sync {} +
 }

@@ -46,7 +46,7 @@ class TestResultTest {
     return TestResult.of(
             new TestResult.Ended(
                 exitCode, output.lines().toList(), cases, traffic, List.of(KILL), 1, 1_000),
-            Optional.of(Pattern.compile("Busy")))
+            new TestResult.Leniency(Optional.of(Pattern.compile("Busy")), _ -> false, false))
         .end();
   }
 
@@ -162,6 +162,128 @@ class TestResultTest {
     assertEquals(List.of(), TapReport.read(List.of("not ok, says the server")));
     assertEquals(
         TestEnd.SKIPPED, end(0, "", TapReport.read(List.of("1..0 # SKIP no server")), View.EXACT));
+  }
+
+  private static List<String> tap(String text) {
+    return TapReport.read(text.lines().toList()).stream()
+        .map(each -> each.name() + " " + each.status())
+        .toList();
+  }
+
+  @Test
+  void a_parent_in_tap_counts_if_it_has_a_failure_of_its_own_and_a_todo_covers_its_subtests() {
+    String subtest = "    not ok 1 - part\n    1..1\n";
+
+    assertEquals(
+        List.of("part FAILED"), tap(subtest + "not ok 1 - all\n  error: '1 subtest failed'\n1..1"));
+    assertEquals(
+        List.of("part FAILED", "all FAILED_CHECK"),
+        tap(subtest + "not ok 1 - all\n  code: 'ERR_ASSERTION'\n1..1"));
+    assertEquals(List.of("part SKIPPED"), tap(subtest + "not ok 1 - all # todo\n1..1"));
+  }
+
+  @Test
+  void a_suite_that_bails_out_has_failed_whatever_its_exit_code() {
+    String output = "ok 1 - first\nBail out! no database";
+
+    assertEquals(List.of("first PASSED", "Bail out! FAILED"), tap(output));
+    assertEquals(
+        TestEnd.FAILED,
+        end(0, output, TapReport.read(output.lines().toList()), View.EXACT, answered(100)));
+  }
+
+  private static List<TestCase> report(Path folder, String name, String text) throws IOException {
+    Path own = Files.createTempDirectory(folder, "run");
+    Files.writeString(own.resolve(name), "\uFEFF" + text);
+    return new Reports(folder).read(List.of("test"), own, 2, false, List.of());
+  }
+
+  @Test
+  void a_long_report_is_read_from_its_first_line_after_a_byte_order_mark(@TempDir Path folder)
+      throws IOException {
+    String text = "not ok 1 - first\n" + ("# " + "x".repeat(400) + "\n").repeat(1_000) + "1..1";
+
+    assertEquals(
+        List.of("first"), report(folder, "a.tap", text).stream().map(TestCase::name).toList());
+  }
+
+  @Test
+  void parents_in_go_and_todo_tests_in_node_are_no_failures(@TempDir Path folder)
+      throws IOException {
+    List<TestCase> cases =
+        report(
+            folder,
+            "a.xml",
+            """
+            <?xml version="1.0"?><testsuite>
+              <testcase name="A/b"><failure message="Failed">a_test.go:9: status 503</failure></testcase>
+              <testcase name="A"><failure message="Failed">=== RUN   A&#10;--- FAIL: A (0.00s)</failure></testcase>
+              <testcase name="C/d"><failure message="Failed">c_test.go:9: status 503</failure></testcase>
+              <testcase name="C"><failure message="Failed">c_test.go:12: want 1, got 2</failure></testcase>
+              <testcase name="later"><skipped type="todo"/><failure message="not yet"/></testcase>
+            </testsuite>
+            """);
+
+    assertEquals(
+        List.of("A/b", "C/d", "C"),
+        cases.stream().filter(TestCase::hasFailed).map(TestCase::name).toList());
+  }
+
+  @Test
+  void a_rerun_excuses_a_lost_connection_but_no_wrong_answer(@TempDir Path folder)
+      throws IOException {
+    String xml =
+        "<testsuite><testcase name='a'><flakyFailure type='%s'"
+            + " message='9'/></testcase></testsuite>";
+    List<TestCase> wrong = report(folder, "a.xml", xml.formatted("java.lang.AssertionError"));
+    List<TestCase> lost = report(folder, "a.xml", xml.formatted("java.net.ConnectException"));
+
+    assertEquals(TestEnd.FAILED, end(0, "", wrong, View.EXACT, answered(700), answered(800)));
+    assertEquals(TestEnd.PASSED, end(0, "", lost, View.EXACT, refused(500), answered(700)));
+  }
+
+  private static Contact http(long millis, String request, int status) {
+    return new Contact(
+        "n1",
+        millis,
+        true,
+        millis + 1,
+        millis + 1,
+        0,
+        millis + 2,
+        Contact.End.BY_TEST,
+        List.of(new Contact.Exchange(millis + 1, request.hashCode(), status)));
+  }
+
+  private static TestResult inOutage(Contact... contacts) {
+    Traffic traffic = new Traffic(List.of(contacts), View.EXACT);
+    return TestResult.of(
+        new TestResult.Ended(
+            1, List.of("expected 1, got 2"), List.of(), traffic, List.of(KILL), 1, 20_000),
+        new TestResult.Leniency(Optional.empty(), _ -> false, true));
+  }
+
+  @Test
+  void where_outages_are_allowed_the_statuses_of_http_tell_one_from_a_wrong_answer() {
+    TestResult rejected = inOutage(http(700, "POST /a", 502));
+    TestResult wrong = inOutage(http(700, "POST /a", 201), http(800, "GET /a", 200));
+
+    assertEquals(
+        List.of(TestEnd.REJECTED, List.of()), List.of(rejected.end(), rejected.failures()));
+    assertEquals(TestEnd.FAILED, wrong.end());
+    assertEquals(List.of(new TestResult.Failure("", "expected 1, got 2", true)), wrong.failures());
+    assertEquals(
+        TestEnd.FAILED, inOutage(http(700, "POST /a", 503), http(800, "POST /a", 201)).end());
+    assertEquals(TestEnd.FAILED, end(1, "got 502", http(700, "POST /a", 502)));
+  }
+
+  @Test
+  void a_test_that_polls_is_believed_only_if_it_has_waited_for_a_while() {
+    Contact first = http(700, "GET /job", 200);
+    Contact second = http(800, "GET /job", 200);
+
+    assertEquals(TestEnd.UNCLEAR, inOutage(first, second, http(900, "GET /job", 200)).end());
+    assertEquals(TestEnd.FAILED, inOutage(first, second, http(9_000, "GET /job", 200)).end());
   }
 
   @Test

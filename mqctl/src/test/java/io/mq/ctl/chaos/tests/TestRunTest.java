@@ -96,7 +96,7 @@ class TestRunTest implements TestHost {
     }
 
     try (TestRun run = run()) {
-      assertTrue(run.prepare(0));
+      assertTrue(run.prepare(0, false));
       run.start();
       waitFor("all drivers")
           .until(() -> lines("serial_driver_c") > 3 && lines("parallel_driver_b") > 3);
@@ -132,7 +132,7 @@ class TestRunTest implements TestHost {
     script("eventually_b", "true");
 
     try (TestRun run = run()) {
-      assertTrue(run.prepare(0));
+      assertTrue(run.prepare(0, false));
       run.start();
       waitFor("three processes").until(() -> lines("pids") == 3);
       run.stop();
@@ -158,7 +158,7 @@ class TestRunTest implements TestHost {
     script("finally_b", "true");
 
     try (TestRun run = run(new Option(TestPlan.TIMEOUT, "200ms"))) {
-      assertTrue(run.prepare(0));
+      assertTrue(run.prepare(0, false));
       run.start();
       waitFor("the time limit").until(run::isOver);
       run.await();
@@ -175,7 +175,7 @@ class TestRunTest implements TestHost {
     script("anytime_a", "true");
 
     try (TestRun run = run(new Option(TestPlan.AWAIT_SETUP, "100ms"))) {
-      assertFalse(run.prepare(0));
+      assertFalse(run.prepare(0, false));
     }
     assertTrue(verdict().startsWith("UNDECIDED no node reported setup_complete"), verdict());
   }
@@ -191,7 +191,7 @@ class TestRunTest implements TestHost {
         """);
 
     try (TestRun run = run(new Option(TestPlan.AWAIT_SETUP, "2m"))) {
-      assertTrue(run.prepare(0));
+      assertTrue(run.prepare(0, false));
       run.start();
       waitFor("the assertion").until(run::isOver);
     }
@@ -210,7 +210,7 @@ class TestRunTest implements TestHost {
         """);
 
     try (TestRun run = run()) {
-      assertTrue(run.prepare(0));
+      assertTrue(run.prepare(0, false));
       run.start();
       waitFor("the driver").until(run::isOver);
       run.await();
@@ -226,7 +226,7 @@ class TestRunTest implements TestHost {
     script("eventually_c", "true");
 
     try (TestRun run = run()) {
-      assertTrue(run.prepare(0));
+      assertTrue(run.prepare(0, false));
       run.start();
       waitFor("a driver").until(() -> lines("began") == 1);
       run.stop();

@@ -110,7 +110,9 @@ class SymptomTest {
   @Test
   void an_exit_explains_the_tests_that_fail_after_it() throws IOException {
     String wrong = fails("failed: exit code 1");
-    Exit exit = new Exit(4_500_000, "n2", 1, false, false, List.of("Error: connection lost"));
+    Exit exit =
+        new Exit(
+            4_500_000, "n2", 1, false, false, List.of("Error: connection lost"), Optional.empty());
 
     Symptom symptom = symptom(LIMIT, wrong, wrong, Optional.of(exit)).orElseThrow();
 

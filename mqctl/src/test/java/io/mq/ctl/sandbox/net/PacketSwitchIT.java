@@ -24,15 +24,20 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.NoRouteToHostException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -77,6 +82,8 @@ class PacketSwitchIT {
             PacketSwitchIT::a_fault_of_one_port_meets_all_fragments_and_no_other_port,
             PacketSwitchIT::a_reset_takes_the_place_of_a_reply_and_ends_both_sides,
             PacketSwitchIT::a_delay_ends_with_its_lease,
+            PacketSwitchIT::an_unplugged_host_closes_only_the_connections_of_those_it_tells,
+            PacketSwitchIT::a_host_that_has_moved_keeps_its_first_address_only_for_clients,
             PacketSwitchIT::what_a_stalled_switch_misses_is_counted)) {
       try (TestNetwork network = new TestNetwork()) {
         story.tell(network);
@@ -176,6 +183,58 @@ class PacketSwitchIT {
       receiver.setSoTimeout(50_000);
       assertEquals("late", receive(receiver));
       assertTrue(System.nanoTime() - began >= 300_000_000);
+    }
+  }
+
+  private static void an_unplugged_host_closes_only_the_connections_of_those_it_tells(
+      TestNetwork network) throws Exception {
+    try (ServerSocket server = network.listen(N1, 80);
+        Socket peer = network.connect(N2, N1, 80);
+        Socket client = network.connect(CLIENT, N1, 80)) {
+      List<Socket> accepted = List.of(server.accept(), server.accept());
+      network.packetSwitch.unplug(N1, Set.of(CLIENT));
+      for (Socket each : accepted) {
+        each.close();
+      }
+      network.packetSwitch.plugBack(N1);
+
+      assertEquals(-1, client.getInputStream().read());
+      // The packets of a host keep their order, so a FIN would have come before this answer.
+      try (Socket later = network.connect(N2, N1, 80);
+          Socket node = server.accept()) {
+        node.getOutputStream().write('!');
+        assertEquals('!', later.getInputStream().read());
+      }
+      peer.setSoTimeout(1);
+      assertThrows(SocketTimeoutException.class, () -> peer.getInputStream().read());
+      peer.setSoTimeout(client.getSoTimeout());
+      peer.getOutputStream().write('?');
+      assertThrows(SocketException.class, () -> peer.getInputStream().read());
+    }
+  }
+
+  private static void a_host_that_has_moved_keeps_its_first_address_only_for_clients(
+      TestNetwork network) throws Exception {
+    for (String address : List.of("10.77.0.101", "10.77.0.102")) {
+      network.on(
+          N1,
+          () -> {
+            network.packetSwitch.move(N1);
+            return null;
+          });
+      assertEquals(address, network.packetSwitch.addressOf(N1));
+    }
+    try (ServerSocket server = network.listen(N1, 80);
+        ServerSocket other = network.listen(N2, 80);
+        Socket _ = network.connect(CLIENT, N1, 80);
+        Socket _ =
+            network.on(
+                N2, () -> new Socket(InetAddress.ofLiteral("10.77.0.102"), server.getLocalPort()));
+        Socket _ = network.connect(N1, N2, 80);
+        Socket caller = other.accept()) {
+      assertEquals("10.77.0.102", caller.getInetAddress().getHostAddress());
+      Exception e = assertThrows(ExecutionException.class, () -> network.connect(N2, N1, 80));
+      assertEquals(NoRouteToHostException.class, e.getCause().getClass());
     }
   }
 

@@ -31,7 +31,7 @@ final class TestNetwork implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 60_000;
 
   final FaultTables tables = new FaultTables(List.of(N1, N2, N3), (_, _) -> {});
-  private final PacketSwitch packetSwitch = new PacketSwitch(tables, _ -> false);
+  final PacketSwitch packetSwitch = new PacketSwitch(tables, _ -> false);
   private final Map<NodeId, ExecutorService> threads = new HashMap<>();
 
   TestNetwork() throws Exception {

@@ -1,0 +1,182 @@
+package io.mq.ctl.e2e;
+
+import static io.mq.ctl.e2e.CrashIT.assertSays;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.e2e.Tool.Ended;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The outages that test how a service treats its connections, on a shop with one bug at a time. */
+@EnabledOnOs(OS.LINUX)
+@Timeout(600)
+class OutagesIT {
+
+  /** Counts the charges of each order, and says hello to those who only listen. */
+  private static final String BANK =
+      """
+      import collections, http.server, socket, threading
+      charges, listeners, news = collections.Counter(), [], socket.create_server(("", 7001))
+      def greet():
+          while True:
+              listeners.append(news.accept()[0])
+      class Bank(http.server.BaseHTTPRequestHandler):
+          def do_GET(self):
+              charges[self.path] += self.command == "POST"
+              self.send_response(200 if listeners else 503)
+              self.send_header("Charges", charges[self.path])
+              self.end_headers()
+          do_POST = do_GET
+      threading.Thread(target=greet, daemon=True).start()
+      http.server.ThreadingHTTPServer(("", 7000), Bank).serve_forever()
+      """;
+
+  private static final String SHOP =
+      """
+      import http.server, os, socket, sys, threading, time, urllib.request
+      bug = sys.argv[1]
+      bank = socket.gethostbyname("bank") if bug == "keeps-address" else "bank"
+      def listen():
+          first = True
+          while True:
+              try:
+                  with socket.create_connection((bank, 7001), 1) as link:
+                      first = False
+                      link.settimeout(None)
+                      if bug != "never-pings":
+                          while True:
+                              link.send(b".")
+                              time.sleep(0.2)
+                      link.recv(1)
+              except OSError:
+                  if first and bug == "tries-once":
+                      print("Error: no bank at the start", flush=True)
+                      os._exit(1)
+                  time.sleep(0.1)
+      class Shop(http.server.BaseHTTPRequestHandler):
+          def do_POST(self):
+              status = 502
+              for _ in range(2 if bug == "charges-twice" else 1):
+                  try:
+                      urllib.request.urlopen(f"http://{bank}:7000{self.path}", b"", 1)
+                      status = 200
+                      break
+                  except OSError:
+                      pass
+              self.send_response(status)
+              self.end_headers()
+      threading.Thread(target=listen, daemon=True).start()
+      http.server.ThreadingHTTPServer(("", 7000), Shop).serve_forever()
+      """;
+
+  private static final String TEST =
+      """
+      set -e
+      order=$(date +%s%N)
+      curl -fsS -m 5 -X POST http://shop:7000/orders/$order
+      charges=$(curl -fsS -m 5 -D - http://bank:7000/orders/$order)
+      case $charges in *"Charges: 1"*) ;; *) echo "expected 1 charge"; exit 1 ;; esac
+      """;
+
+  @TempDir Path folder;
+  private Tool mqctl;
+
+  @BeforeEach
+  void open() throws Exception {
+    Stream.of("python3", "curl").forEach(RequiredProgram::find);
+    Files.writeString(folder.resolve("bank.py"), BANK);
+    Files.writeString(folder.resolve("shop.py"), SHOP);
+    Files.writeString(folder.resolve("test.sh"), TEST);
+    mqctl = new Tool();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    if (mqctl != null) {
+      mqctl.close();
+    }
+  }
+
+  private Ended chaos(String bug, String line) throws Exception {
+    Files.writeString(
+        folder.resolve("cluster.yaml"),
+        """
+        nodes: 2
+        sandbox: true
+        keeps_data: true
+        one_by_one: true
+        port: 7000
+        ready: "{port}"
+        command: python3 -I {folder}/shop.py %s
+        per_node: {n1: {names: [bank], command: "python3 -I {folder}/bank.py"}, n2: {names: [shop]}}
+        """
+            .formatted(bug));
+    return mqctl.runProgram(
+        Path.of("/bin/sh"),
+        "-c",
+        "cd '%s' && '%s' chaos %s -f cluster.yaml -- sh test.sh"
+            .formatted(folder, mqctl.launcher(), line));
+  }
+
+  private Ended survive(String bug, String fault) throws Exception {
+    Files.writeString(
+        folder.resolve("s.yaml"),
+        "{duration: 60s, linger: 0s, faults: [{nodes: n1, for: 300ms, %s}]}".formatted(fault));
+    return chaos(bug, "run --schedule s.yaml --back-within 5s");
+  }
+
+  @Test
+  void a_sound_service_comes_back_from_them_all() throws Exception {
+    Ended run =
+        chaos(
+            "none",
+            "search --only vanish,new-address,late-start,long-stop,long-cut --skip shop,points"
+                + " --for 1s --long 2s --jobs 1");
+
+    assertSays(0, "a long one 2s.*OK The system came back from all 5 faults", run);
+  }
+
+  @Test
+  void a_service_that_only_listens_misses_a_vanishing_and_a_power_loss() throws Exception {
+    assertSays(4, "VIOLATION After vanish of bank", survive("never-pings", "kind: vanish"));
+    assertSays(4, "VIOLATION After power-loss of bank", survive("never-pings", "kind: power-loss"));
+    assertSays(0, "OK", survive("never-pings", "kind: power-loss, tells: all"));
+  }
+
+  @Test
+  void a_service_that_looks_a_name_up_once_loses_its_dependency() throws Exception {
+    assertSays(
+        4, "VIOLATION After new-address of bank", survive("keeps-address", "kind: new-address"));
+  }
+
+  @Test
+  void a_service_that_connects_only_once_exits_when_it_starts_first() throws Exception {
+    assertSays(
+        4,
+        "VIOLATION After bank was down while [^\n]* shop exited with 1 [^\n]*no bank at the start",
+        chaos("tries-once", "search --only bank:late-start --confirm 1"));
+    String page = Files.readString(folder.resolve("runs/latest/report.html"));
+    assertTrue(
+        page.matches("(?s).*VIOLATION.*href=\"[^\"]*repeat[^\"]*/report.html\".*<table>.*"), page);
+  }
+
+  @Test
+  void a_wrong_answer_is_found_although_the_test_also_fails_in_each_outage() throws Exception {
+    Ended run =
+        chaos(
+            "charges-twice",
+            "search --only 'reset before reply POST /orders on 7000 to n*' --confirm 1 --time 2m");
+
+    assertSays(4, "VIOLATION After bank had one connection reset[^\n]*expected 1 charge", run);
+  }
+}
