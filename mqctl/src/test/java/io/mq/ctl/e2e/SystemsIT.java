@@ -163,7 +163,8 @@ class SystemsIT {
     Ended run = judge("zookeeper/cluster.yaml", "g-set", kills);
 
     assertEquals(4, run.status(), run.toString());
-    assertTrue(run.out().matches("(?s).*LOST in \\S*g-set.*"), run.toString());
+    // The stale node has the gap. Whether all others get it depends on who wins the election.
+    assertTrue(run.out().matches("(?s).*(LOST|MISSING) in \\S*g-set.*"), run.toString());
   }
 
   @Test
