@@ -150,7 +150,7 @@ class SoakIT {
     String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     process.waitFor();
     long used = 0;
-    Matcher matcher = Pattern.compile("total [0-9]+K, used ([0-9]+)K").matcher(text);
+    Matcher matcher = Pattern.compile("(?:total|committed) [0-9]+K, used ([0-9]+)K").matcher(text);
     while (matcher.find()) {
       used += Long.parseLong(matcher.group(1));
     }
