@@ -6,6 +6,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The report of a search: its findings, and then its table. Both link to the reports of their runs.
@@ -39,6 +42,17 @@ public record SearchPage(
    */
   public record Section(String title, List<String> lines, String link) {}
 
+  private static final int MAX_COLUMNS = 7;
+
+  /** Splits the columns of a wide table into parts, each of which begins with the first. */
+  public static List<List<Integer>> parts(int columns) {
+    return IntStream.range(1, columns)
+        .boxed()
+        .gather(Gatherers.windowFixed(MAX_COLUMNS))
+        .map(part -> Stream.concat(Stream.of(0), part.stream()).toList())
+        .toList();
+  }
+
   /** Writes the page, which works offline. */
   public void write(Path file) throws IOException {
     StringBuilder html = new StringBuilder();
@@ -55,15 +69,18 @@ public record SearchPage(
       }
       html.append('\n');
     }
-    html.append("<table>\n<tr>");
-    columns.forEach(column -> html.append(element("th", column)));
-    html.append("</tr>\n");
-    for (List<Cell> row : rows) {
-      html.append("<tr>");
-      row.forEach(cell -> html.append(html(cell)));
+    for (List<Integer> part : parts(columns.size())) {
+      html.append("<table>\n<tr>");
+      part.forEach(column -> html.append(element("th", columns.get(column))));
       html.append("</tr>\n");
+      for (List<Cell> row : rows) {
+        html.append("<tr>");
+        part.forEach(column -> html.append(html(row.get(column))));
+        html.append("</tr>\n");
+      }
+      html.append("</table>\n");
     }
-    html.append("</table>\n").append(element("p", legend));
+    html.append(element("p", legend));
 
     for (List<List<String>> table : tables) {
       html.append("\n<table>");

@@ -368,7 +368,7 @@ final class Reading {
     List<String> lines = new ArrayList<>();
     layout.services().stream()
         .sorted(Comparator.comparing(each -> !first.equals(Optional.of(each.node()))))
-        .map(each -> lastLines(each, first.orElse("")))
+        .map(each -> lastLines(each, verdict.symptom().flatMap(Symptom::node).orElse("")))
         .filter(log -> !log.isEmpty())
         .limit(MAX_LOGS)
         .forEach(lines::addAll);
@@ -387,7 +387,7 @@ final class Reading {
     return lines;
   }
 
-  /** The culprit's log is shown around its error, which may lie far above the end. */
+  /** A node that has failed itself gets more lines. Its error may lie far above the end. */
   private List<String> lastLines(Service service, String culprit) {
     List<String> lines =
         new NodeLog(result.folder().logs().resolve(service.node() + ".log"))

@@ -49,7 +49,11 @@ public record Contact(
    *
    * @param request a hash of the method and the path, without the query
    */
-  public record Exchange(long answeredMillis, int request, int status) {}
+  public record Exchange(long answeredMillis, int request, int status) {
+
+    /** The status of an answer that has begun, but has not arrived whole. */
+    public static final int CUT_SHORT = 0;
+  }
 
   /** Clients send a goodbye, such as that of TLS, and close without waiting for an answer. */
   static final long GOODBYE_MILLIS = 100;

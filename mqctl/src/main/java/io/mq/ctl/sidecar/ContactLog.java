@@ -5,9 +5,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SequencedSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -22,7 +24,6 @@ public final class ContactLog {
 
   private static final int MAX_EXCHANGES = 100;
   private static final Pattern REQUEST = Pattern.compile("[A-Z]{3,10} /[^ ?]*");
-  private static final Pattern RESPONSE = Pattern.compile("HTTP/1\\.[01] ([2-5][0-9]{2})");
 
   /**
    * The contacts since some time.
@@ -48,6 +49,10 @@ public final class ContactLog {
     private long closedMillis;
     private final Deque<Contact.Exchange> exchanges = new ArrayDeque<>(1);
     private OptionalInt request = OptionalInt.empty();
+    private String method = "";
+
+    /** The last answer, as long as it is not whole. */
+    private Optional<HttpAnswer> answer = Optional.empty();
 
     private Flow(NodeId node) {
       this.node = node.toString();
@@ -70,24 +75,37 @@ public final class ContactLog {
     public void sent(String start) {
       Matcher line = REQUEST.matcher(start);
       synchronized (ContactLog.this) {
-        request = line.lookingAt() ? OptionalInt.of(line.group().hashCode()) : request;
+        if (line.lookingAt()) {
+          request = OptionalInt.of(line.group().hashCode());
+          method = start.substring(0, start.indexOf(' '));
+          answer = Optional.empty();
+        }
       }
     }
 
-    /** Takes the first bytes of a packet of the node, which may begin the answer to that. */
-    public void received(String start) {
-      Matcher line = RESPONSE.matcher(start);
+    /** Takes the bytes of a packet of the node, which are read only if HTTP's answer is due. */
+    public void received(Supplier<String> data) {
       synchronized (ContactLog.this) {
-        if (request.isPresent() && line.lookingAt()) {
-          if (exchanges.size() == MAX_EXCHANGES) {
-            exchanges.removeFirst();
+        if (answer.isPresent()) {
+          answer.get().add(data.get());
+          Contact.Exchange begun = exchanges.removeLast();
+          note(begun.answeredMillis(), begun.request());
+        } else if (request.isPresent()) {
+          answer = HttpAnswer.begunBy(data.get(), method);
+          if (answer.isPresent()) {
+            note(System.currentTimeMillis(), request.getAsInt());
+            request = OptionalInt.empty();
           }
-          exchanges.add(
-              new Contact.Exchange(
-                  System.currentTimeMillis(), request.getAsInt(), Integer.parseInt(line.group(1))));
-          request = OptionalInt.empty();
         }
       }
+    }
+
+    private void note(long millis, int asked) {
+      if (exchanges.size() == MAX_EXCHANGES) {
+        exchanges.removeFirst();
+      }
+      exchanges.add(new Contact.Exchange(millis, asked, answer.orElseThrow().status()));
+      answer = answer.filter(it -> !it.isWhole());
     }
 
     /** Notes data of the node. */

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** What the answers that a failed case got over plain HTTP say about its failure. */
 enum HttpAnswers {
-  /** A server said that it could not serve a request, and the case got no better answer to it. */
+  /** A server could not serve a request or finish its answer, and the case got no better one. */
   ERROR,
   /** The case asked the same thing several times, and gave up sooner than a system may recover. */
   GAVE_UP,
@@ -50,7 +50,8 @@ enum HttpAnswers {
   }
 
   private static boolean isError(int status) {
-    return status >= HttpURLConnection.HTTP_INTERNAL_ERROR
-        && status != HttpURLConnection.HTTP_NOT_IMPLEMENTED;
+    return status == Exchange.CUT_SHORT
+        || (status >= HttpURLConnection.HTTP_INTERNAL_ERROR
+            && status != HttpURLConnection.HTTP_NOT_IMPLEMENTED);
   }
 }

@@ -4,11 +4,13 @@ import io.mq.ctl.chaos.verdict.Symptom.Kind;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
+import io.mq.ctl.point.StableText;
 import io.mq.ctl.support.ErrorLine;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** Gives the symptom of a violation that the checker of the user's tests has found. */
 final class TestSymptom {
@@ -43,11 +45,15 @@ final class TestSymptom {
             .mapToLong(Operation::endNanos)
             .max()
             .orElse(0);
-    return symptom(
+    String clause = says + " and did not pass again within " + limit;
+    // What the last run happened to print is no part of the cause.
+    return new Symptom(
         end == TestEnd.FAILED || end == TestEnd.REJECTED ? Kind.KEEPS_FAILING : Kind.NOT_BACK,
+        StableText.of(clause),
         "NOT BACK",
-        says + " and did not pass again within " + limit,
-        Math.max(passedNanos, facts.clearedNanos()));
+        clause + lastWords(test),
+        Optional.empty(),
+        TimeUnit.NANOSECONDS.toMillis(Math.max(passedNanos, facts.clearedNanos())));
   }
 
   private static Symptom symptom(Kind kind, String label, String clause, long nanos) {

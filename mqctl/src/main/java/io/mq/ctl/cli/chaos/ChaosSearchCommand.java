@@ -11,6 +11,7 @@ import io.mq.ctl.cluster.host.SharedImages;
 import io.mq.ctl.launch.ChaosLauncher;
 import io.mq.ctl.launch.Choices;
 import io.mq.ctl.report.JunitFile;
+import io.mq.ctl.report.SearchPage;
 import io.mq.ctl.search.Entry;
 import io.mq.ctl.search.Search;
 import io.mq.ctl.search.SearchResult;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,7 +53,6 @@ final class ChaosSearchCommand extends BaseCommand {
 
   private static final int MAX_CONFIRMATIONS = 100;
   private static final int MAX_JOBS = 64;
-  private static final int MAX_COLUMNS = 7;
 
   @Mixin FileOptions files = new FileOptions();
 
@@ -196,16 +195,9 @@ final class ChaosSearchCommand extends BaseCommand {
   /** Prints a wide table in parts, each with the names of the services. */
   private void printTable(SearchResult result) {
     List<String> columns = result.columns();
-    for (int from = 1; from < columns.size(); from += MAX_COLUMNS) {
-      int[] part =
-          IntStream.concat(
-                  IntStream.of(0),
-                  IntStream.range(from, Math.min(from + MAX_COLUMNS, columns.size())))
-              .toArray();
-      Table table = new Table(IntStream.of(part).mapToObj(columns::get).toArray(String[]::new));
-      result
-          .rows()
-          .forEach(row -> table.add(IntStream.of(part).mapToObj(i -> row.get(i).text()).toArray()));
+    for (List<Integer> part : SearchPage.parts(columns.size())) {
+      Table table = new Table(part.stream().map(columns::get).toArray(String[]::new));
+      result.rows().forEach(row -> table.add(part.stream().map(i -> row.get(i).text()).toArray()));
       printer().rows(table);
     }
   }

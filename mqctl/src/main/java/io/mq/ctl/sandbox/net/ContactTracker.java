@@ -3,6 +3,8 @@ package io.mq.ctl.sandbox.net;
 import io.mq.ctl.sidecar.Contact;
 import io.mq.ctl.sidecar.ContactLog;
 import io.mq.shared.id.NodeId;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.function.IntPredicate;
@@ -70,7 +72,12 @@ final class ContactTracker {
     return flow;
   }
 
-  synchronized void received(Packet packet) {
+  private static String dataOf(MemorySegment bytes) {
+    return new Packet(bytes.toArray(ValueLayout.JAVA_BYTE)).dataAsText(Integer.MAX_VALUE);
+  }
+
+  /** Takes the headers of a packet for the tests, and all its bytes. */
+  synchronized void received(Packet packet, MemorySegment bytes) {
     Key key =
         new Key(packet.source(), Integer.rotateLeft(packet.ports(), Short.SIZE), packet.isTcp());
     ContactLog.Flow flow = flows.get(key);
@@ -82,7 +89,7 @@ final class ContactTracker {
     }
     if (!packet.isTcp() || packet.hasTcpData()) {
       flow.answered();
-      flow.received(packet.isTcp() ? packet.dataAsText(FirstWord.MAX_BYTES) : "");
+      flow.received(() -> packet.isTcp() ? dataOf(bytes) : "");
     }
     if (packet.has(Packet.RST | Packet.FIN)) {
       flows.remove(key).end(packet.has(Packet.RST) ? Contact.End.BROKEN : Contact.End.BY_NODE);

@@ -247,7 +247,7 @@ public final class PacketSwitch implements Network {
   private void deliver(Host receiver, MemorySegment bytes) {
     ContactTracker tracker = trackers.get(receiver.id());
     if (tracker != null) {
-      tracker.received(headers(bytes));
+      tracker.received(headers(bytes), bytes);
     }
     receiver.cable().send(bytes);
   }

@@ -71,9 +71,11 @@ public record Attempt(
 
   /** Returns a text such as {@code kill before write log after sync}, as --skip takes it. */
   public String place() {
-    return aimed() < 0
-        ? key
-        : outage().word() + " before " + moves.get(aimed()).aim().orElseThrow().point();
+    if (aimed() >= 0) {
+      return outage().word() + " before " + moves.get(aimed()).aim().orElseThrow().point();
+    }
+    // A finding may turn out not to need the point at which it was first seen.
+    return point.isEmpty() ? key : outage().word() + " " + moves.getLast().nodes();
   }
 
   /** Returns the origin of the points that first appear during it. */

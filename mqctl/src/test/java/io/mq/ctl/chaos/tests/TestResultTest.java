@@ -271,6 +271,7 @@ class TestResultTest {
     assertEquals(
         List.of(TestEnd.REJECTED, List.of()), List.of(rejected.end(), rejected.failures()));
     assertEquals(TestEnd.FAILED, wrong.end());
+    assertEquals(TestEnd.REJECTED, inOutage(http(700, "GET /a", Contact.Exchange.CUT_SHORT)).end());
     assertEquals(List.of(new TestResult.Failure("", "expected 1, got 2", true)), wrong.failures());
     assertEquals(
         TestEnd.FAILED, inOutage(http(700, "POST /a", 503), http(800, "POST /a", 201)).end());
