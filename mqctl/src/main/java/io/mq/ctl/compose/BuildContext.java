@@ -49,7 +49,8 @@ final class BuildContext {
     runs(context.toFile()).stream()
         .map(file -> context.relativize(file.toPath()).toString())
         .filter(path -> !path.contains("\n"))
-        .forEach(path -> rules.add("/" + path.replaceAll("[\\\\*?\\[]", "\\\\$0")));
+        // Podman 4.3 does not match a rule that begins with a slash.
+        .forEach(path -> rules.add(path.replaceAll("^[!#]|[\\\\*?\\[]", "\\\\$0")));
     return String.join("\n", rules) + "\n";
   }
 

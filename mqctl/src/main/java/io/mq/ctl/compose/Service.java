@@ -161,7 +161,7 @@ record Service(String name, ConfigValue keys) {
       String[] parts = entry.scalar().split("[=:]", 2);
       // The name of Docker's host stays unknown, because the sandbox has no route to it.
       if (parts.length == 2 && !parts[1].equals("host-gateway")) {
-        lines.add(parts[1] + " " + parts[0]);
+        lines.add(parts[1].replaceAll("^\\[(.*)]$", "$1") + " " + parts[0]);
       }
     }
     return lines;
@@ -223,6 +223,10 @@ record Service(String name, ConfigValue keys) {
             Values.assignments(keys, "environment"))
         .flatMap(List::stream)
         .forEach(assignment -> variables.put(assignment.split("=", 2)[0], assignment));
+    // A variable that has no value here or around Compose is unset, even if the image sets it.
+    Values.object(keys, "environment").fields().entrySet().stream()
+        .filter(each -> each.getValue().value() == null)
+        .forEach(each -> variables.remove(each.getKey()));
     return new Program(
         command(config),
         List.copyOf(variables.values()),

@@ -177,7 +177,8 @@ public final class Search implements AutoCloseable {
       case Worker.End.Ran(Result result) ->
           narrator.ended(job, result, loop.observe(job, result, report.millis()), loop.progress());
       case Worker.End.Failed(ClusterException problem) -> {
-        String line = problem.getMessage().lines().findFirst().orElse("");
+        String line =
+            problem.getMessage().lines().findFirst().orElse("").replaceFirst(" [A-Z][^.]*:$", "");
         if (!loop.notStarted(job, line, report.millis())) {
           if (loop.progress().pace().isEmpty()) {
             throw problem;

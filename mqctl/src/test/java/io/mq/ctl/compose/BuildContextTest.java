@@ -32,7 +32,7 @@ class BuildContextTest {
 
     assertEquals("*.md", rules.getFirst());
     assertEquals(
-        List.of("/out/20261229-120000-chaos-seed1", "/runs"),
-        rules.stream().filter(rule -> rule.startsWith("/")).sorted().toList());
+        List.of("out/20261229-120000-chaos-seed1", "runs"),
+        rules.stream().filter(rule -> rule.matches("[a-z/].*")).sorted().toList());
   }
 }

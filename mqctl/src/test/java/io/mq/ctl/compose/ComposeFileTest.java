@@ -313,6 +313,16 @@ class ComposeFileTest {
   }
 
   @Test
+  void a_variable_without_a_value_is_unset_and_an_address_loses_its_brackets() throws Exception {
+    Container app =
+        containers("services: {a: {image: app, environment: [MODE], extra_hosts: ['six=[::1]']}}")
+            .getFirst();
+
+    assertEquals(List.of("PATH=/bin"), app.program().environment());
+    assertEquals(List.of("::1 six"), app.hosts());
+  }
+
+  @Test
   void a_derived_name_yields_to_those_of_the_file_and_is_never_refused() throws Exception {
     String longName = "z".repeat(70);
 
