@@ -291,7 +291,8 @@ class ComposeIT {
                 volumes: [data:/data]
               lost:
                 <<: *redis
-                command: redis-server --protected-mode no --dir / --appendonly yes
+                command: redis-server --protected-mode no --dir /tmp --appendonly yes
+                tmpfs: [/data] # instead of the volume of the image
                 environment: {NOTE: mine}
             volumes: {data: {}}
             x-mq: {run: lost}

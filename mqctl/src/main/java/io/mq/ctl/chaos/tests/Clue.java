@@ -22,7 +22,9 @@ enum Clue {
           + " out|i/o timeout|timeout(error|exception)|(read|connect)"
           + " ?timeout|deadline.?exceeded|unavailable|no"
           + " leader|clusterdown|econn(refused|reset)|etimedout|ehostunreach|other side"
-          + " closed|fetch failed|incompleteread|socketexception";
+          + " closed|fetch failed|incompleteread|socketexception|bad address|(could ?n.t|could"
+          + " not|unable to) (resolve|translate) host|name or service not known|failure in name"
+          + " resolution|no such host|unknownhost|enotfound|eai_again|getaddrinfo";
 
   /** How common test runners say that an answer was wrong. */
   private static final String FAILED_CHECK =

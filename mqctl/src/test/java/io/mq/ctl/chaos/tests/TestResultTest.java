@@ -73,6 +73,7 @@ class TestResultTest {
     assertEquals(TestEnd.UNREACHABLE, end(1, "expected 200, got 000", refused(500)));
     assertEquals(TestEnd.FAILED, end(1, "the order has timed out", answered(100), answered(700)));
     assertEquals(TestEnd.FAILED, end(1, "the key is gone", refused(500), answered(700)));
+    assertEquals(TestEnd.UNCLEAR, end(1, "wget: bad address 'db'", refused(500), answered(700)));
   }
 
   @Test
