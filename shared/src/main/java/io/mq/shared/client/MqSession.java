@@ -497,6 +497,7 @@ public final class MqSession {
             Retry.IDEMPOTENT,
             response -> response.json().number("session"),
             backoff);
+    attempts.neverWait();
     Outcome<Long> outcome = run(attempts, HttpRequest.of("POST", "/v1/sessions"), null);
     if (outcome instanceof Outcome.Done<Long>(Long id)) {
       session = id;

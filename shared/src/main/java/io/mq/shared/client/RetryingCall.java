@@ -106,6 +106,7 @@ final class RetryingCall<T> {
   private boolean mayHaveTakenEffect;
   private boolean sessionIsGone;
   private boolean givesUpWhenFull;
+  private boolean mayWait = true;
   private String lastError = "no node was asked";
 
   /** The last refusal; empty again once a node could not be reached. */
@@ -135,6 +136,11 @@ final class RetryingCall<T> {
     givesUpWhenFull = true;
   }
 
+  /** Marks a request that only prepares one which waits for a message, and shares its deadline. */
+  void neverWait() {
+    mayWait = false;
+  }
+
   /**
    * Sends a request.
    *
@@ -152,7 +158,7 @@ final class RetryingCall<T> {
       Outcome<T> outcome;
       try {
         long left = backoff.leftMillis();
-        long wait = backoff.waitMillis();
+        long wait = mayWait ? backoff.waitMillis() : 0;
         // Without retries there is no reason to give up early.
         long timeout = retry == Retry.NEVER ? left : Math.min(attemptMillis + wait, left);
         Reply reply =

@@ -122,10 +122,11 @@ class MqClientTest {
         node().answers(200, "{\"messages\":[{\"id\":1,\"receipt\":\"1-1\",\"message\":\"a\"}]}");
     MqSession session = session(within(3_000, 60_000), first.url(), second.url());
 
-    var leased = session.lease("t", 1, 5_000, 200);
+    var leased = session.lease("t", 1, 5_000, 3_000);
 
     assertEquals(new Done<>(List.of(new MqSession.LeasedMessage("1-1", "a"))), leased);
     String path = "POST /v1/topics/t/messages/lease?max=1&leaseMillis=5000";
+    assertEquals("POST /v1/sessions", first.asked.getFirst());
     assertTrue(first.asked.getLast().startsWith(path + "&waitMillis="), first.asked.toString());
     // The wait was over when the first node had not responded in time.
     assertEquals(List.of(path + " 7/1"), second.asked);
