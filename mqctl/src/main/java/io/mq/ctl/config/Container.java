@@ -58,7 +58,14 @@ public record Container(
     /** It has no volume, so it may write to the container's own files. */
     UNKNOWN,
     /** It can write to a volume that another container has, too. */
-    SHARED
+    SHARED,
+    /** It has no volume, and no fault of the disk is aimed at it. */
+    UNKNOWN_AND_LEFT_ALONE;
+
+    /** Returns true if it may lie in the container's own files, which a new container lacks. */
+    public boolean isUnknown() {
+      return this == UNKNOWN || this == UNKNOWN_AND_LEFT_ALONE;
+    }
   }
 
   /**
@@ -154,7 +161,7 @@ public record Container(
         usesReady,
         usesDns,
         role,
-        Data.NONE);
+        data == Data.UNKNOWN ? Data.UNKNOWN_AND_LEFT_ALONE : Data.NONE);
   }
 
   /** Returns why faults of the disk would miss the data of a container that they may hit. */
@@ -171,7 +178,7 @@ public record Container(
         "; name the folder of its own data in x-mq.data.%s, or write [] there if it has none"
             .formatted(service);
     return switch (data) {
-      case IN_OWN_VOLUMES, NONE -> Optional.empty();
+      case IN_OWN_VOLUMES, NONE, UNKNOWN_AND_LEFT_ALONE -> Optional.empty();
       case UNKNOWN ->
           Optional.of(service + " has no volume on which disk faults could act" + remedy);
       case SHARED ->

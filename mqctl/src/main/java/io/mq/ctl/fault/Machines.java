@@ -4,7 +4,6 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.SupervisorClient;
 import io.mq.ctl.cluster.state.ClusterState;
-import io.mq.ctl.config.Container;
 import io.mq.ctl.sidecar.Conversation;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -40,7 +39,7 @@ public final class Machines {
     ClusterState state = cluster.state();
     Containers.recreate(cluster.folder(), state, node);
     Containers.of(state, node)
-        .filter(container -> container.data() == Container.Data.UNKNOWN)
+        .filter(container -> container.data().isUnknown())
         .ifPresent(container -> emptied.add(container.service()));
   }
 

@@ -287,7 +287,7 @@ class ComposeIT {
             services:
               kept:
                 <<: *redis
-                command: redis-server --protected-mode no --dir /data --appendonly yes
+                command: redis-server --protected-mode no --dir /data --appendfsync always --appendonly yes
                 volumes: [data:/data]
               lost:
                 <<: *redis
@@ -313,7 +313,9 @@ class ComposeIT {
             "search",
             "-f",
             file.toString(),
-            "--only=recreate",
+            // The power loss puts the cluster under supervision, which must not change who is
+            // blamed.
+            "--only=kept:power-loss,kept:recreate,lost:recreate",
             "--for=100ms",
             "--back-within=15s",
             "--jobs=1",
@@ -324,7 +326,9 @@ class ComposeIT {
             test);
 
     assertSays(
-        0, "kept +back in [^\n]*\nlost +no volume\n.*lost has no volume, so it came back", run);
+        0,
+        "kept +back in [^\n]*\nlost [^\n]*no volume\n.*lost has no volume, so it came back",
+        run);
   }
 
   @Test
