@@ -58,12 +58,14 @@ class ProgramVerdictsIT {
             16,
             "VIOLATION (All nodes had been restarted in between|After kill of n1): "
                 + "(acknowledged messages are gone|a topic was created twice)"),
-        // After the partition, the old leader takes over the term of the new one.
+        // After the partition, the old leader takes over the term of the new one. If no answer
+        // was wrong by then, that alone is the headline.
         new Program(
             "stale-leader",
             "partition",
             20,
-            "VIOLATION (The old leader n. never stepped down|n. and n. both led term \\d+): "));
+            "VIOLATION ((The old leader n. never stepped down|n. and n. both led term \\d+): "
+                + "|TWO_LEADERS at )"));
   }
 
   @ParameterizedTest
