@@ -53,6 +53,9 @@ public record Contact(
 
     /** The status of an answer that has begun, but has not arrived whole. */
     public static final int CUT_SHORT = 0;
+
+    /** The status of a success without a body or a length. It may have been cut short, or not. */
+    public static final int EMPTY = 1;
   }
 
   /** Clients send a goodbye, such as that of TLS, and close without waiting for an answer. */

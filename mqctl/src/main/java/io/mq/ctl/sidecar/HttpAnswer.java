@@ -27,6 +27,7 @@ final class HttpAnswer {
   private final StringBuilder head = new StringBuilder();
   private boolean isInBody;
   private boolean isChunked;
+  private boolean hasLength;
   private long missingBytes;
   private String tail = "\r\n";
 
@@ -63,8 +64,9 @@ final class HttpAnswer {
         isChunked = CHUNKED.matcher(fields).find();
         // A body that ends with its connection has no length. Only its absence can be seen, and
         // that is usual unless something was asked for.
+        hasLength = length.find();
         long least = isToGet ? 1 : 0;
-        missingBytes = length.find() ? Long.parseLong(length.group(1)) : least;
+        missingBytes = hasLength ? Long.parseLong(length.group(1)) : least;
         addBody(head.substring(end + END_OF_HEAD.length()));
         head.setLength(0);
         head.trimToSize();
@@ -82,8 +84,14 @@ final class HttpAnswer {
     return isInBody && (!hasBody || (isChunked ? tail.equals(LAST_CHUNK) : missingBytes <= 0));
   }
 
-  /** Returns its status if it is whole, or else {@link Contact.Exchange#CUT_SHORT}. */
+  /** Returns its status if it is whole, or else what is known of its end. */
   int status() {
-    return isWhole() ? status : Contact.Exchange.CUT_SHORT;
+    if (isWhole()) {
+      return status;
+    }
+    if (!isInBody || isChunked || hasLength) {
+      return Contact.Exchange.CUT_SHORT;
+    }
+    return status < HttpURLConnection.HTTP_MULT_CHOICE ? Contact.Exchange.EMPTY : status;
   }
 }

@@ -45,9 +45,10 @@ class ContactLogTest {
   }
 
   @Test
-  void an_answer_without_a_length_needs_a_body_unless_none_is_due() {
+  void an_answer_without_a_length_or_a_body_is_in_doubt_only_if_a_body_is_due() {
     assertEquals(200, status("GET", OK + "\r\n", "hello"));
-    assertEquals(CUT_SHORT, status("GET", OK + "\r\n"));
+    assertEquals(Contact.Exchange.EMPTY, status("GET", OK + "\r\n"));
+    assertEquals(503, status("GET", "HTTP/1.0 503 No\r\n\r\n"));
     assertEquals(200, status("POST", OK + "\r\n"));
     assertEquals(200, status("HEAD", OK + "Content-Length: 5\r\n\r\n"));
     assertEquals(204, status("PUT", "HTTP/1.1 204 No Content\r\n\r\n"));

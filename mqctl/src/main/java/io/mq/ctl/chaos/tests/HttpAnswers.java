@@ -1,12 +1,14 @@
 package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.chaos.tests.TestCase.Window;
+import io.mq.ctl.sidecar.Contact;
 import io.mq.ctl.sidecar.Contact.Exchange;
 import java.net.HttpURLConnection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** What the answers that a failed case got over plain HTTP say about its failure. */
 enum HttpAnswers {
@@ -22,10 +24,10 @@ enum HttpAnswers {
   private static final int MIN_POLLS = 3;
   private static final long PATIENT_MILLIS = 5_000;
 
-  static HttpAnswers of(Traffic traffic, Window window) {
+  static HttpAnswers of(Traffic traffic, List<Outage> outages, Window window) {
     List<Exchange> all =
         traffic.contacts().stream()
-            .flatMap(contact -> contact.exchanges().stream())
+            .flatMap(contact -> exchanges(contact, outages))
             .filter(
                 it ->
                     it.answeredMillis() >= window.fromMillis()
@@ -47,6 +49,17 @@ enum HttpAnswers {
         traffic.view() == Traffic.View.EXACT
             && traffic.contacts().stream().noneMatch(it -> it.isLost() || it.exchanges().isEmpty());
     return isAllSeen && !all.isEmpty() ? GOOD : UNKNOWN;
+  }
+
+  /** An empty answer is taken for a part of one only if a fault has hit its connection. */
+  private static Stream<Exchange> exchanges(Contact contact, List<Outage> outages) {
+    boolean isHit = outages.stream().anyMatch(outage -> outage.touches(contact));
+    return contact.exchanges().stream()
+        .map(
+            it ->
+                isHit && it.status() == Exchange.EMPTY
+                    ? new Exchange(it.answeredMillis(), it.request(), Exchange.CUT_SHORT)
+                    : it);
   }
 
   private static boolean isError(int status) {

@@ -128,7 +128,7 @@ record TestResult(TestEnd end, String detail, List<String> output, List<Failure>
       if (end == TestEnd.FAILED || end == TestEnd.UNCLEAR) {
         HttpAnswers answers =
             leniency.allowsOutages()
-                ? HttpAnswers.of(run.traffic(), judge.window(i))
+                ? HttpAnswers.of(run.traffic(), run.outages(), judge.window(i))
                 : HttpAnswers.UNKNOWN;
         if (answers == HttpAnswers.ERROR) {
           end = TestEnd.REJECTED;

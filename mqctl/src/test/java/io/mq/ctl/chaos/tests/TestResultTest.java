@@ -272,6 +272,7 @@ class TestResultTest {
     assertEquals(
         List.of(TestEnd.REJECTED, List.of()), List.of(rejected.end(), rejected.failures()));
     assertEquals(TestEnd.FAILED, wrong.end());
+    assertEquals(TestEnd.FAILED, inOutage(http(700, "GET /a", Contact.Exchange.EMPTY)).end());
     assertEquals(TestEnd.REJECTED, inOutage(http(700, "GET /a", Contact.Exchange.CUT_SHORT)).end());
     assertEquals(List.of(new TestResult.Failure("", "expected 1, got 2", true)), wrong.failures());
     assertEquals(
