@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * A verdict of a search with its evidence.
  *
  * @param details lines of logs, and the command that repeats the run
- * @param folder of the run, within that of the search; empty if there is none
+ * @param folder the run's folder, inside the search's folder; empty if there is no run
  */
 public record Entry(Status status, String reason, List<String> details, String folder) {
 

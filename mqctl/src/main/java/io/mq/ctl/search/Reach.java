@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads from the traffic of a run who depends on whom, and how far the tests have reached. */
+/** Finds the dependencies of services in a run's traffic, and the services that tests reach. */
 final class Reach {
 
   private Reach() {}

@@ -155,7 +155,7 @@ final class ControlServer implements AutoCloseable {
     };
   }
 
-  /** Unplugs a node if the request lists the hosts that are still told of its end. */
+  /** Unplugs a node if the request asks for it. Only the listed hosts see its connections close. */
   private void unplug(HttpExchange exchange, NodeId node) throws IOException {
     String body = body(exchange);
     JsonObject request = Json.parse(body.isEmpty() ? "{}" : body);

@@ -80,8 +80,8 @@ public final class Course {
   /**
    * Which nodes of a sandbox have talked to which.
    *
-   * @param connections who has connected to whom since the cluster started
-   * @param data who has sent data to whom in this run
+   * @param connections the pairs of hosts that have connected since the cluster started
+   * @param data the pairs of hosts that have sent data in this run
    */
   public record Talks(long time, List<Talk> connections, List<Talk> data) implements Observation {}
 

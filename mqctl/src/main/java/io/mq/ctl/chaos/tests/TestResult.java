@@ -28,7 +28,7 @@ record TestResult(TestEnd end, String detail, List<String> output, List<Failure>
   record Failure(String name, String quote, boolean wasAnswered) {}
 
   /**
-   * Which failures are not held against the system.
+   * The failures that do not count against the system.
    *
    * @param isFragile tests whether a case fails under any outage
    * @param allowsOutages whether the system may answer with errors, or late, until it is back
