@@ -12,7 +12,7 @@ import picocli.CommandLine.ScopeType;
     description = {
       "mqctl starts a cluster, breaks it on purpose and proves what happened. It works",
       "with your own system and its tests, and with mqnode, a durable message queue on",
-      "Raft with an HTTP and an Amazon SQS API.",
+      "Raft with HTTP and Amazon SQS APIs.",
       "",
       "Without a command, opens a shell on a terminal and prints this help elsewhere."
     },
