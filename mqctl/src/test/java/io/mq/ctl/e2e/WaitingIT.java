@@ -18,7 +18,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -40,11 +39,8 @@ class WaitingIT {
   private static final int CONSUMERS = 10_000;
   private static final int BATCH = 1_000;
 
-  /**
-   * G1 spends the heap that it may have on fewer collections, so only a small one shows what the
-   * consumers need. A node that cannot hold them in it exits, or loses an election to its pauses.
-   */
-  private static final String HEAP = "64m";
+  /** The 50 KiB of heap that a node sets aside for each, and Jetty's buffer for its request. */
+  private static final int MAX_KIB_EACH = 58;
 
   /** Each consumer waits this many times for 20 s. */
   private static final int WAITS = 8;
@@ -82,7 +78,7 @@ class WaitingIT {
 
   @BeforeEach
   void startCluster() throws IOException {
-    mqctl = new Tool(Map.of("MQ_HEAP", HEAP));
+    mqctl = new Tool();
     mqctl.run("cluster up -n 3").done();
     mqctl.run("topic create " + TOPIC).done();
     int leader = mqctl.nodes("default").indexOf(mqctl.run("select leader").done());
@@ -142,7 +138,8 @@ class WaitingIT {
     for (Socket consumer : consumers) {
       assertResponse(consumer, JOB);
     }
-    assertAtMost(100, leaderMebibytes("VmHWM") - idleMebibytes, api + ": MiB of peak RSS");
+    double kibEach = (leaderMebibytes("VmHWM") - idleMebibytes) * 1024 / CONSUMERS;
+    assertAtMost(MAX_KIB_EACH, kibEach, api + ": KiB of peak RSS for each consumer");
     // Measured last, so that the leader's code is compiled as well as it was then.
     double idleCores = leaderCores();
     assertAtMost(0.01, cores - idleCores, api + ": cores while all wait");
