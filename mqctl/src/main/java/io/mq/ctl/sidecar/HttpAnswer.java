@@ -16,7 +16,13 @@ final class HttpAnswer {
       Pattern.compile("(?i)\r\ncontent-length:[ \t]*([0-9]{1,18})[ \t]*\r\n");
   private static final Pattern CHUNKED = Pattern.compile("(?i)\r\ntransfer-encoding:[^\r]*chunked");
   private static final String END_OF_HEAD = "\r\n\r\n";
-  private static final String LAST_CHUNK = "\r\n0" + END_OF_HEAD;
+
+  /** The chunk of size 0 may have extensions, and trailer fields may follow it. */
+  private static final Pattern LAST_CHUNK =
+      Pattern.compile("\r\n0+(;[^\r\n]*+)?\r\n([\\w-]++:[^\r\n]*+\r\n)*+\r\n\\z");
+
+  /** An answer with longer trailers never counts as whole. */
+  private static final int MAX_TAIL = 1 << 12;
 
   /** An answer with a longer head never counts as whole. */
   private static final int MAX_HEAD = 1 << 16;
@@ -76,12 +82,18 @@ final class HttpAnswer {
 
   private void addBody(String data) {
     missingBytes -= data.length();
-    String last = tail + data.substring(Math.max(0, data.length() - LAST_CHUNK.length()));
-    tail = last.substring(Math.max(0, last.length() - LAST_CHUNK.length()));
+    if (isChunked) {
+      String last = tail + data.substring(Math.max(0, data.length() - MAX_TAIL));
+      tail = last.substring(Math.max(0, last.length() - MAX_TAIL));
+    }
   }
 
   boolean isWhole() {
-    return isInBody && (!hasBody || (isChunked ? tail.equals(LAST_CHUNK) : missingBytes <= 0));
+    return isInBody && (!hasBody || (isChunked ? hasLastChunk() : missingBytes <= 0));
+  }
+
+  private boolean hasLastChunk() {
+    return tail.endsWith(END_OF_HEAD) && LAST_CHUNK.matcher(tail).find();
   }
 
   /** Returns its status if it is whole, or else what is known of its end. */

@@ -45,6 +45,15 @@ class ContactLogTest {
   }
 
   @Test
+  void trailers_may_follow_the_last_chunk() {
+    String begun = OK + "Transfer-Encoding: chunked\r\n\r\n2\r\nhi\r\n";
+
+    assertEquals(200, status("GET", begun, "0\r\nServer-Timing: db;dur=5\r\n", "\r\n"));
+    assertEquals(200, status("GET", begun, "000;signed=no\r\n\r\n"));
+    assertEquals(CUT_SHORT, status("GET", begun, "0\r\nServer-Timing: db;dur=5\r\n"));
+  }
+
+  @Test
   void an_answer_without_a_length_or_a_body_is_in_doubt_only_if_a_body_is_due() {
     assertEquals(200, status("GET", OK + "\r\n", "hello"));
     assertEquals(Contact.Exchange.EMPTY, status("GET", OK + "\r\n"));

@@ -29,6 +29,9 @@ final class MachineFaults {
   /** A service may connect only when it gets a request, and none may come. */
   private static final long ATTEMPT_MILLIS = 30_000;
 
+  /** The sidecar records an exit a moment after it has happened. */
+  private static final long EXIT_MILLIS = 2_000;
+
   private static final long POLL_MILLIS = 100;
 
   static final FaultKind VANISH =
@@ -117,13 +120,7 @@ final class MachineFaults {
     List<NodeId> starting = target.stop(others, false);
     List<NodeId> stopped = target.stop(late, false);
     long sinceMillis = System.currentTimeMillis();
-    for (NodeId node : starting) {
-      try {
-        target.start(List.of(node));
-      } catch (ClusterException e) {
-        // It has exited at once, which the run reports.
-      }
-    }
+    starting.forEach(node -> startOrExit(node, sinceMillis, target));
     // The time of the fault counts from their first attempts, however long they take to start.
     var _ =
         Threads.poll(
@@ -136,6 +133,24 @@ final class MachineFaults {
             });
     return new Injected(
         "down while " + names(starting) + " started", stopped, () -> target.start(stopped));
+  }
+
+  /** A node that exits at once has started all the same. Any other failure is one of the fault. */
+  private static void startOrExit(NodeId node, long sinceMillis, Target target) {
+    try {
+      target.start(List.of(node));
+    } catch (ClusterException e) {
+      var _ =
+          Threads.poll(
+                  POLL_MILLIS,
+                  EXIT_MILLIS,
+                  () ->
+                      target.system().exits().stream()
+                          .filter(
+                              exit -> exit.node().equals(node) && exit.atMillis() >= sinceMillis)
+                          .findAny())
+              .orElseThrow(() -> e);
+    }
   }
 
   /** Returns the nodes that have tried to connect to some others since a time. */
