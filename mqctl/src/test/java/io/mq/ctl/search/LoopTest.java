@@ -409,6 +409,19 @@ class LoopTest {
   }
 
   @Test
+  void a_bug_that_shows_in_many_cells_is_confirmed_once_before_the_table_is_full() {
+    Model model = shop(Effect.EXITS, (hit, _, _) -> hit.stops() && hit.node().equals("n1"));
+    SimulatedSearch search = search(model, "", "points").withJobs(1).call(HOURS);
+    List<Task> tasks = search.jobs.stream().map(it -> it.job().task()).toList();
+    List<Task> untilLastCell =
+        tasks.reversed().stream().dropWhile(it -> !(it instanceof Task.Try)).toList();
+
+    assertEquals(1, untilLastCell.stream().filter(Task.Repeat.class::isInstance).count());
+    assertEquals(8, search.progress().findings().stream().filter(Finding::isProven).count());
+    assertTrue(search.progress().findings().stream().allMatch(it -> it.proof().repeats() == 3));
+  }
+
+  @Test
   void a_service_that_no_test_reaches_is_never_back() {
     Model model =
         soundShop()

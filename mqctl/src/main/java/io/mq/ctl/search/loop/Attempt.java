@@ -44,10 +44,14 @@ public record Attempt(
     Share(int weight) {
       this.weight = weight;
     }
+
+    boolean isOfCells() {
+      return this == TABLE || this == LONG_CELLS || this == CELLS_OF_PEERS;
+    }
   }
 
   public boolean isCell() {
-    return share == Share.TABLE || share == Share.LONG_CELLS || share == Share.CELLS_OF_PEERS;
+    return share.isOfCells();
   }
 
   /** Returns true if it has an outage after which a node must catch up. */

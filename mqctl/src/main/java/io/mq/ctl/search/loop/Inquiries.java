@@ -35,13 +35,27 @@ final class Inquiries {
         .map(this::offer);
   }
 
-  /** Returns the next job. Those that may yield a verdict come before those that refine one. */
-  Optional<Shares.Offer> offer() {
+  /**
+   * Returns the next job. Those that may yield a verdict come before those that refine one.
+   *
+   * @param areCellsLeft whether the table has an outage that is still to be tried
+   */
+  Optional<Shares.Offer> offer(boolean areCellsLeft) {
     return free().stream()
+        .filter(it -> !areCellsLeft || !isOldNews(it))
         .min(
             Comparator.comparing((Finding it) -> it.isProven() && it.proof().repeats() > 0)
                 .thenComparingInt(it -> it.proof().tries() - it.proof().repeats()))
         .map(this::offer);
+  }
+
+  /** One bug often shows in many cells. Its first conviction tells the user what to fix. */
+  private boolean isOldNews(Finding finding) {
+    return finding.subject().isCell()
+        && finding.recipe().steps().size() == 1
+        && findings.all().stream()
+            .anyMatch(
+                it -> it.isProven() && it.proof().repeats() > 0 && it.isLike(finding.outcome()));
   }
 
   private List<Finding> free() {

@@ -114,7 +114,7 @@ public final class Loop {
       return pair();
     }
     List<Shares.Offer> offers = new ArrayList<>(rounds.offers(leftMillis));
-    inquiries.offer().ifPresent(offers::add);
+    inquiries.offer(offers.stream().anyMatch(it -> it.share().isOfCells())).ifPresent(offers::add);
     // A long outage would hold up the pair of runs that lets it wait beside the other trials.
     if (lanes.most() > 1
         && known.company.answer() == Company.Answer.UNKNOWN
