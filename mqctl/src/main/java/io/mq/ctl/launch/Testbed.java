@@ -39,6 +39,7 @@ public final class Testbed implements AutoCloseable {
   private final Runnable remove;
   private boolean wasUsed;
   private boolean hasJustPassed;
+  private long startMillis;
 
   /**
    * Takes over a system.
@@ -78,7 +79,9 @@ public final class Testbed implements AutoCloseable {
     Optional<TestHost> testHost = tests.map(TestHost.class::cast);
     testHost.ifPresent(
         host -> trial.driver().tests().ifPresent(plan -> host.requireFolder(plan.directory())));
-    Site site = new Site(system, testHost, wasUsed || !trial.system().isTemporary(), hasJustPassed);
+    Site site =
+        new Site(
+            system, testHost, wasUsed || !trial.system().isTemporary(), hasJustPassed, startMillis);
     hasJustPassed = false;
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);
@@ -100,6 +103,11 @@ public final class Testbed implements AutoCloseable {
   /** Says whether the next trial begins with its faults, because the last has ended with a pass. */
   public void keepLastPass(boolean isKept) {
     hasJustPassed = isKept;
+  }
+
+  /** Gives the first pass of the tests at least so long, whatever the limit of its trial is. */
+  public void allowForStart(long millis) {
+    startMillis = millis;
   }
 
   /** Returns true if a trial has run here. */

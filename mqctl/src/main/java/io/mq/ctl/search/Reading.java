@@ -39,6 +39,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -332,15 +333,31 @@ final class Reading {
     }
     return Math.max(
         0,
-        millis(tests.getLast().endNanos() - facts.clearedNanos())
+        millis(firstUndisturbed().endNanos() - facts.clearedNanos())
             - pace.map(Pace::usualMillis).orElse(0L));
+  }
+
+  /**
+   * Returns the run by which the system was back. That is the last one, unless it had to wait its
+   * turn behind a run of a slow suite which passed, and then took no longer than usual.
+   */
+  private Operation firstUndisturbed() {
+    Operation last = tests.getLast();
+    long tookMillis = millis(last.endNanos() - last.callNanos());
+    boolean isUsual =
+        pace.filter(it -> it.outlastsOutage() && tookMillis < it.usualMillis() * 5 / 4).isPresent();
+    Operation before = tests.get(Math.max(0, tests.size() - 2));
+    return isUsual && hasPassed(before) && before.endNanos() > facts.clearedNanos() ? before : last;
   }
 
   private long failures() {
     if (moves.isEmpty() && !tests.isEmpty()) {
-      // A run that waits for another to release a lock fails only before its first pass.
+      // A run that waits for another to release a lock fails only before its first pass. One that
+      // has lost a connection to its own cluster was not disturbed by another run.
       return tests.stream()
-          .filter(test -> !hasPassed(test) && TestEnd.of(test) != TestEnd.CANCELLED)
+          .map(TestEnd::of)
+          .filter(
+              end -> !Set.of(TestEnd.PASSED, TestEnd.CANCELLED, TestEnd.UNREACHABLE).contains(end))
           .count();
     }
     return tests.isEmpty()

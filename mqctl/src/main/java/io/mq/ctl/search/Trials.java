@@ -66,24 +66,23 @@ final class Trials {
     Task.Script none = Task.Script.calm(0, 0, false);
     Trial trial =
         trial(grid.equipment(isSupervised), "search", none, new Habits(Optional.empty(), false));
-    return launcher.open(trial, log.details());
+    Testbed testbed = launcher.open(trial, log.details());
+    testbed.allowForStart(options.backWithinMillis());
+    return testbed;
   }
 
   /**
-   * Runs a script.
+   * Runs the script of a task.
    *
    * @param name for its folder
    */
-  Result run(Testbed testbed, Task.Script script, String name, Habits habits)
+  Result run(Testbed testbed, Task task, String name, Habits habits)
       throws IOException, InterruptedException {
-    boolean isShortened =
-        script.limitMillis() > 0 && script.limitMillis() < options.backWithinMillis();
-    if (!testbed.wasUsed() && isShortened && !script.moves().isEmpty() && !habits.passesOnce()) {
-      // A limit also holds for the first pass on a new cluster, which may need all of the user's.
-      Reading first = firstPass(testbed, habits);
-      if (!first.isWell()) {
-        return Result.unclear(first.outcome().reason());
-      }
+    Task.Script script = task.run().orElseThrow();
+    if (script.moves().isEmpty()) {
+      // Most such runs are there to show that the tests pass again and again. For a short pair, the
+      // pass at its end is enough.
+      testbed.keepLastPass(task instanceof Task.Pair && script.lingerMillis() == 0);
     }
     boolean wasUsed = testbed.wasUsed();
     Reading reading;
@@ -111,16 +110,17 @@ final class Trials {
             : List.of());
   }
 
-  /** Lets the tests pass once on a new cluster, so that no later failure is one of its start. */
+  /**
+   * Lets the tests pass once on a new cluster, so that no later failure is one of its start. For a
+   * slow suite that costs too much, and such a failure only keeps the search to one cluster.
+   */
   void warmUp(Testbed testbed, Habits habits) throws IOException, InterruptedException {
-    if (grid.layout().load() == Layout.Load.TESTS && !habits.passesOnce()) {
-      var _ = firstPass(testbed, habits);
+    if (grid.layout().load() == Layout.Load.TESTS
+        && !habits.passesOnce()
+        && habits.pace().filter(Pace::outlastsOutage).isEmpty()) {
+      testbed.keepLastPass(true); // That leaves only the pass at the end of the run.
+      var _ = read(testbed, Task.Script.calm(0, 0, false), "first", habits);
     }
-  }
-
-  private Reading firstPass(Testbed testbed, Habits habits)
-      throws IOException, InterruptedException {
-    return read(testbed, Task.Script.calm(0, 0, false), "first", habits);
   }
 
   private List<String> nodes(Predicate<NodeId> test) {
@@ -135,9 +135,6 @@ final class Trials {
     Grid.Plan plan = grid.plan(script.moves(), script.comebackMillis(), script.lingerMillis());
     Trial trial = trial(plan.schedule(), name.replaceAll("[^\\w.-]", "_"), script, habits);
     Thread reminder = Thread.ofVirtual().name("search").start(() -> remind(name));
-    if (script.moves().isEmpty()) {
-      testbed.keepLastPass(false); // It is there to show that the tests pass again and again.
-    }
     RunResult result;
     long lostMillis;
     try (StarvationMeter meter = StarvationMeter.start()) {

@@ -3,7 +3,6 @@ package io.mq.ctl.search;
 import io.mq.ctl.launch.Testbed;
 import io.mq.ctl.search.loop.Job;
 import io.mq.ctl.search.loop.Result;
-import io.mq.ctl.search.loop.Task;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import java.io.IOException;
@@ -76,12 +75,11 @@ final class Worker implements AutoCloseable {
       if (job.isFresh()) {
         testbed = Optional.of(trials.open(job.isSupervised()));
       }
-      Optional<Task.Script> script = job.task().run();
-      if (script.isEmpty()) {
+      if (job.task().run().isEmpty()) {
         trials.warmUp(testbed.orElseThrow(), habits);
         return new End.Started();
       }
-      return new End.Ran(trials.run(testbed.orElseThrow(), script.get(), name, habits));
+      return new End.Ran(trials.run(testbed.orElseThrow(), job.task(), name, habits));
     } finally {
       setWorking(false);
     }

@@ -21,6 +21,7 @@ import io.mq.ctl.search.loop.Proof;
 import io.mq.ctl.search.loop.Result;
 import io.mq.ctl.search.loop.Task;
 import io.mq.ctl.search.loop.Topology;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -419,6 +420,16 @@ class LoopTest {
     assertEquals(1, untilLastCell.stream().filter(Task.Repeat.class::isInstance).count());
     assertEquals(8, search.progress().findings().stream().filter(Finding::isProven).count());
     assertTrue(search.progress().findings().stream().allMatch(it -> it.proof().repeats() == 3));
+  }
+
+  @Test
+  void with_a_suite_of_a_minute_each_outage_of_the_database_is_tried_in_ten_minutes() {
+    Model model = soundShop().with(it -> it.suiteMillis = 60_000).with(it -> it.processors = 0.2);
+    SimulatedSearch search = search(model, "", "").call(600_000);
+
+    assertEquals(
+        Collections.nCopies(Outage.columns().size(), "BACK"),
+        row(search, 0).stream().skip(1).toList());
   }
 
   @Test

@@ -58,9 +58,14 @@ final class SimulatedCluster {
     this.random = random;
   }
 
-  Result run(Task.Script script, boolean hasCompany, boolean runsOnce) {
+  Result run(Task task, boolean hasCompany, boolean runsOnce) {
+    Task.Script script = task.run().orElseThrow();
     Run run = new Run(script, hasCompany);
-    Result result = runsOnce ? run.playOnce() : run.play();
+    boolean keepsPass =
+        task instanceof Task.Pair
+            ? script.lingerMillis() == 0
+            : hasPassed && !script.moves().isEmpty() && Pace.sharesPasses(model.suiteMillis);
+    Result result = runsOnce ? run.playOnce() : run.play(keepsPass);
     hasPassed = result.isWell();
     return result;
   }
@@ -99,13 +104,11 @@ final class SimulatedCluster {
       return judge();
     }
 
-    Result play() {
+    Result play(boolean keepsPass) {
       if (model.passesOnce) {
         now += model.suiteMillis;
         return failure(Symptom.Kind.KEEPS_FAILING, "used", false);
       }
-      boolean keepsPass =
-          hasPassed && !script.moves().isEmpty() && Pace.sharesPasses(model.suiteMillis);
       now += keepsPass ? 0 : model.suiteMillis > 0 ? model.suiteMillis : CLIENTS_MILLIS;
       if (brokenAt <= now && !keepsPass) {
         now += model.effect == Effect.EXITS ? 0 : limitMillis();
@@ -114,7 +117,10 @@ final class SimulatedCluster {
       for (int i = 0; i < script.moves().size() && !hasEnded(); i++) {
         play(i, script.moves().get(i));
       }
-      if (!hasEnded()) {
+      if (script.moves().isEmpty() && script.lingerMillis() <= model.suiteMillis) {
+        now += script.lingerMillis();
+        work(model.suiteMillis == 0 ? 0 : interval);
+      } else if (!hasEnded()) {
         work(Math.max(script.lingerMillis(), clearedAt + script.lingerMillis() - now));
         // The run of the tests that is under way ends, and one more must pass.
         work(Math.max(0, servesAt - now));

@@ -10,6 +10,7 @@ import io.mq.ctl.search.loop.Lanes;
 import io.mq.ctl.search.loop.Layout;
 import io.mq.ctl.search.loop.Loop;
 import io.mq.ctl.search.loop.Options;
+import io.mq.ctl.search.loop.Pace;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.loop.Result;
 import io.mq.ctl.search.loop.Saved;
@@ -145,14 +146,18 @@ final class SimulatedSearch {
     Optional<Result> result =
         job.task()
             .run()
-            .map(
-                script -> clusters.get(job.lane()).run(script, count > 1, progress().passesOnce()));
+            .map(_ -> clusters.get(job.lane()).run(job.task(), count > 1, progress().passesOnce()));
     long millis =
-        (job.isFresh() ? model.startMillis : 0) + result.map(Result::tookMillis).orElse(0L);
+        (job.isFresh() ? model.startMillis : 0)
+            + result.map(Result::tookMillis).orElseGet(this::warmUpMillis);
     // Half of a run is waiting, which a busy machine does not make longer.
     long slowed =
         Math.round(millis * (1 + Math.max(1, load(count))) / 2 * random.nextDouble(0.9, 1.1));
     return new Running(job, result.map(distortion), slowed, now + slowed);
+  }
+
+  private long warmUpMillis() {
+    return progress().pace().filter(Pace::outlastsOutage).isPresent() ? 0 : model.suiteMillis;
   }
 
   private void end(Running ended) {

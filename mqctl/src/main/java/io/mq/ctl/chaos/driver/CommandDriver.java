@@ -74,9 +74,10 @@ public final class CommandDriver implements Driver {
   public boolean prepare() throws InterruptedException {
     // A cluster that has served an earlier trial needs no time to start.
     boolean hasServed = run.site().isShared() && run.trial().system().isTemporary();
+    long startMillis = Math.max(PREPARE_MILLIS, run.site().startMillis());
     return tests.prepare(
         backWithinMillis()
-            .map(limit -> hasServed ? limit : Math.max(PREPARE_MILLIS, limit))
+            .map(limit -> hasServed ? limit : Math.max(startMillis, limit))
             .orElse(PREPARE_MILLIS),
         run.site().hasJustPassed());
   }
@@ -84,7 +85,10 @@ public final class CommandDriver implements Driver {
   @Override
   public void work(Nemesis nemesis) throws InterruptedException {
     tests.watch(() -> nemesis.spans().stream().map(this::outage).toList());
-    tests.start();
+    // A run of a slow suite would long outlast such a schedule, and show no more than the last one.
+    if (backWithinMillis().isEmpty() || !nemesis.isIdleWithin(tests.firstRunMillis())) {
+      tests.start();
+    }
     nemesis.run((_, _) -> tests.isOver(), tests::hasPassedSince);
     tests.stop();
   }

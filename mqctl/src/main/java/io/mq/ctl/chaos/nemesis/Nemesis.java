@@ -145,6 +145,11 @@ public final class Nemesis {
     endWaiting();
   }
 
+  /** Returns true if the schedule has no fault, and ends within a time. */
+  public boolean isIdleWithin(long millis) {
+    return schedule.faults().isEmpty() && schedule.durationMillis() <= millis;
+  }
+
   private void follow(Ending ending, LongPredicate hasServed) throws InterruptedException {
     target.system().endStartUp();
     RunClock scheduleClock = RunClock.startNow();

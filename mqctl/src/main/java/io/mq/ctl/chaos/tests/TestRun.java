@@ -74,6 +74,7 @@ public final class TestRun implements AutoCloseable {
   private final ReadWriteLock turns = new ReentrantReadWriteLock(true);
 
   private Template template = Template.NONE;
+  private long firstRunMillis;
   private volatile boolean isStopping;
 
   /** Whether more tests could not change the verdict. */
@@ -160,7 +161,9 @@ public final class TestRun implements AutoCloseable {
     long endMillis = beganMillis + patienceMillis;
     while (true) {
       boolean isLast = plan.template().isPresent() || clock.millis() >= endMillis;
+      long runMillis = clock.millis();
       TestEnd end = runner.run("c1", command, phase);
+      firstRunMillis = phase == Phase.BEFORE ? clock.millis() - runMillis : firstRunMillis;
       boolean convicts = isTrusted && end == TestEnd.FAILED && phase == Phase.AFTER;
       if (isLast || convicts || !mayBeOutage(end) || end == TestEnd.HUNG || hasFailed()) {
         return end;
@@ -183,6 +186,11 @@ public final class TestRun implements AutoCloseable {
 
   private boolean mayBeOutage(TestEnd end) {
     return end.isUnavailable() || (awaitsReturn && end == TestEnd.FAILED);
+  }
+
+  /** Returns how long the command took before the faults; 0 if it did not run then. */
+  public long firstRunMillis() {
+    return firstRunMillis;
   }
 
   /** Names the faults that have begun, by which a lost connection is told from a closed one. */

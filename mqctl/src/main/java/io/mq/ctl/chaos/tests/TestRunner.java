@@ -265,7 +265,10 @@ final class TestRunner implements AutoCloseable {
         && Clue.last(ListedSource.without(result.output())) == Clue.NO_ANSWER) {
       return new TestResult(TestEnd.UNCLEAR, result.detail(), result.output());
     }
-    if (phase == Phase.BEFORE) {
+    // A search may leave out the pass before the faults, if the first run of a cluster has none.
+    boolean isFirstPass =
+        result.end() == TestEnd.PASSED && !passedBefore.containsKey(command.name());
+    if (phase == Phase.BEFORE || isFirstPass) {
       passedBefore.put(
           command.name(), names(cases, TestCase.Status.PASSED).collect(Collectors.toSet()));
     }

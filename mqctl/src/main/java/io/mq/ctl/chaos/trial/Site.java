@@ -11,11 +11,17 @@ import java.util.Optional;
  * @param isShared whether it may have the data of other runs, before this one or after it
  * @param hasJustPassed whether the last pass of the tests in the run before counts as the first of
  *     this one
+ * @param startMillis how long a new cluster may fail the tests at first, even if the run gives it
+ *     less time to come back
  */
 public record Site(
-    SystemUnderTest system, Optional<TestHost> testHost, boolean isShared, boolean hasJustPassed) {
+    SystemUnderTest system,
+    Optional<TestHost> testHost,
+    boolean isShared,
+    boolean hasJustPassed,
+    long startMillis) {
 
   public Site(SystemUnderTest system, Optional<TestHost> testHost, boolean isShared) {
-    this(system, testHost, isShared, false);
+    this(system, testHost, isShared, false, 0);
   }
 }

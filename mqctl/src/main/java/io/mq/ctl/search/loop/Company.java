@@ -45,10 +45,11 @@ public final class Company {
   }
 
   /** Begins a pair of runs, and returns what each of them does. */
-  Task pair() {
+  Task pair(Pace pace) {
     passed = 0;
+    long firstMillis = pace.outlastsOutage() ? 0 : FIRST_MILLIS;
     return new Task.Pair(
-        Task.Script.calm(answer == Answer.UNKNOWN ? FIRST_MILLIS : SECOND_MILLIS, 0, false));
+        Task.Script.calm(answer == Answer.UNKNOWN ? firstMillis : SECOND_MILLIS, 0, false));
   }
 
   /** Takes one run of a pair that has passed. */

@@ -141,14 +141,17 @@ public final class Loop {
 
   /**
    * A search that finds its bug at once should not wait for this, so by default it comes after half
-   * as much work as the first run took.
+   * as much work as the first run took. With a slow suite, the pair costs half of one trial, and
+   * comes first.
    */
   private boolean isPairWorthIt(long leftMillis) {
+    boolean isSlow = known.pace().outlastsOutage() && !known.calm.passesOnce();
     return known.company.answer() == Company.Answer.UNKNOWN
         && lanes.limit() > 1
         && (lanes.isFixed()
+            || isSlow
             || shares.totalMillis() - shares.spentMillis(Share.CALM) >= calmMillis / 2)
-        && leftMillis > 2 * calmMillis
+        && leftMillis > (isSlow ? calmMillis : 2 * calmMillis)
         && known.plan().stream().filter(known::isOpen).limit(WORTH_A_PAIR).count() == WORTH_A_PAIR;
   }
 
@@ -158,7 +161,8 @@ public final class Loop {
     Lanes.Demand demand =
         missing > 0
             ? new Lanes.Demand(new Task.Start(), Lanes.Age.NEW, Optional.empty(), true)
-            : new Lanes.Demand(known.company.pair(), Lanes.Age.ANY, Optional.empty(), true);
+            : new Lanes.Demand(
+                known.company.pair(known.pace()), Lanes.Age.ANY, Optional.empty(), true);
     return Collections.nCopies(
         missing > 0 ? missing : 2, new Shares.Offer(Share.CALM, 0, () -> demand));
   }

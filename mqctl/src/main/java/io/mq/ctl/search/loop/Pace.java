@@ -39,7 +39,7 @@ public record Pace(long usualMillis, long atMillis, long forMillis) {
   }
 
   /** Returns true if a case that has passed in a plain outage may just not have met it. */
-  boolean outlastsOutage() {
+  public boolean outlastsOutage() {
     return usualMillis > forMillis;
   }
 

@@ -55,6 +55,9 @@ final class Rounds {
         ready.computeIfAbsent(attempt.share(), _ -> new ArrayList<>()).add(attempt);
       }
     }
+    if (ready.values().stream().flatMap(List::stream).anyMatch(this::goesFirst)) {
+      ready.values().forEach(attempts -> attempts.removeIf(it -> !goesFirst(it)));
+    }
     List<Shares.Offer> offers = new ArrayList<>();
     ready.forEach(
         (share, attempts) -> {
@@ -78,6 +81,17 @@ final class Rounds {
     return unsettled.isEmpty()
         ? Optional.of(attempt)
         : unsettled.stream().filter(this::isFree).findFirst();
+  }
+
+  /**
+   * With a slow suite, there is time for only a few dozen trials. Most reported bugs need no more
+   * than an outage of a service on which others depend.
+   */
+  private boolean goesFirst(Attempt attempt) {
+    return attempt.isCell()
+        && known.options.uses(Heuristic.DEPENDENCIES_FIRST)
+        && Pace.sharesPasses(known.pace().usualMillis())
+        && attempt.nodes().stream().anyMatch(known.calm.topology()::isCalled);
   }
 
   private List<Attempt> unsettled(Attempt attempt) {
