@@ -154,6 +154,22 @@ class OutagesIT {
   }
 
   @Test
+  void a_test_that_hangs_convicts_the_system_only_if_it_is_still_asking() throws Exception {
+    String ask = "curl -sS -m 5 http://bank:7000/";
+    String run = "run --schedule s.yaml --back-within 30s --test-timeout 12s";
+    Files.writeString(
+        folder.resolve("s.yaml"),
+        "{duration: 60s, linger: 0s, faults: [{kind: kill, nodes: n1, for: 2s}]}");
+
+    Files.writeString(folder.resolve("test.sh"), ask + " || sleep 600");
+    assertSays(5, "UNDECIDED .*had long had no connection to any node", chaos("none", run));
+
+    Files.writeString(
+        folder.resolve("test.sh"), ask + " || while :; do " + ask + "; sleep 0.2; done");
+    assertSays(4, "VIOLATION .*did not end", chaos("none", run));
+  }
+
+  @Test
   void a_service_that_looks_a_name_up_once_loses_its_dependency() throws Exception {
     assertSays(
         4, "VIOLATION After new-address of bank", survive("keeps-address", "kind: new-address"));

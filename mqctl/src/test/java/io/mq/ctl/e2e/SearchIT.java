@@ -145,6 +145,33 @@ class SearchIT {
   }
 
   @Test
+  void a_suite_that_outlasts_an_outage_runs_only_twice_before_the_first_one() throws Exception {
+    writeTest("sleep 2.5; redis ping");
+
+    assertSays(5, "UNDECIDED .* Left: n1:kill", search("--only kill --time 100ms"));
+    assertEquals("2", shell("cat chaos-*.log | wc -l").done());
+  }
+
+  @Test
+  void a_slow_suite_that_cannot_run_twice_at_once_gets_one_cluster_too() throws Exception {
+    Files.writeString(
+        folder.resolve("cluster.yaml"),
+        REDIS.replace("--bind", "--protected-mode no --bind") + "sandbox: true\n");
+    writeTest(
+        """
+        mkdir lock || { echo 'the connection to the fixture timed out'; exit 1; }
+        trap 'rmdir lock' EXIT
+        sleep 2.5
+        redis ping
+        """);
+
+    assertSays(
+        0,
+        "One cluster worked at a time.*OK The system came back from all 4 faults",
+        search("--only kill,restart,pause,slow --jobs 2"));
+  }
+
+  @Test
   void a_built_in_workload_is_searched_too() {
     assertSays(
         0,

@@ -203,7 +203,7 @@ final class TestRunner implements AutoCloseable {
         mayHaveReachedNode = true;
       }
       if (code.isEmpty()) {
-        return new TestResult(TestEnd.HUNG, "killed after " + timeout, output);
+        return hung(command, phase, traffic, output);
       }
       TestResult.Ended ended =
           new TestResult.Ended(
@@ -219,6 +219,21 @@ final class TestRunner implements AutoCloseable {
               System.currentTimeMillis());
       return judge(ended, process.output().isCut(), command, phase);
     }
+  }
+
+  /** A test that has stopped asking does not wait for the system, so its end says nothing of it. */
+  private TestResult hung(Command command, Phase phase, Traffic traffic, List<String> output) {
+    String detail = "killed after " + timeout;
+    if (phase != Phase.DURING
+        || !leniency.allowsOutages()
+        || !traffic.hasFallenSilent(outages.get(), System.currentTimeMillis())) {
+      return new TestResult(TestEnd.HUNG, detail, output);
+    }
+    recorder.doubt(
+        ("the test \"%s\" did not end within %s, and had long had no connection to any node; a"
+             + " client in its own process may have given up during the fault")
+            .formatted(command.name(), timeout));
+    return new TestResult(TestEnd.CANCELLED, detail, output);
   }
 
   private List<TestCase> withoutFlakes(List<TestCase> cases, Phase phase) {

@@ -34,4 +34,14 @@ public record Traffic(List<Contact> contacts, View view) {
   Traffic mixed() {
     return view == View.EXACT ? new Traffic(contacts, View.MIXED) : this;
   }
+
+  /**
+   * Returns true if it is certain that no contact lay in the second half of the time since faults.
+   */
+  boolean hasFallenSilent(List<Outage> outages, long nowMillis) {
+    long clearedMillis = outages.stream().mapToLong(Outage::toMillis).max().orElse(Long.MAX_VALUE);
+    return view == View.EXACT
+        && clearedMillis < nowMillis
+        && contacts.stream().allMatch(it -> it.endedMillis() < (clearedMillis + nowMillis) / 2);
+  }
 }
