@@ -433,6 +433,15 @@ class LoopTest {
   }
 
   @Test
+  void a_slow_suite_is_tried_on_two_clusters_before_any_fault_although_a_start_fills_the_machine() {
+    SimulatedSearch search = search(soundShop().with(it -> it.suiteMillis = 60_000), "", "");
+
+    assertEquals(
+        List.of(Task.Calm.class, Task.Start.class, Task.Pair.class, Task.Pair.class),
+        search.call(600_000).jobs.stream().limit(4).map(it -> it.job().task().getClass()).toList());
+  }
+
+  @Test
   void a_service_that_no_test_reaches_is_never_back() {
     Model model =
         soundShop()

@@ -15,6 +15,7 @@ import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.loop.Result;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.loop.Selection;
+import io.mq.ctl.search.loop.Task;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -120,10 +121,14 @@ final class SimulatedSearch {
       Running first = Collections.min(running, Comparator.comparingLong(Running::endMillis));
       // The loop is asked again only if a look at the machine may have changed its answer.
       boolean hasRoom = false;
+      boolean isStarting = first.job().task() instanceof Task.Start;
       while (lookMillis < first.endMillis() && !hasRoom) {
         now = lookMillis;
         lookMillis += LOOK_MILLIS;
-        hasRoom = loop.sense(new Lanes.Machine(Math.min(1, load(count)), load(count) > 3, true));
+        hasRoom =
+            loop.sense(
+                new Lanes.Machine(
+                    isStarting ? 1 : Math.min(1, load(count)), load(count) > 3, true));
       }
       if (!hasRoom) {
         now = first.endMillis();

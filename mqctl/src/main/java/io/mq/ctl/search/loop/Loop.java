@@ -146,8 +146,9 @@ public final class Loop {
    */
   private boolean isPairWorthIt(long leftMillis) {
     boolean isSlow = known.pace().outlastsOutage() && !known.calm.passesOnce();
+    // The start of the second cluster fills the machine for a moment, which must not undo the plan.
     return known.company.answer() == Company.Answer.UNKNOWN
-        && lanes.limit() > 1
+        && (lanes.limit() > 1 || lanes.up() > 1)
         && (lanes.isFixed()
             || isSlow
             || shares.totalMillis() - shares.spentMillis(Share.CALM) >= calmMillis / 2)
