@@ -230,9 +230,9 @@ final class TestRunner implements AutoCloseable {
       return new TestResult(TestEnd.HUNG, detail, output);
     }
     recorder.doubt(
-        ("the test \"%s\" did not end within %s, and had long had no connection to any node; a"
-             + " client in its own process may have given up during the fault")
-            .formatted(command.name(), timeout));
+        "the test \"%s\" did not end within %s".formatted(command.name(), timeout)
+            + ", and had long had no connection to any node"
+            + "; a client in its own process may have given up during the fault");
     return new TestResult(TestEnd.CANCELLED, detail, output);
   }
 
