@@ -127,16 +127,27 @@ class SearchIT {
 
   @Test
   void a_suite_that_cannot_run_twice_at_once_gets_one_cluster_and_no_finding() throws Exception {
+    assertGetsOneCluster("AssertionError: the fixture is in use", "0.3");
+  }
+
+  @Test
+  void a_slow_suite_that_cannot_run_twice_at_once_gets_one_cluster_too() throws Exception {
+    assertGetsOneCluster("the connection to the fixture timed out", "2.5");
+  }
+
+  /** Searches with a test that holds a lock for some seconds, and complains if another one does. */
+  private void assertGetsOneCluster(String complaint, String seconds) throws Exception {
     Files.writeString(
         folder.resolve("cluster.yaml"),
         REDIS.replace("--bind", "--protected-mode no --bind") + "sandbox: true\n");
     writeTest(
         """
-        mkdir lock || { echo 'AssertionError: the fixture is in use'; exit 1; }
+        mkdir lock || { echo '%s'; exit 1; }
         trap 'rmdir lock' EXIT
-        sleep 0.3
+        sleep %s
         redis ping
-        """);
+        """
+            .formatted(complaint, seconds));
 
     assertSays(
         0,
@@ -150,25 +161,6 @@ class SearchIT {
 
     assertSays(5, "UNDECIDED .* Left: n1:kill", search("--only kill --time 100ms"));
     assertEquals("2", shell("cat chaos-*.log | wc -l").done());
-  }
-
-  @Test
-  void a_slow_suite_that_cannot_run_twice_at_once_gets_one_cluster_too() throws Exception {
-    Files.writeString(
-        folder.resolve("cluster.yaml"),
-        REDIS.replace("--bind", "--protected-mode no --bind") + "sandbox: true\n");
-    writeTest(
-        """
-        mkdir lock || { echo 'the connection to the fixture timed out'; exit 1; }
-        trap 'rmdir lock' EXIT
-        sleep 2.5
-        redis ping
-        """);
-
-    assertSays(
-        0,
-        "One cluster worked at a time.*OK The system came back from all 4 faults",
-        search("--only kill,restart,pause,slow --jobs 2"));
   }
 
   @Test
