@@ -9,7 +9,9 @@ import io.mq.node.replica.Answer;
 import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -25,6 +27,26 @@ public final class LongPolling {
   private static final Answer NO_ANSWER =
       new Answer.Failed(ErrorCode.OUTCOME_UNKNOWN, Optional.empty());
 
+  /**
+   * How many responses are built at once. Some of them wait for a read, so there are a few more
+   * than cores.
+   */
+  private static final int RESPONDERS = Runtime.getRuntime().availableProcessors() + 2;
+
+  /**
+   * One put can end thousands of waits. With a thread for each, the messages of the followers would
+   * stand behind them all in the JVM's queue of virtual threads, and the leader would lose its
+   * quorum. The queue has at most one task for each request that waits.
+   */
+  private final ThreadPoolExecutor responders =
+      new ThreadPoolExecutor(
+          RESPONDERS,
+          RESPONDERS,
+          1,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Thread.ofVirtual().name("responder").factory());
+
   private final ReplicaPort replica;
   private final int timeoutMillis;
 
@@ -39,6 +61,7 @@ public final class LongPolling {
   LongPolling(ReplicaPort replica, int timeoutMillis) {
     this.replica = replica;
     this.timeoutMillis = timeoutMillis;
+    responders.allowCoreThreadTimeOut(true);
   }
 
   /**
@@ -60,14 +83,14 @@ public final class LongPolling {
             .execute(command, ReplicaClient.memory(request), waitMillis)
             .completeOnTimeout(NO_ANSWER, waitMillis + timeoutMillis, TimeUnit.MILLISECONDS);
     var _ = disconnected.thenRun(() -> answer.complete(NO_ANSWER));
-    // Thousands of clients may disconnect at once, which must not start a thread for each.
-    return answer.thenComposeAsync(
-        received ->
-            disconnected.isDone()
-                ? CompletableFuture.failedFuture(
-                    new ApiException(ErrorCode.OUTCOME_UNKNOWN, "the client has disconnected"))
-                : request.onThread(() -> respond.apply(received)),
-        request.selector());
+    return answer.thenApplyAsync(
+        received -> {
+          if (disconnected.isDone()) {
+            throw new ApiException(ErrorCode.OUTCOME_UNKNOWN, "the client has disconnected");
+          }
+          return respond.apply(received);
+        },
+        responders);
   }
 
   /** Waits until all requests have their responses. Returns false on timeout. */

@@ -37,6 +37,13 @@ final class WaitingRequests {
   /** How many requests to check for disconnected clients when another one finds no room. */
   private static final int CHECKED_AT_ONCE = 8;
 
+  /**
+   * How many requests of a topic are served at once. One put can wake thousands, and a leader that
+   * proposed and answered them all in one turn would send no heartbeat for longer than its
+   * followers wait.
+   */
+  static final int MAX_SERVED = 128;
+
   /** Runs a command. */
   interface Executor {
 
@@ -128,6 +135,9 @@ final class WaitingRequests {
   private static final class Line {
     private final TreeSet<Request> requests =
         new TreeSet<>(Comparator.comparingLong(request -> request.arrival));
+
+    /** Number of requests being served. */
+    private int served;
 
     /** Number of messages that requests being served may take. */
     private long claimed;
@@ -308,7 +318,7 @@ final class WaitingRequests {
         end(first);
       } else if (refusal.isPresent() && !refusal.get().equals(EMPTY)) {
         execute(first);
-      } else if (line.claimed >= offered) {
+      } else if (line.claimed >= offered || line.served >= MAX_SERVED) {
         break;
       } else {
         end(first);
@@ -330,12 +340,14 @@ final class WaitingRequests {
       request.client.accept(Answer.failed(ErrorCode.BUSY));
       return;
     }
+    line.served++;
     line.claimed += request.max();
     Command attempt = request.command instanceof InSession in ? in.waiting() : request.command;
     proposer.execute(
         attempt,
         request.attempt(expectedBytes),
         answer -> {
+          line.served--;
           line.claimed -= request.max();
           changed.add(request.topicCommand().topic());
           if (!answer.equals(new Answer.Done(EMPTY))) {

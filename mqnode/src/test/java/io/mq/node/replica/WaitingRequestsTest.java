@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Requests that wait at a leader whose log is applied only when the test says so. */
@@ -29,8 +30,7 @@ class WaitingRequestsTest {
   private final QueueState queues = new QueueState();
   private final List<String> answers = new ArrayList<>();
   private final List<Runnable> log = new ArrayList<>();
-  private final WaitingRequests waiting =
-      new WaitingRequests(MAX_WAITING, this::propose, this::propose);
+  private WaitingRequests waiting = new WaitingRequests(MAX_WAITING, this::propose, this::propose);
   private long index;
   private long millis;
   private boolean disconnected;
@@ -116,6 +116,22 @@ class WaitingRequestsTest {
     applyLog();
     assertEquals(List.of("a: got [1]", "b: got [2]"), answers);
     assertEquals(1, waiting.size());
+  }
+
+  @Test
+  void given_a_put_that_wakes_a_thousand_then_they_are_served_in_order_and_a_few_in_each_turn() {
+    List<Integer> clients = IntStream.rangeClosed(1, 1_000).boxed().toList();
+    waiting = new WaitingRequests(clients.size(), this::propose, this::propose);
+    clients.forEach(client -> await("c" + client, get(1)));
+
+    propose(Command.Put.of("t", clients.stream().map(client -> Body.of("m" + client)).toList()));
+    serve();
+
+    while (!log.isEmpty()) {
+      assertTrue(log.size() <= 1 + WaitingRequests.MAX_SERVED, log.size() + " entries in one turn");
+      applyLog();
+    }
+    assertEquals(clients.stream().map(it -> "c" + it + ": got [" + it + "]").toList(), answers);
   }
 
   @Test
