@@ -39,6 +39,7 @@ public final class Testbed implements AutoCloseable {
   private final Runnable remove;
   private boolean wasUsed;
   private boolean hasJustPassed;
+  private boolean awaitsTests = true;
   private long startMillis;
 
   /**
@@ -81,7 +82,12 @@ public final class Testbed implements AutoCloseable {
         host -> trial.driver().tests().ifPresent(plan -> host.requireFolder(plan.directory())));
     Site site =
         new Site(
-            system, testHost, wasUsed || !trial.system().isTemporary(), hasJustPassed, startMillis);
+            system,
+            testHost,
+            wasUsed || !trial.system().isTemporary(),
+            hasJustPassed,
+            startMillis,
+            awaitsTests);
     hasJustPassed = false;
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);
@@ -103,6 +109,11 @@ public final class Testbed implements AutoCloseable {
   /** Says whether the next trial begins with its faults, because the last has ended with a pass. */
   public void keepLastPass(boolean isKept) {
     hasJustPassed = isKept;
+  }
+
+  /** Says whether the next trials wait for the tests, or only watch for exits while those run. */
+  public void awaitTests(boolean awaits) {
+    awaitsTests = awaits;
   }
 
   /** Gives the first pass of the tests at least so long, whatever the limit of its trial is. */

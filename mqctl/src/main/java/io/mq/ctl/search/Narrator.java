@@ -69,7 +69,7 @@ record Narrator(Consumer<String> out) {
       String key = tried.getFirst().key();
       boolean isUnseen =
           outcome.kind() == Outcome.Kind.BACK
-              && progress.topology().unreached().containsAll(tried.getFirst().nodes());
+              && tried.getFirst().nodes().stream().allMatch(progress.topology()::isUnseen);
       out.accept(count + key + ": " + (isUnseen ? "no test" : outcome.text()));
     } else if (tried.size() > 1 && outcome.symptom().isPresent()) {
       out.accept("A round of " + tried.size() + " trials: " + outcome.text());

@@ -19,11 +19,25 @@ final class Reach {
     Optional<Course.Talks> talks = evidence.last(Course.Talks.class);
     Optional<Course.TestReach> tests = evidence.last(Course.TestReach.class);
     List<String> nodes = layout.targets().stream().map(Service::node).toList();
+    List<String> unreached = List.of();
+    List<String> unproven = List.of();
+    if (talks.isPresent() && tests.isPresent()) {
+      List<Course.Talk> data = talks.get().data();
+      // A worker fetches its jobs by itself, so its data flows against the direction of its
+      // connection.
+      Set<String> fed = reached(tests.get().nodes(), data);
+      Set<String> called =
+          reached(
+              tests.get().nodes(),
+              data.stream().filter(talks.get().connections()::contains).toList());
+      unreached = nodes.stream().filter(node -> !fed.contains(node)).toList();
+      unproven =
+          nodes.stream().filter(node -> fed.contains(node) && !called.contains(node)).toList();
+    }
     return new Topology(
         talks.map(it -> uncalled(nodes, it)).orElse(List.of()),
-        talks
-            .flatMap(it -> tests.map(reach -> unreached(nodes, reach.nodes(), it)))
-            .orElse(List.of()),
+        unreached,
+        unproven,
         tests.map(Course.TestReach::skipped).orElse(List.of()),
         tests.filter(Course.TestReach::startsContainers).isPresent());
   }
@@ -37,18 +51,16 @@ final class Reach {
         .toList();
   }
 
-  /** Follows the data and not the connections, because a worker fetches its jobs by itself. */
-  private static List<String> unreached(
-      List<String> nodes, List<String> contacted, Course.Talks talks) {
+  private static Set<String> reached(List<String> contacted, List<Course.Talk> flows) {
     Set<String> reached = new HashSet<>(contacted);
     for (boolean grows = true; grows; ) {
       grows =
           reached.addAll(
-              talks.data().stream()
+              flows.stream()
                   .filter(it -> reached.contains(it.from()))
                   .map(Course.Talk::to)
                   .toList());
     }
-    return nodes.stream().filter(node -> !reached.contains(node)).toList();
+    return reached;
   }
 }

@@ -26,6 +26,7 @@ import io.mq.ctl.search.loop.Outcome;
 import io.mq.ctl.search.loop.Pace;
 import io.mq.ctl.search.loop.Result;
 import io.mq.ctl.search.loop.Service;
+import io.mq.ctl.search.loop.Task;
 import io.mq.ctl.support.ErrorLine;
 import io.mq.ctl.support.Excerpt;
 import io.mq.shared.check.Verdict;
@@ -59,6 +60,7 @@ final class Reading {
   private final Facts facts;
   private final Layout layout;
   private final List<Move> moves;
+  private final boolean awaitsTests;
   private final Optional<Pace> pace;
   private final List<Operation> tests;
   private final Result.Faults faults;
@@ -75,7 +77,7 @@ final class Reading {
   Reading(
       RunResult result,
       Layout layout,
-      List<Move> moves,
+      Task.Script script,
       List<Integer> origins,
       Optional<Pace> pace,
       long lostMillis)
@@ -84,7 +86,8 @@ final class Reading {
     this.verdict = result.verdict().without(Rules.MISSED_FAULT);
     this.facts = verdict.facts();
     this.layout = layout;
-    this.moves = moves;
+    this.moves = script.moves();
+    this.awaitsTests = script.awaitsTests();
     this.pace = pace;
     this.lostMillis = lostMillis;
     this.tests = operations().filter(TestsWorkload.TEST::is).toList();
@@ -98,11 +101,14 @@ final class Reading {
 
   /** Returns true if the system works at the end, so that it can serve another trial. */
   boolean isWell() {
+    return areNodesWell() && (tests.isEmpty() ? awaitsTests : hasPassed(tests.getLast()));
+  }
+
+  private boolean areNodesWell() {
     return verdict.status() != Status.VIOLATION
         && facts.recovery().filter(Recovery::succeeded).isPresent()
         && facts.evidence().last(Course.OwnFailure.class).isEmpty()
-        && facts.faults().stream().allMatch(fault -> fault.escape().isEmpty())
-        && (tests.isEmpty() || hasPassed(tests.getLast()));
+        && facts.faults().stream().allMatch(fault -> fault.escape().isEmpty());
   }
 
   /** Returns everything, with what only the cluster can tell; see {@link Result}. */
@@ -123,6 +129,10 @@ final class Reading {
         faults,
         new Result.Tests(
             usualMillis(),
+            afterSetup()
+                .mapToLong(test -> millis(test.endNanos() - test.callNanos()))
+                .max()
+                .orElse(0),
             (int) afterSetup().count(),
             evidence.all(Course.FailedCase.class).stream()
                 .collect(
@@ -207,6 +217,9 @@ final class Reading {
           "Without any fault, "
               + sentence(facts.named(symptom.clause()))
               + (wearsOut ? " The tests must pass again and again on the same cluster." : ""));
+    }
+    if (!awaitsTests && areNodesWell()) {
+      return outcome(Outcome.Kind.BACK, "passed", "No service has exited without faults.", 0);
     }
     Optional<String> doubt =
         facts.history().report().verdict() instanceof Verdict.Undecided(String why)

@@ -98,7 +98,8 @@ final class Trials {
     }
     // The commands of a template cannot run again, and each of their failures is a violation.
     boolean keepFailing =
-        reading.outcome().shows(Symptom.Kind.TEST_FAILS::equals)
+        script.awaitsTests()
+            && reading.outcome().shows(Symptom.Kind.TEST_FAILS::equals)
             && (grid.layout().load() == Layout.Load.TEMPLATE
                 || !read(testbed, Task.Script.calm(0, AGAIN_MILLIS, false), "again", habits)
                     .isWell());
@@ -137,6 +138,7 @@ final class Trials {
     Thread reminder = Thread.ofVirtual().name("search").start(() -> remind(name));
     RunResult result;
     long lostMillis;
+    testbed.awaitTests(script.awaitsTests());
     try (StarvationMeter meter = StarvationMeter.start()) {
       result =
           script.countsPoints()
@@ -150,7 +152,7 @@ final class Trials {
       throw new InterruptedException();
     }
     Reading reading =
-        new Reading(result, grid.layout(), script.moves(), plan.moves(), habits.pace(), lostMillis);
+        new Reading(result, grid.layout(), script, plan.moves(), habits.pace(), lostMillis);
     testbed.keepLastPass(
         grid.layout().load() == Layout.Load.TESTS
             && reading.isWell()

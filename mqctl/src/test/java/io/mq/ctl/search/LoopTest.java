@@ -329,6 +329,7 @@ class LoopTest {
           Result.Tests tests =
               new Result.Tests(
                   old.usualMillis(),
+                  old.longestMillis(),
                   old.runs(),
                   old.failedCases(),
                   old.failures(),
@@ -448,7 +449,8 @@ class LoopTest {
             .with(
                 it ->
                     it.topology =
-                        new Topology(List.of(), List.of("n2"), List.of("test_mail"), true));
+                        new Topology(
+                            List.of(), List.of("n2"), List.of(), List.of("test_mail"), true));
     SimulatedSearch search = search(model, "kill", "points").call(HOURS);
 
     assertEquals(List.of("web", "no test"), row(search, 1));
@@ -459,6 +461,42 @@ class LoopTest {
         search.verdict());
     assertEquals(3, search.result().blindSpots().size());
     assertEquals(Status.UNDECIDED, search(model, "web:kill", "").call(HOURS).status());
+  }
+
+  @Test
+  void a_service_that_only_fetches_data_is_back_only_if_a_test_has_missed_it() {
+    Topology fetching = new Topology(List.of("n2"), List.of(), List.of("n2"), List.of(), false);
+    Model worker =
+        soundShop().with(it -> it.topology = fetching).with(it -> it.failsInOutage = false);
+    Model idler =
+        soundShop().with(it -> it.topology = fetching).with(it -> it.unused = List.of("n2"));
+
+    SimulatedSearch missed = search(worker, "kill", "points").call(HOURS);
+    SimulatedSearch notMissed = search(idler, "kill", "points").call(HOURS);
+
+    assertEquals(List.of("web", "BACK"), row(missed, 1));
+    assertEquals(List.of(), missed.result().blindSpots());
+    assertEquals(List.of("web", "no test"), row(notMissed, 1));
+    assertTrue(notMissed.verdict().contains("No test reaches web,"), notMissed.verdict());
+  }
+
+  @Test
+  void an_exit_is_confirmed_without_waiting_for_a_slow_suite_unless_it_needs_one_pass() {
+    for (boolean needsFirstPass : List.of(false, true)) {
+      Model model =
+          Models.named("exits when its database restarts, slow suite")
+              .with(it -> it.needsFirstPass = needsFirstPass);
+
+      SimulatedSearch search = search(model, "db:kill", "").call(HOURS);
+
+      assertEquals("VIOLATION EXIT of bug. 3 of 3 new clusters.", search.verdict());
+      assertEquals(
+          needsFirstPass,
+          search.jobs.stream()
+              .map(it -> it.job().task())
+              .filter(task -> task instanceof Task.Repeat || task instanceof Task.Control)
+              .anyMatch(task -> task.run().orElseThrow().awaitsTests()));
+    }
   }
 
   @Test

@@ -101,6 +101,12 @@ final class Model {
   /** How long its clients need to get over an outage that closes no connection. */
   long noticeMillis;
 
+  /** The nodes whose outages neither fail a test nor hold it up. */
+  List<String> unused = List.of();
+
+  /** Whether the bug needs the connections that a run of the tests leaves open. */
+  boolean needsFirstPass;
+
   Topology topology = Topology.UNKNOWN;
   boolean elects;
   Trigger trigger = (_, _, _) -> false;

@@ -219,7 +219,8 @@ final class Models {
   }
 
   private static Topology uncalled(List<Service> services) {
-    return new Topology(services.stream().map(Service::node).toList(), List.of(), List.of(), false);
+    return new Topology(
+        services.stream().map(Service::node).toList(), List.of(), List.of(), List.of(), false);
   }
 
   private static Model.Trigger onDb(Outage... outages) {

@@ -20,6 +20,7 @@ import io.mq.ctl.search.loop.Result;
 import io.mq.ctl.search.loop.Service;
 import io.mq.ctl.search.loop.Task;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,7 +66,8 @@ final class SimulatedCluster {
         task instanceof Task.Pair
             ? script.lingerMillis() == 0
             : hasPassed && !script.moves().isEmpty() && Pace.sharesPasses(model.suiteMillis);
-    Result result = runsOnce ? run.playOnce() : run.play(keepsPass);
+    Result result =
+        !script.awaitsTests() ? run.watch() : runsOnce ? run.playOnce() : run.play(keepsPass);
     hasPassed = result.isWell();
     return result;
   }
@@ -87,7 +89,9 @@ final class SimulatedCluster {
     private long clearedAt = now;
     private int testRuns;
     private boolean lasts;
+    private boolean isWarm = true;
     private long noticeMillis;
+    private long longestMillis = model.suiteMillis;
 
     Run(Task.Script script, boolean hasCompany) {
       this.script = script;
@@ -102,6 +106,21 @@ final class SimulatedCluster {
       }
       now = Math.max(now + script.lingerMillis(), clearedAt) + limitMillis() + model.suiteMillis;
       return judge();
+    }
+
+    /** The faults come at once, and only an exit can show. */
+    Result watch() {
+      isWarm = false;
+      for (int i = 0; i < script.moves().size(); i++) {
+        play(i, script.moves().get(i));
+      }
+      work(Math.max(0, clearedAt - now) + script.lingerMillis());
+      return brokenAt <= now
+          ? judge()
+          : result(
+              script.moves().isEmpty() ? Outcome.Kind.BACK : Outcome.Kind.DOUBT,
+              Optional.empty(),
+              false);
     }
 
     Result play(boolean keepsPass) {
@@ -243,7 +262,7 @@ final class SimulatedCluster {
         long occurrence =
             spot.filter(it -> it.periodMillis() > 0).map(it -> now / it.periodMillis()).orElse(1L);
         Hit hit = new Hit(move, node, spot, occurrence);
-        if (model.trigger.fires(hit, hits, random)) {
+        if ((isWarm || !model.needsFirstPass) && model.trigger.fires(hit, hits, random)) {
           fire(end);
         }
         hits.add(hit);
@@ -261,7 +280,13 @@ final class SimulatedCluster {
       if (move.outage() == Outage.VANISH) {
         noticeMillis = model.noticeMillis;
       }
-      if (model.failsInOutage && !model.speaksHttp && move.outage() != Outage.SLOW) {
+      if (Collections.disjoint(nodes, model.unused)) {
+        longestMillis = Math.max(longestMillis, model.suiteMillis + move.forMillis());
+      }
+      if (model.failsInOutage
+          && !model.unused.containsAll(nodes)
+          && !model.speaksHttp
+          && move.outage() != Outage.SLOW) {
         fail("", 1 + (int) (move.forMillis() / interval));
       }
     }
@@ -407,7 +432,8 @@ final class SimulatedCluster {
           symptom.filter(it -> it.cause().equals("stall")).isPresent(),
           now - start,
           new Result.Faults(begun, missed, !begun.isEmpty()),
-          new Result.Tests(model.suiteMillis, testRuns, failedCases, quotes(), lasts, false),
+          new Result.Tests(
+              model.suiteMillis, longestMillis, testRuns, failedCases, quotes(), lasts, false),
           new Result.Sights(
               script.countsPoints() ? List.copyOf(points.values()) : List.of(),
               false,

@@ -142,6 +142,7 @@ class SimulationTest {
       case UNSYNCED_STAKE -> "catch-up without syncs";
       case MINUTE_OF_CALM -> "checkpoint retried once a minute";
       case WEIGHTED_SHARES, SHARED_CELLS -> "five replicas, exits when it is slow itself";
+      case EXIT_WITHOUT_TESTS -> "exits when its database restarts, slow suite";
       case SIDE_BY_SIDE -> "paused lease holder";
     };
   }

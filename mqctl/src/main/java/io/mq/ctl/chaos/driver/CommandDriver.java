@@ -79,7 +79,7 @@ public final class CommandDriver implements Driver {
         backWithinMillis()
             .map(limit -> hasServed ? limit : Math.max(startMillis, limit))
             .orElse(PREPARE_MILLIS),
-        run.site().hasJustPassed());
+        run.site().hasJustPassed() || !run.site().awaitsTests());
   }
 
   @Override
@@ -111,6 +111,9 @@ public final class CommandDriver implements Driver {
   @Override
   public IntPredicate probe() throws InterruptedException {
     clearedMillis = run.clock().millis();
+    if (!run.site().awaitsTests()) {
+      tests.giveUp();
+    }
     tests.await();
     return _ -> true;
   }

@@ -13,15 +13,17 @@ import java.util.Optional;
  *     this one
  * @param startMillis how long a new cluster may fail the tests at first, even if the run gives it
  *     less time to come back
+ * @param awaitsTests false if the run only watches for exits, so that no run of the tests must end
  */
 public record Site(
     SystemUnderTest system,
     Optional<TestHost> testHost,
     boolean isShared,
     boolean hasJustPassed,
-    long startMillis) {
+    long startMillis,
+    boolean awaitsTests) {
 
   public Site(SystemUnderTest system, Optional<TestHost> testHost, boolean isShared) {
-    this(system, testHost, isShared, false, 0);
+    this(system, testHost, isShared, false, 0, true);
   }
 }

@@ -103,6 +103,10 @@ public final class Calm {
     return topology;
   }
 
+  void noteNeeded(List<String> nodes) {
+    topology = topology.needing(nodes);
+  }
+
   boolean passesOnce() {
     return passesOnce;
   }

@@ -53,9 +53,14 @@ public record Finding(
    * @param wasAlone whether no other trial ran meanwhile
    * @param limitMillis the shortened limit for coming back, or 0
    * @param failedCases those of the user's tests that were believed
+   * @param hunches cheaper recipes to which the evidence points
    */
   public record Sighting(
-      Recipe history, boolean wasAlone, long limitMillis, List<String> failedCases) {}
+      Recipe history,
+      boolean wasAlone,
+      long limitMillis,
+      List<String> failedCases,
+      List<Recipe> hunches) {}
 
   /** What a finding needs next. */
   sealed interface Need {
@@ -127,9 +132,9 @@ public record Finding(
 
   /** Returns what may repeat it on a new cluster, the cheapest first. */
   private List<Recipe> guesses(Options options) {
-    List<Recipe> guesses = new ArrayList<>();
+    List<Recipe> guesses = new ArrayList<>(first.hunches());
     if (outcome.shows(Symptom.Kind::isWrongResult)) {
-      guesses.addAll(recipe.halves());
+      recipe.halves().stream().filter(half -> !guesses.contains(half)).forEach(guesses::add);
     }
     for (int i = 0; i < options.confirmations(); i++) {
       guesses.add(recipe);
@@ -150,14 +155,17 @@ public record Finding(
             || isProven()
             || isOwnFault(result.outcome())
             || (isLateByMinutes() && result.outcome().shows(Symptom.Kind::isLateness));
-    boolean shows = result.accuses() && isAsBad && counts;
+    // Without a first pass, the fault may have hit a service that was still starting.
+    boolean shows =
+        result.accuses() && isAsBad && counts && (tried.awaitsTests() || isLike(result.outcome()));
     int runs = result.tests().runs();
     if (proof.repeats() == 0 && shows) {
       int tries = Collections.frequency(guesses(options).subList(0, cursor + 1), tried);
       return adopting(tried, result, proof.counting(tries, 1, runs));
     }
     if (proof.repeats() == 0) {
-      return with(proof.counting(proof.tries() + 1, 0, runs), cursor + 1);
+      int tries = proof.tries() + (cursor < first.hunches().size() ? 0 : 1);
+      return with(proof.counting(tries, 0, runs), cursor + 1);
     }
     if (tried.equals(recipe)) {
       return with(

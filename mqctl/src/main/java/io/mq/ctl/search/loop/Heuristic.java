@@ -16,6 +16,8 @@ public enum Heuristic {
   RESTART_TO_CHECK,
   /** A finding that does not repeat is tried with what its cluster had seen before. */
   EARLIER_TRIALS,
+  /** An exit is repeated and compared without waiting for a slow suite. */
+  EXIT_WITHOUT_TESTS,
   /** The first finding is confirmed before anything else is tried. */
   CONFIRM_FIRST,
   /** Tests that have ridden out all outages so far are not waited for until the limit. */

@@ -29,7 +29,10 @@ final class Inquiries {
   Optional<Shares.Offer> urgent() {
     return free().stream()
         .filter(_ -> !findings.hasViolation())
-        .filter(it -> it.cursor() == 0 && it.proof().tries() == it.proof().repeats())
+        .filter(
+            it ->
+                it.cursor() <= it.first().hunches().size()
+                    && it.proof().tries() == it.proof().repeats())
         .findFirst()
         .filter(_ -> running.isEmpty())
         .map(this::offer);
@@ -84,15 +87,22 @@ final class Inquiries {
             .map(it -> it.aiming(aim -> aim.onNewCluster(NEW_CLUSTER_MILLIS)))
             .toList();
     return new Task.Script(
-        moves, recipe.lingerMillis(), known.comebackMillis(), recipe.fragile(), 0, false);
+        moves,
+        recipe.lingerMillis(),
+        known.comebackMillis(),
+        recipe.fragile(),
+        0,
+        false,
+        recipe.awaitsTests());
   }
 
   /** One run serves all findings that have been repeated by now on that kind of cluster. */
   private Task control(Finding finding) {
+    boolean awaitsTests = finding.recipe().awaitsTests();
     long runMillis = Math.max(TEST_INTERVAL_MILLIS, known.pace().usualMillis());
     long millis =
         finding.proof().controlMillis() < finding.controlMillis()
-            ? Math.max(0, finding.controlMillis() - aroundMillis())
+            ? Math.max(0, finding.controlMillis() - aroundMillis(awaitsTests))
             : Math.min(
                 MAX_CONTROL_MILLIS, (finding.proof().missingCalmRuns() + 1) * runMillis * 5 / 4);
     List<Integer> served =
@@ -100,14 +110,18 @@ final class Inquiries {
             .filter(it -> !it.isProven() && it.proof().repeats() > 0)
             .filter(it -> it.recipe().needsDisk() == finding.recipe().needsDisk())
             .filter(it -> finding.needsQuiet() || !it.needsQuiet())
+            .filter(it -> awaitsTests || !it.recipe().awaitsTests())
             .map(Finding::id)
             .toList();
-    return new Task.Control(served, Task.Script.calm(millis, 0, false));
+    return new Task.Control(
+        served, new Task.Script(List.of(), millis, 0, Optional.empty(), 0, false, awaitsTests));
   }
 
   /** The tests also run once before the time of a run begins, and once after it has ended. */
-  private long aroundMillis() {
-    return known.layout.load() == Layout.Load.TESTS ? 2 * known.pace().usualMillis() : 0;
+  private long aroundMillis(boolean awaitsTests) {
+    return awaitsTests && known.layout.load() == Layout.Load.TESTS
+        ? 2 * known.pace().usualMillis()
+        : 0;
   }
 
   private static List<Integer> about(Task task) {
@@ -155,7 +169,9 @@ final class Inquiries {
                   it.with(
                       it.proof()
                           .controlled(
-                              task.script().lingerMillis() + aroundMillis(), result.tests().runs()),
+                              task.script().lingerMillis()
+                                  + aroundMillis(task.script().awaitsTests()),
+                              result.tests().runs()),
                       it.cursor()))
           .ifPresent(findings::put);
     }

@@ -3,11 +3,14 @@ package io.mq.ctl.search.loop;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.search.loop.Ledger.State;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Turns the result of a run into knowledge: tallies, points, trust and findings. */
 final class Lessons {
+
+  private static final long MIN_WATCH_MILLIS = 5_000;
 
   private final Knowledge known;
 
@@ -23,6 +26,10 @@ final class Lessons {
    */
   void tried(Task.Try task, Round round, List<Lanes.Step> past, boolean wasAlone) {
     Result result = round.result();
+    if (task.attempts().getFirst().isCell()
+        && wasMissed(task.script().moves().getFirst(), result, wasAlone)) {
+      known.calm.noteNeeded(task.attempts().getFirst().nodes());
+    }
     boolean hasNews = task.script().countsPoints() && learnPoints(round);
     // Without any fault, only an assertion beside another run of the tests may have an excuse.
     boolean hasCause = !result.faults().begun().isEmpty() || !past.isEmpty();
@@ -45,6 +52,21 @@ final class Lessons {
     if (hasNews || (!task.script().countsPoints() && round.state(0) != State.PASSED)) {
       known.changed();
     }
+  }
+
+  /**
+   * Returns true if an outage has failed a test, or made it wait. Other trials slow a run down, but
+   * not to several times its length.
+   */
+  private boolean wasMissed(Move move, Result result, boolean wasAlone) {
+    long usualMillis = known.pace().usualMillis();
+    // A late start stops the callers of the node too, and so says nothing about the node itself.
+    return move.outage() != Outage.LATE_START
+        && result.faults().haveActed()
+        && (result.outcome().failures() > 0
+            || (!result.isStarved()
+                && result.tests().longestMillis()
+                    > usualMillis * (wasAlone ? 1 : 2) + move.forMillis() / 2));
   }
 
   private static boolean passesOnDiskError(Task.Try task, Result result) {
@@ -156,9 +178,28 @@ final class Lessons {
             result.tests().failedCases().keySet().stream()
                 .filter(name -> !own.fragile().orElse(List.of()).contains(name))
                 .sorted()
-                .toList());
+                .toList(),
+            begun.isEmpty() ? List.of() : hunches(own, round));
     known.findings.add(outcome, result.mayBeChance(), begun.isEmpty() ? history : own, sighting);
     dismissFlakes();
+  }
+
+  /** Returns what may show a failure sooner than the run in which it was seen. */
+  private List<Recipe> hunches(Recipe own, Round round) {
+    Result result = round.result();
+    Optional<Symptom> exit =
+        result.outcome().symptom().filter(it -> it.kind() == Symptom.Kind.EXIT);
+    if (exit.isPresent()
+        && own.steps().getLast().isCell()
+        && known.layout.load() == Layout.Load.TESTS
+        && Pace.sharesPasses(known.pace().usualMillis())
+        && known.options.uses(Heuristic.EXIT_WITHOUT_TESTS)) {
+      long tookMillis = exit.get().millis() - result.faults().begun().getFirst().time() / 1_000_000;
+      return List.of(
+          new Recipe(
+              own.steps(), Math.max(MIN_WATCH_MILLIS, 2 * tookMillis), own.fragile(), false));
+    }
+    return List.of();
   }
 
   /** Takes a run without faults in which some cases may have failed, but passed in the end. */

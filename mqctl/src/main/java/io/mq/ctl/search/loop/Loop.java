@@ -235,7 +235,9 @@ public final class Loop {
       case Task.Pair _ -> paired(result);
       case Task.Try task -> lessons.tried(task, round, past, wasAlone);
       case Task.Repeat task -> {
-        lessons.repeated(round);
+        if (task.script().awaitsTests()) {
+          lessons.repeated(round);
+        }
         inquiries.repeated(task, result);
       }
       case Task.Control task -> controlled(task, result, wasAlone);
@@ -294,7 +296,10 @@ public final class Loop {
 
   private void controlled(Task.Control task, Result result, boolean wasAlone) {
     if (result.outcome().kind() == Outcome.Kind.BACK) {
-      noteFlakes(result, wasAlone);
+      // Tests that begin before a cluster is known to serve may fail for that reason alone.
+      if (task.script().awaitsTests()) {
+        noteFlakes(result, wasAlone);
+      }
       inquiries.controlled(task, result);
     } else {
       failedWithoutFaults(result, wasAlone, false);

@@ -95,10 +95,17 @@ public final class Progress {
     return known.oddities.all();
   }
 
-  /** Returns the services that faults can hit, and that no test has reached. */
+  /**
+   * Returns the services that faults can hit, and that no test has reached, or missed in an outage.
+   */
   public List<Service> unreached() {
     return known.layout.targets().stream()
-        .filter(it -> topology().unreached().contains(it.node()) && !known.calm.hasEnded(it.node()))
+        .filter(it -> topology().isUnseen(it.node()) && !known.calm.hasEnded(it.node()))
+        .filter(
+            it ->
+                topology().unreached().contains(it.node())
+                    || Outage.columns().stream()
+                        .anyMatch(outage -> known.ledger.is(it.cell(outage), Ledger.State.PASSED)))
         .toList();
   }
 
@@ -177,7 +184,7 @@ public final class Progress {
             .or(() -> tally.filter(Tally::isFinal).flatMap(Tally::outcome))
             .orElse(Outcome.UNTRIED);
     if (outcome.kind() == Outcome.Kind.BACK
-        && topology().unreached().containsAll(attempt.nodes())) {
+        && attempt.nodes().stream().allMatch(topology()::isUnseen)) {
       outcome = outcome.unseen(service.name());
     }
     List<String> hit = attempt.nodes().size() == 1 ? attempt.nodes() : outcome.run().victims();

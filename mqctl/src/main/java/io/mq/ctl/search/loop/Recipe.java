@@ -12,11 +12,17 @@ import java.util.Set;
  * @param steps at least one
  * @param lingerMillis how long the run continues after them
  * @param fragile see {@link Task.Script}
+ * @param awaitsTests the same
  */
-public record Recipe(List<Attempt> steps, long lingerMillis, Optional<List<String>> fragile) {
+public record Recipe(
+    List<Attempt> steps, long lingerMillis, Optional<List<String>> fragile, boolean awaitsTests) {
 
   /** If so many ways to shorten a recipe have failed, it is short enough. */
   private static final int MAX_SHORTER = 8;
+
+  public Recipe(List<Attempt> steps, long lingerMillis, Optional<List<String>> fragile) {
+    this(steps, lingerMillis, fragile, true);
+  }
 
   public List<Move> moves() {
     return Attempt.moves(steps);
@@ -27,7 +33,7 @@ public record Recipe(List<Attempt> steps, long lingerMillis, Optional<List<Strin
   }
 
   Recipe with(List<Attempt> others) {
-    return new Recipe(List.copyOf(others), lingerMillis, fragile);
+    return new Recipe(List.copyOf(others), lingerMillis, fragile, awaitsTests);
   }
 
   /** Returns its second half and its first; none if it has one step. */

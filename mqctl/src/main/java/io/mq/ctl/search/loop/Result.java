@@ -35,6 +35,7 @@ public record Result(
    * What the user's tests did.
    *
    * @param usualMillis the median time of those that passed; 0 for a built-in workload
+   * @param longestMillis the time of the longest run since the faults began
    * @param runs how often they ran, apart from the runs before the faults
    * @param failedCases counts the runs in which each case failed although it may have got an
    *     answer; the empty name stands for the whole command
@@ -44,6 +45,7 @@ public record Result(
    */
   public record Tests(
       long usualMillis,
+      long longestMillis,
       int runs,
       Map<String, Integer> failedCases,
       List<TestFailure> failures,
@@ -76,7 +78,7 @@ public record Result(
         false,
         0,
         new Faults(List.of(), List.of(), false),
-        new Tests(0, 0, Map.of(), List.of(), false, false),
+        new Tests(0, 0, 0, Map.of(), List.of(), false, false),
         new Sights(List.of(), false, 0, false, List.of(), List.of(), Topology.UNKNOWN));
   }
 

@@ -178,7 +178,8 @@ final class Rounds {
             known.comebackMillis() * (runs + 1),
             known.fragile(round),
             first.isCell() && runs == 0 ? shortLimitMillis(moves) : 0,
-            !first.isCell());
+            !first.isCell(),
+            true);
     return new Lanes.Demand(
         new Task.Try(round, script),
         isForRounds(first) ? Lanes.Age.UNHARMED : Lanes.Age.ANY,

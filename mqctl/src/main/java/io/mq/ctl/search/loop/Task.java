@@ -31,6 +31,8 @@ public sealed interface Task {
    * @param comebackMillis how long the system may take to serve after each move
    * @param fragile the cases whose failures count only if they last; all, if it is empty
    * @param limitMillis a shorter limit for coming back than the user's, or 0
+   * @param awaitsTests false if the run only watches for exits: the tests are started, and never
+   *     waited for
    */
   record Script(
       List<Move> moves,
@@ -38,11 +40,12 @@ public sealed interface Task {
       long comebackMillis,
       Optional<List<String>> fragile,
       long limitMillis,
-      boolean countsPoints) {
+      boolean countsPoints,
+      boolean awaitsTests) {
 
     /** Returns a run without faults. */
     public static Script calm(long millis, long limitMillis, boolean countsPoints) {
-      return new Script(List.of(), millis, 0, Optional.empty(), limitMillis, countsPoints);
+      return new Script(List.of(), millis, 0, Optional.empty(), limitMillis, countsPoints, true);
     }
   }
 
