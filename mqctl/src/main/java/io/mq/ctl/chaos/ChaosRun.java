@@ -67,10 +67,16 @@ public final class ChaosRun {
     this.evidence = run.evidence();
     this.driver = driver;
     this.exits = new ExitWatch(system, clock, evidence, run.log());
+    Target target = new Target(system, driver.load(), new Random(run.seed()), monitor::changeLinks);
+    if (run.site().keepsData() && system.disks().isPresent()) {
+      KeptData data = new KeptData(run.folder());
+      target.beforeStart(
+          nodes -> data.copy(system.disks().orElseThrow(), nodes, clock.nanos(), run.log()));
+    }
     this.nemesis =
         new Nemesis(
             schedule,
-            new Target(system, driver.load(), new Random(run.seed()), monitor::changeLinks),
+            target,
             clock,
             run.history(),
             evidence,

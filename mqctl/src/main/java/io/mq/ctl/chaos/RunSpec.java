@@ -11,12 +11,15 @@ import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The arguments that repeat a run, as {@code verdict.json} has them.
@@ -114,6 +117,19 @@ public record RunSpec(
           plan.command().forEach(word -> command.append(' ').append(quoted(word)));
         });
     return command.toString();
+  }
+
+  /** Returns the command that starts the nodes on a copy of some data, if they come from a file. */
+  public Optional<String> commandOn(Path data) {
+    return file.map(
+        source ->
+            Stream.of(
+                    environment.stream().map(Variable::assignment),
+                    Stream.of("mqctl cluster up --name finding"),
+                    source.words().stream().map(RunSpec::quoted),
+                    Stream.of("--from", quoted(data.toString())))
+                .flatMap(words -> words)
+                .collect(Collectors.joining(" ")));
   }
 
   /** Returns a text as one word of a POSIX shell. */

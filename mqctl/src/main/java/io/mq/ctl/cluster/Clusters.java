@@ -56,7 +56,8 @@ public final class Clusters {
    * the cluster if it does not exist.
    *
    * @param file the settings of a new cluster; an existing one must have the same number of nodes
-   * @param backup the queues of a new cluster, which the caller has verified
+   * @param backup the queues of a new cluster, which the caller has verified; or a folder with the
+   *     data folders of another program
    * @throws ClusterException if the cluster does not start; nodes that were started keep running
    */
   public Cluster up(
@@ -82,7 +83,7 @@ public final class Clusters {
     String name = folder.name();
     try (ClusterLock _ = ClusterLock.take(folder)) {
       Optional<ClusterState> existing = Host.load(folder);
-      check(name, existing, file, backup.isPresent());
+      check(name, existing, file, backup);
       if (existing.isPresent()
           && file.isPresent()
           && !has(existing.get(), file.get().description())) {
@@ -113,8 +114,11 @@ public final class Clusters {
         DataFolder.requireUnused(state, home.folders());
         ClusterUsers.prepare(folder, state);
         file.ifPresent(folder::writeInitial);
-        backup.ifPresent(folder::keepBackup);
+        backup.filter(it -> !Files.isDirectory(it)).ifPresent(folder::keepBackup);
         folder.write(state);
+        backup
+            .filter(Files::isDirectory)
+            .ifPresent(data -> SeededData.fill(data, folder, state, progress));
       }
       Cluster cluster = open(folder);
       new NodeProcesses(cluster, progress).startWithLeader(cluster.state().nodes(), timeoutMillis);
@@ -142,10 +146,10 @@ public final class Clusters {
    *
    * @throws ClusterException if {@code up} would refuse the arguments
    */
-  public UpPlan plan(String name, Optional<ClusterFile> file, boolean fromBackup) {
+  public UpPlan plan(String name, Optional<ClusterFile> file, Optional<Path> backup) {
     ClusterFolder folder = home.folder(name);
     Optional<ClusterState> existing = Host.load(folder);
-    check(name, existing, file, fromBackup);
+    check(name, existing, file, backup);
     ClusterFile settings = file.orElse(ClusterFile.ofSize(DEFAULT_SIZE));
     ClusterState state =
         existing.orElseGet(
@@ -161,7 +165,9 @@ public final class Clusters {
     NodeProgram program = NodeProgram.find(environment, state.program().map(ProgramState::program));
     state.program().map(ProgramState::program).ifPresent(Needs::requireModules);
     return new UpPlan.Planner(folder, state, program, environment)
-        .plan(existing.isPresent() ? Optional.empty() : Optional.of(settings), fromBackup);
+        .plan(
+            existing.isPresent() ? Optional.empty() : Optional.of(settings),
+            backup.filter(it -> !Files.isDirectory(it)).isPresent());
   }
 
   private static Tls tls(ClusterFile file) {
@@ -192,20 +198,25 @@ public final class Clusters {
   }
 
   private static void check(
-      String name, Optional<ClusterState> existing, Optional<ClusterFile> file, boolean backup) {
+      String name,
+      Optional<ClusterState> existing,
+      Optional<ClusterFile> file,
+      Optional<Path> backup) {
     if (existing.isPresent() && !Host.of(existing.get()).can(Ability.PROCESSES)) {
       throw ClusterException.usage(
           "cannot start cluster %s, which is attached; choose another --name for one on this machine."
               .formatted(name));
     }
     file.ifPresent(settings -> checkTls(existing, settings));
-    if (backup && existing.isPresent()) {
+    if (backup.isPresent() && existing.isPresent()) {
       throw ClusterException.usage(
           ("cluster %s exists, but a backup can only start a new cluster: choose "
                   + "another --name, or run mqctl cluster down --purge first.")
               .formatted(name));
     }
-    if (backup && file.filter(settings -> !canRestore(settings)).isPresent()) {
+    if (backup.filter(Files::isDirectory).isPresent()) {
+      SeededData.check(backup.orElseThrow(), file);
+    } else if (backup.isPresent() && file.filter(settings -> !canRestore(settings)).isPresent()) {
       throw ClusterException.usage(
           "--from cannot be combined with a file that sets command, sandbox or the log of a node.");
     }

@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class FileCommands {
 
+  private static final String SET_UP = "setup.done";
   private static final long POLL_MILLIS = 25;
   private static final int LOG_LINES = 8;
   private static final long VERSION_MILLIS = 20_000;
@@ -52,7 +53,7 @@ public final class FileCommands {
     ClusterState state = cluster.state();
     List<String> words =
         state.kind() instanceof NodeKind.WithClient other ? other.system().setup() : List.of();
-    Path done = cluster.folder().path().resolve("setup.done");
+    Path done = cluster.folder().path().resolve(SET_UP);
     if (words.isEmpty() || Files.exists(done)) {
       return;
     }
@@ -72,6 +73,11 @@ public final class FileCommands {
     progress.note("Running the setup command.");
     execute("setup", words, valuesOfFirst(cluster), cluster, timeoutMillis);
     ClusterFolder.writePrivately(done, "");
+  }
+
+  /** Notes that the data of a cluster has been set up before. */
+  static void skipSetUp(ClusterFolder folder) {
+    ClusterFolder.writePrivately(folder.path().resolve(SET_UP), "");
   }
 
   /** Returns the first line that the {@code version} command prints, or why that is unknown. */

@@ -60,6 +60,6 @@ final class CachedFile {
   }
 
   boolean isIdle() {
-    return changes == 0 && !isMapped;
+    return changes == 0 && !isMapped && !model.hasUnwritten();
   }
 }

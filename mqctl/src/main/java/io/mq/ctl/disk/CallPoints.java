@@ -4,6 +4,7 @@ import io.mq.ctl.point.Point;
 import io.mq.ctl.point.Points;
 import io.mq.ctl.point.StableText;
 import io.mq.ctl.point.Trap;
+import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.trace.Caller;
 import io.mq.ctl.trace.Syscall;
 import io.mq.ctl.trace.Tracer.Held;
@@ -13,11 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Names the calls of one node, and offers them as points. A name has the call, the path with {@code
@@ -29,9 +33,16 @@ final class CallPoints {
 
   private static final int MAX_REMEMBERED = 10_000;
   private static final int MAX_LINE_BYTES = 400;
+  private static final int MAX_LAST_CALLS = 12;
 
-  /** The kind of a file and of its directory, such as {@code wal/#.log} and {@code wal}. */
-  private record Place(String file, String directory) {}
+  /**
+   * A path in the data folder, its kind and that of its directory, such as {@code wal/#.log} and
+   * {@code wal}.
+   */
+  private record Place(String path, String file, String directory) {}
+
+  /** A call for people. It is put into words only if a fault follows. */
+  private record Call(String verb, Place place, Supplier<String> detail) {}
 
   private final DataFolder folder;
   private final Points points;
@@ -42,6 +53,7 @@ final class CallPoints {
 
   private final Map<String, String> previous = new HashMap<>();
   private final Map<Object, Long> unsynced = new HashMap<>();
+  private final Deque<Call> lastCalls = new ArrayDeque<>();
   private long unsyncedBytes;
   private boolean hasUnsyncedNames;
   private String lastLine = "";
@@ -57,6 +69,8 @@ final class CallPoints {
   void started() {
     places.clear();
     previous.clear();
+    lastCalls.clear();
+    points.started(node);
   }
 
   /** Takes a moment at which nothing is unsynced. */
@@ -79,9 +93,47 @@ final class CallPoints {
     }
   }
 
-  /** Returns the trap that keeps the node from changing anything, if one does. */
-  Optional<Trap> freezing() {
-    return points.holdingPacketOf(node);
+  /** Returns the trap that holds another thread of the node, if it also holds these calls. */
+  Optional<Trap> freezing(Held held, List<FileCall> calls) {
+    return calls.isEmpty()
+        ? Optional.empty()
+        : points
+            .restraining(node)
+            .filter(
+                trap ->
+                    trap.threads() == Trap.Threads.STOP || mayTouchData(held, calls.getFirst()));
+  }
+
+  private boolean mayTouchData(Held held, FileCall call) {
+    Caller caller = new Caller(held.thread());
+    List<Path> paths =
+        switch (call) {
+          case FileCall.OnFile on -> List.of(on.file().path());
+          case FileCall.ChangeNames(List<Path> names) -> names;
+          case FileCall.RemoveDirectory(Path name) -> List.of(name);
+          default -> List.of();
+        };
+    try {
+      for (Path path : paths) {
+        if (place(caller, path).isPresent()) {
+          return true;
+        }
+      }
+      return call instanceof FileCall.SyncAll;
+    } catch (IOException | InvalidPathException e) {
+      return false; // The call will fail, or its caller has ended.
+    }
+  }
+
+  /** Returns the latest calls on the data folder since the start, the oldest first. */
+  List<String> lastCalls() {
+    return lastCalls.stream()
+        .map(
+            it ->
+                Excerpt.of(
+                    (it.verb() + " " + it.place().path() + it.detail().get())
+                        .replaceAll("\\p{C}", " ")))
+        .toList();
   }
 
   private Optional<Point> ofData(Held held, FileCall call) throws IOException {
@@ -90,7 +142,14 @@ final class CallPoints {
       case FileCall.Write write -> place(caller, write.file().path()).map(at -> write(at, write));
       case FileCall.Resize resize ->
           place(caller, resize.file().path())
-              .map(at -> point("resize", at, false, resize.size() > resize.file().size()));
+              .map(
+                  at ->
+                      point(
+                          "resize",
+                          at,
+                          false,
+                          resize.size() > resize.file().size(),
+                          () -> " to " + resize.size() + " bytes"));
       case FileCall.Sync sync -> place(caller, sync.file().path()).map(at -> sync(at, sync));
       case FileCall.ChangeNames(List<Path> names) -> rename(caller, verb(held), names);
       case FileCall.RemoveDirectory(Path name) -> rename(caller, "rmdir", List.of(name));
@@ -103,10 +162,17 @@ final class CallPoints {
   }
 
   private Point write(Place place, FileCall.Write write) {
-    Point point = point("write", place, write.isSynchronous(), write.to() > write.file().size());
-    if (!write.isSynchronous()) {
-      dirty(write.file().key(), write.to() - write.from());
+    Point point =
+        point(
+            "write",
+            place,
+            write.isSynchronous(),
+            write.to() > write.file().size(),
+            () -> ", " + (write.to() - write.from()) + " bytes at " + write.from());
+    if (write.isSynchronous()) {
+      return syncing(point, write.to() - write.from());
     }
+    dirty(write.file().key(), write.to() - write.from());
     return point;
   }
 
@@ -119,10 +185,15 @@ final class CallPoints {
   }
 
   private Point sync(Place place, FileCall.Sync sync) {
-    Point point = point("sync", place, true, false);
-    unsyncedBytes -= Optional.ofNullable(unsynced.remove(sync.file().key())).orElse(0L);
+    Point point = point("sync", place, true, false, () -> "");
+    long bytes = Optional.ofNullable(unsynced.remove(sync.file().key())).orElse(0L);
+    unsyncedBytes -= bytes;
     hasUnsyncedNames = false;
-    return point;
+    return syncing(point, bytes);
+  }
+
+  private static Point syncing(Point point, long bytes) {
+    return new Point(point.name(), true, point.grows(), point.unsyncedBytes(), bytes);
   }
 
   private static String verb(Held held) {
@@ -148,7 +219,16 @@ final class CallPoints {
     if (inside.isEmpty()) {
       return Optional.empty();
     }
-    Point point = point(verb, inside.getFirst(), false, adds);
+    Point point =
+        point(
+            verb,
+            inside.getFirst(),
+            false,
+            adds,
+            () -> inside.size() > 1 ? " to " + inside.getLast().path() : "");
+    if (!adds) {
+      points.kinds().removed(inside.getFirst().path());
+    }
     for (Place place : inside) {
       remember(place.file(), verb);
       remember(place.directory(), verb);
@@ -157,7 +237,12 @@ final class CallPoints {
     return Optional.of(point);
   }
 
-  private Point point(String verb, Place place, boolean syncs, boolean grows) {
+  private Point point(
+      String verb, Place place, boolean syncs, boolean grows, Supplier<String> detail) {
+    if (lastCalls.size() == MAX_LAST_CALLS) {
+      lastCalls.removeFirst();
+    }
+    lastCalls.addLast(new Call(verb, place, detail));
     String name =
         verb + " " + place.file() + " after " + previous.getOrDefault(place.file(), "start");
     remember(place.file(), verb);
@@ -181,14 +266,20 @@ final class CallPoints {
     if (!places.containsKey(path.get())) {
       places.put(
           path.get(),
-          folder.relative(caller, path.get()).map(it -> new Place(kind(it), kind(it.getParent()))));
+          folder
+              .relative(caller, path.get())
+              .map(
+                  it ->
+                      new Place(
+                          it.toString().isEmpty() ? "." : it.toString(),
+                          kind(it),
+                          kind(it.getParent()))));
     }
     return places.get(path.get());
   }
 
-  private static String kind(Path relative) {
-    String name = relative == null ? "" : StableText.of(relative.toString());
-    return name.isEmpty() ? "." : name;
+  private String kind(Path relative) {
+    return points.kinds().of(relative == null ? "" : relative.toString());
   }
 
   private Optional<Point> ofOutput(Held held) throws IOException {

@@ -42,7 +42,7 @@ final class DiskFaults {
   private final FaultTable table;
   private final Map<ActiveFault, State> states = new WeakHashMap<>();
   private final Map<Effect.Type, Long> hits = new EnumMap<>(Effect.Type.class);
-  private boolean failsThisSync;
+  private Optional<DiskError> ofThisSync = Optional.empty();
 
   DiskFaults(FaultTable table) {
     this.table = table;
@@ -122,23 +122,24 @@ final class DiskFaults {
   }
 
   /** Makes the sync that is being answered fail, whatever faults are active. */
-  void failThisSync(boolean fails) {
-    failsThisSync = fails;
+  void failThisSync(Optional<DiskError> error) {
+    ofThisSync = error;
   }
 
-  boolean failsSync() {
-    if (failsThisSync) {
-      return true;
+  /** Returns how the sync that is being answered fails, if it does. */
+  Optional<DiskError> failsSync() {
+    if (ofThisSync.isPresent()) {
+      return ofThisSync;
     }
     for (ActiveFault fault : table.withEffect(DiskEffect.class)) {
-      if (fault.spec().effect() instanceof FailForce(double rate, long calls)
+      if (fault.spec().effect() instanceof FailForce(double rate, long calls, boolean keepsBytes)
           && mayFail(fault, calls)
           && state(fault).random.nextDouble() < rate) {
         state(fault).failures++;
-        return true;
+        return Optional.of(keepsBytes ? DiskError.SYNC_KEEPS_BYTES : DiskError.SYNC_DROPS_BYTES);
       }
     }
-    return false;
+    return Optional.empty();
   }
 
   /** Counts a sync. If the power fails now, returns the generator that chooses what is lost. */

@@ -104,6 +104,7 @@ final class PageCache {
       entry.changed();
       entry.hasGoneBack |= from < entry.lastFrom;
       entry.lastFrom = from;
+      update(entry, model -> model.forgetUnwritten(from, to));
       if (!entry.model.afterWrite(from, to)) {
         giveUp(entry, "it overwrites more than " + LIMIT + " of `%s` in one call");
       }
@@ -130,6 +131,7 @@ final class PageCache {
     CachedFile entry = entries.get(key);
     if (entry != null) {
       entry.changed();
+      update(entry, model -> model.forgetUnwritten(entry.pin.size(), Long.MAX_VALUE));
       if (!entry.model.afterResize()) {
         giveUp(entry, "it cuts more than " + LIMIT + " off `%s`, or truncates it during a sync");
       }
@@ -152,6 +154,7 @@ final class PageCache {
   private void giveUp(CachedFile entry, String doubt) throws IOException {
     entry.doubt = doubt;
     update(entry, UnsyncedFile::synced);
+    update(entry, model -> model.forgetUnwritten(0, Long.MAX_VALUE));
   }
 
   void mapped(Caller caller, MapShared map) throws IOException {
@@ -426,7 +429,7 @@ final class PageCache {
         unmodelled.accept(TOO_MUCH + ", or has left a file unnamed for long");
       }
       CachedFile entry = entries.get(key);
-      if (entry == null || entry.isClean()) {
+      if (entry == null || (entry.isClean() && !entry.model.hasUnwritten())) {
         continue;
       }
       if (entry.doubt != null) {

@@ -29,6 +29,8 @@ public record PowerLoss(
     String firstName,
     List<String> kinds) {
 
+  static final String FAILED_SYNC = "failed fsync";
+
   private static final int MAX_LISTED_FILES = 4;
 
   /** Acknowledgements usually rest on a log, and on a file that the program syncs at times. */
@@ -82,7 +84,17 @@ public record PowerLoss(
 
   /** Returns what a node had not synced, and names the file systems if not all can lose that. */
   public String describe(String node) {
-    return describeData(node) + rarestKind();
+    boolean isLate = kinds.contains(Loss.FAILED_SYNC.label()) && !cause.equals(FAILED_SYNC);
+    return describeData(node)
+        + rarestKind()
+        + (isLate
+            ? " That includes the bytes of a sync that had failed, which no later sync writes."
+            : "");
+  }
+
+  /** Returns true if not all file systems can lose that. */
+  public boolean needsSomeFileSystems() {
+    return !rarestKind().isEmpty();
   }
 
   private String rarestKind() {

@@ -231,8 +231,15 @@ public final class Supervisor implements AutoCloseable {
   private synchronized void noteEnd(Tracer launch) {
     if (newest != null && newest.equals(launch)) {
       newest = launch.isOver() ? null : launch;
+      if (newest == null) {
+        seen.noteCalls("", lastCalls());
+      }
       tidy(() -> cache.programEnded(launches.stream().allMatch(Tracer::isOver)));
     }
+  }
+
+  private List<String> lastCalls() {
+    return points.map(CallPoints::lastCalls).orElse(List.of());
   }
 
   private interface Chore {
@@ -286,9 +293,12 @@ public final class Supervisor implements AutoCloseable {
     try {
       List<FileCall> calls = CallDecoder.decode(held, folder.path(), cache::fileOf);
       if (turn == Turn.FIRST && points.isPresent()) {
-        Optional<Trap> earlier = points.get().freezing().filter(_ -> !calls.isEmpty());
+        Optional<Trap> earlier = points.get().freezing(held, calls);
         Optional<Trap> trap = earlier.or(() -> points.get().meet(held, calls));
         if (trap.isPresent()) {
+          if (earlier.isEmpty()) {
+            seen.noteCalls(trap.get().state().strike().orElseThrow().point(), lastCalls());
+          }
           return trapped(launch, held, trap.get(), earlier.isEmpty());
         }
       }
@@ -327,13 +337,20 @@ public final class Supervisor implements AutoCloseable {
       return new Answer.Hold(() -> trapped(launch, held, trap, hasSprungIt));
     }
     Trap.Release how = hasSprungIt ? trap.released().join() : Trap.Release.PASS;
-    if (how == Trap.Release.REFUSE_SPACE) {
-      return new Answer.Fail(Linux.ENOSPC);
-    }
     synchronized (this) {
-      faults.failThisSync(how == Trap.Release.FAIL_SYNC);
+      if (how == Trap.Release.REFUSE_SPACE) {
+        seen.noteError(
+            faults.isFull() ? DiskError.STAYS_FULL : DiskError.FULL_ONCE, this::lastCalls);
+        return new Answer.Fail(Linux.ENOSPC);
+      }
+      faults.failThisSync(
+          switch (how) {
+            case FAIL_SYNC -> Optional.of(DiskError.SYNC_DROPS_BYTES);
+            case FAIL_SYNC_KEEPING_BYTES -> Optional.of(DiskError.SYNC_KEEPS_BYTES);
+            case PASS, REFUSE_SPACE, RESET, DISCARD -> Optional.empty();
+          });
       Answer answer = enter(launch, held, hasSprungIt ? Turn.AFTER_TRAP : Turn.FIRST);
-      faults.failThisSync(false);
+      faults.failThisSync(Optional.empty());
       return answer;
     }
   }
@@ -463,25 +480,33 @@ public final class Supervisor implements AutoCloseable {
 
   /**
    * Decides whether a sync fails. Linux then marks the pages as clean, so that no later fsync
-   * writes them, and they are gone when they leave the cache: here, at once. It reports the error
-   * once to each descriptor that had the file open.
+   * writes them, and they are gone when they leave the cache: at once, or in a power loss. It
+   * reports the error once to each descriptor that had the file open.
    */
   private boolean fails(Caller caller, Target target) throws IOException {
-    boolean fails = faults.failsSync();
+    Optional<DiskError> error = faults.failsSync();
     Object file = target.key();
-    if (fails) {
+    if (error.isPresent()) {
+      seen.noteError(error.get(), this::lastCalls);
+      PageCache.Drop drop =
+          error.get() == DiskError.SYNC_DROPS_BYTES
+              ? UnsyncedFile::dropPages
+              : model -> {
+                model.failWriteBack();
+                return 0;
+              };
       failedSyncs.add(file, launches.getLast().processes());
       running.settle(file);
       // The program must learn that pages were dropped, so the fsync has to fail even if
       // dropping them throws halfway.
       tidy(
           () -> {
-            List<PowerLoss.File> lost =
-                isBlind ? List.of() : cache.lose(file, UnsyncedFile::dropPages);
-            seen.add(PowerLoss.of("failed fsync", lost, List.of(), Set.of(Loss.FAILED_SYNC)));
+            List<PowerLoss.File> lost = isBlind ? List.of() : cache.lose(file, drop);
+            seen.add(
+                PowerLoss.of(PowerLoss.FAILED_SYNC, lost, List.of(), Set.of(Loss.FAILED_SYNC)));
           });
     }
-    return failedSyncs.report(caller, target) || fails;
+    return failedSyncs.report(caller, target) || error.isPresent();
   }
 
   /** Cuts the power in the middle of a write, if a fault asks for it and the write can be torn. */
@@ -542,7 +567,15 @@ public final class Supervisor implements AutoCloseable {
             isAll
                 ? file -> file.dropAll(part.get(), kinds::add)
                 : file -> file.dropSome(part.get(), has(Job.POSIX), kinds::add);
-        PageCache.Drop drop = part.isEmpty() ? UnsyncedFile::dropAll : partial;
+        PageCache.Drop drop =
+            file -> {
+              long unsynced = part.isEmpty() ? file.dropAll() : partial.apply(file);
+              long unwritten = file.dropUnwritten();
+              if (unwritten > 0) {
+                kinds.add(Loss.FAILED_SYNC);
+              }
+              return unsynced + unwritten;
+            };
         if (files.addAll(cache.loseAll(drop)) && isAll) {
           kinds.add(Loss.UNSYNCED_DATA);
         }

@@ -7,7 +7,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
@@ -31,6 +33,11 @@ final class UnsyncedFile {
 
   /** Stands for every page of zeros, of which preallocated files consist. */
   private static final byte[] ZEROS = new byte[PAGE];
+
+  /** The most that is read of a truncated part, to see whether it is only preallocated space. */
+  private static final long MAX_SCANNED_BYTES = 256 << 20;
+
+  private static final int SCAN_BYTES = 256 << 10;
 
   private static final int ENTRY_BYTES = 80;
   private static final int MAX_WRITE_ENDS = 64;
@@ -61,10 +68,17 @@ final class UnsyncedFile {
 
   private final Contents contents;
   private final NavigableMap<Long, byte[]> oldPages = new TreeMap<>();
+
+  /** What the disk has of the pages whose write-back has failed. No sync writes them again. */
+  private final NavigableMap<Long, byte[]> unwritten = new TreeMap<>();
+
   private long syncedSize;
 
   /** The smallest size since the last sync. Invariant: {@code smallestSize <= syncedSize}. */
   private long smallestSize;
+
+  /** From here on, a truncated part held only zeros, which need not be saved. */
+  private long zerosFrom;
 
   private Resizes resizes;
 
@@ -87,11 +101,12 @@ final class UnsyncedFile {
 
   /** Returns the bytes of memory that the old contents take. */
   long memory() {
-    return memory;
+    return memory + (long) unwritten.size() * (ENTRY_BYTES + PAGE);
   }
 
   /** Saves what a write to {@code [from, to)} may overwrite, up to the limit. */
   void beforeWrite(long from, long to) throws IOException {
+    forgetUnwritten(from, to);
     save(from, from + Math.min(to - from, MAX_CHANGE_BYTES));
   }
 
@@ -101,6 +116,7 @@ final class UnsyncedFile {
    * @return false if that was more than the limit; the caller must then count the file as synced
    */
   boolean afterWrite(long from, long to) {
+
     appended += Math.clamp(to - Math.max(from, smallestSize), 0, Integer.MAX_VALUE);
     if (to > (writeEnds.isEmpty() ? resizes.ofAll.size() : writeEnds.getLast())) {
       writeEnds.addLast(to);
@@ -120,8 +136,17 @@ final class UnsyncedFile {
 
   /** Saves what a change of the size may cut off, unless that is more than the limit. */
   void beforeResize(long size) throws IOException {
-    if (smallestSize - size <= MAX_CHANGE_BYTES) {
-      save(size, smallestSize);
+    long end = smallestSize;
+    if (end - size > MAX_CHANGE_BYTES && end - size <= MAX_SCANNED_BYTES) {
+      byte[] zeros = new byte[SCAN_BYTES];
+      while (end - SCAN_BYTES >= size
+          && Arrays.equals(contents.read(end - SCAN_BYTES, SCAN_BYTES), zeros)) {
+        end -= SCAN_BYTES;
+      }
+    }
+    if (end - size <= MAX_CHANGE_BYTES) {
+      save(size, end);
+      zerosFrom = end < smallestSize ? end : zerosFrom;
     }
   }
 
@@ -132,7 +157,9 @@ final class UnsyncedFile {
    */
   boolean afterResize() throws IOException {
     long size = contents.size();
-    for (long page = size - size % PAGE; size < smallestSize && page < smallestSize; page += PAGE) {
+
+    long end = Math.min(smallestSize, zerosFrom);
+    for (long page = size - size % PAGE; size < end && page < end; page += PAGE) {
       if (!oldPages.containsKey(page)) {
         return false;
       }
@@ -179,6 +206,7 @@ final class UnsyncedFile {
     memory = 0;
     appended = 0;
     syncedSize = contents.size();
+    zerosFrom = Long.MAX_VALUE;
     smallestSize = syncedSize;
     resizes = new Resizes(syncedSize);
     writeEnds.clear();
@@ -380,6 +408,53 @@ final class UnsyncedFile {
       dropped += replace(position, new byte[(int) Math.min(PAGE, size - position)]);
     }
     synced();
+    return dropped;
+  }
+
+  /**
+   * Marks the unsynced pages as clean, as a failed fsync does, and leaves them readable. Beyond the
+   * limit of one change, they count as written.
+   */
+  void failWriteBack() throws IOException {
+    long size = contents.size();
+    SortedSet<Long> pages = new TreeSet<>(oldPages.headMap(size).keySet());
+    long end = Math.min(size, smallestSize + MAX_CHANGE_BYTES);
+    for (long page = smallestSize - smallestSize % PAGE;
+        smallestSize < size && page < end;
+        page += PAGE) {
+      pages.add(page);
+    }
+    for (long page : pages) {
+      int length = (int) Math.min(PAGE, size - page);
+      byte[] present = contents.read(page, length);
+      byte[] onDisk = Arrays.copyOf(oldPages.getOrDefault(page, present), length);
+      Arrays.fill(onDisk, Math.clamp(smallestSize - page, 0, length), length, (byte) 0);
+      if (!Arrays.equals(onDisk, present) && unwritten.size() < MAX_CHANGE_BYTES / PAGE) {
+        unwritten.put(page, onDisk);
+      }
+    }
+    synced();
+  }
+
+  boolean hasUnwritten() {
+    return !unwritten.isEmpty();
+  }
+
+  /** Takes a change of {@code [from, to)}, after which those pages are written as a whole. */
+  void forgetUnwritten(long from, long to) {
+    if (from < to) {
+      unwritten.subMap(from - from % PAGE, to).clear();
+    }
+  }
+
+  /** Loses what only the cache has had since a failed fsync, and returns the number of bytes. */
+  long dropUnwritten() throws IOException {
+    long dropped = 0;
+    for (Map.Entry<Long, byte[]> page : unwritten.headMap(contents.size()).entrySet()) {
+      int length = (int) Math.min(page.getValue().length, contents.size() - page.getKey());
+      dropped += replace(page.getKey(), Arrays.copyOf(page.getValue(), length));
+    }
+    unwritten.clear();
     return dropped;
   }
 

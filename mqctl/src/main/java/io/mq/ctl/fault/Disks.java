@@ -6,6 +6,7 @@ import io.mq.ctl.disk.PowerLoss;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +73,11 @@ public abstract class Disks {
     Map<NodeId, PowerLoss> losses = new TreeMap<>();
     cuts.forEach((node, cut) -> cut.join().ifPresent(loss -> losses.put(node, loss)));
     return losses;
+  }
+
+  /** Returns the data folder of a node, if it has one on this machine. */
+  public Optional<Path> folderOf(NodeId node) {
+    return Optional.empty();
   }
 
   /** Counts all that the nodes have written so far as synced. */

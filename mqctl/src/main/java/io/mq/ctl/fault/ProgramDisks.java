@@ -62,6 +62,11 @@ public final class ProgramDisks extends Disks {
   }
 
   @Override
+  public Optional<Path> folderOf(NodeId node) {
+    return Optional.of(cluster.folder().dataFolder(node));
+  }
+
+  @Override
   protected void syncOf(NodeId node) {
     SupervisorClient.sync(state, node);
   }

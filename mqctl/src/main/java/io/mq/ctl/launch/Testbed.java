@@ -1,6 +1,7 @@
 package io.mq.ctl.launch;
 
 import io.mq.ctl.chaos.ChaosRun;
+import io.mq.ctl.chaos.KeptData;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.evidence.Cued;
@@ -40,6 +41,7 @@ public final class Testbed implements AutoCloseable {
   private boolean wasUsed;
   private boolean hasJustPassed;
   private boolean awaitsTests = true;
+  private boolean keepsData;
   private long startMillis;
 
   /**
@@ -87,12 +89,21 @@ public final class Testbed implements AutoCloseable {
             wasUsed || !trial.system().isTemporary(),
             hasJustPassed,
             startMillis,
-            awaitsTests);
+            awaitsTests,
+            keepsData);
     hasJustPassed = false;
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);
     RunSpec spec = RunSpec.of(trial, usedVariables(trial, texts));
-    return conclude(folder, spec.asMap(folder.schedule().toString()));
+    Map<String, Object> arguments = spec.asMap(folder.schedule().toString());
+    RunResult result = RunResult.judge(folder);
+    if (keepsData) {
+      new KeptData(folder)
+          .keep(result.verdict().story())
+          .flatMap(spec::commandOn)
+          .ifPresent(command -> arguments.put("data_command", command));
+    }
+    return conclude(result, arguments);
   }
 
   static List<RunSpec.Variable> usedVariables(Trial trial, List<String> textsOfNodes) {
@@ -114,6 +125,11 @@ public final class Testbed implements AutoCloseable {
   /** Says whether the next trials wait for the tests, or only watch for exits while those run. */
   public void awaitTests(boolean awaits) {
     awaitsTests = awaits;
+  }
+
+  /** Says whether the next violations keep a data folder as their fault has left it. */
+  public void keepData(boolean keeps) {
+    keepsData = keeps;
   }
 
   /** Gives the first pass of the tests at least so long, whatever the limit of its trial is. */
@@ -140,9 +156,13 @@ public final class Testbed implements AutoCloseable {
 
   /** Judges a folder, and writes the verdict and the report into it. */
   static RunResult conclude(RunFolder folder, Map<String, Object> arguments) throws IOException {
-    RunResult result = RunResult.judge(folder);
+    return conclude(RunResult.judge(folder), arguments);
+  }
+
+  private static RunResult conclude(RunResult result, Map<String, Object> arguments)
+      throws IOException {
     result.save(arguments);
-    Report.write(folder);
+    Report.write(result.folder());
     return result;
   }
 

@@ -11,8 +11,15 @@ import java.util.Optional;
  * @param syncs whether the call syncs a file, and so can fail as a sync does
  * @param grows whether it needs space on the disk
  * @param unsyncedBytes roughly what a power loss would drop now; a changed name counts as one
+ * @param syncedBytes how much the call syncs, and so loses if it fails
  */
-public record Point(String name, boolean syncs, boolean grows, long unsyncedBytes) {
+public record Point(
+    String name, boolean syncs, boolean grows, long unsyncedBytes, long syncedBytes) {
+
+  /** Creates a point that syncs no bytes. */
+  public Point(String name, boolean syncs, boolean grows, long unsyncedBytes) {
+    this(name, syncs, grows, unsyncedBytes, 0);
+  }
 
   /** What a point is about. */
   public enum Kind {
@@ -43,6 +50,11 @@ public record Point(String name, boolean syncs, boolean grows, long unsyncedByte
     return new Point(name, false, false, 0);
   }
 
+  /** Returns the first word of its name. */
+  public String verb() {
+    return name.split(" ", 2)[0];
+  }
+
   public Kind kind() {
     return Kind.of(name).orElseThrow();
   }
@@ -53,6 +65,11 @@ public record Point(String name, boolean syncs, boolean grows, long unsyncedByte
         name,
         syncs || other.syncs,
         grows || other.grows,
-        Math.max(unsyncedBytes, other.unsyncedBytes));
+        Math.max(unsyncedBytes, other.unsyncedBytes),
+        Math.max(syncedBytes, other.syncedBytes));
+  }
+
+  public Point renamed(String other) {
+    return new Point(other, syncs, grows, unsyncedBytes, syncedBytes);
   }
 }

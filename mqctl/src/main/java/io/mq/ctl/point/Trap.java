@@ -1,6 +1,7 @@
 package io.mq.ctl.point;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,11 +26,27 @@ public final class Trap {
     }
   }
 
+  /** What the other threads of a node do while one of them is held at a call. */
+  public enum Threads {
+    /** They may answer clients, but their calls on the data folder are held too. */
+    ANSWER,
+    RUN,
+    /** All their calls on files are held, and in a sandbox their packets. */
+    STOP;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   /** What becomes of the held call or packet. */
   public enum Release {
     PASS,
-    /** The sync fails with {@code EIO}. */
+    /** The sync fails with {@code EIO}, and its bytes are gone. */
     FAIL_SYNC,
+    /** The same, but its bytes stay readable. */
+    FAIL_SYNC_KEEPING_BYTES,
     /** The call fails with {@code ENOSPC}. */
     REFUSE_SPACE,
     /** The connection of the packet is reset. */
@@ -44,8 +61,15 @@ public final class Trap {
    * @param nodes the first of them that reaches the point is held
    * @param times it springs when the point comes for that time
    * @param unsyncedBytes an occurrence counts only if the node has at least so much unsynced
+   * @param threads empty if they run on, which is all that earlier releases ask for
    */
-  public record Spec(List<String> nodes, String pattern, int times, int unsyncedBytes, Fit fit) {}
+  public record Spec(
+      List<String> nodes,
+      String pattern,
+      int times,
+      int unsyncedBytes,
+      Fit fit,
+      Optional<Threads> threads) {}
 
   /** The node that is held, and the full name of its point. */
   public record Strike(String node, String point) {}
@@ -85,6 +109,11 @@ public final class Trap {
     strike = Optional.of(new Strike(node, point.name()));
     notifyAll();
     return true;
+  }
+
+  /** The sender of a packet runs on, so its calls and its later packets have to be stopped. */
+  public Threads threads() {
+    return kind() == Point.Kind.MESSAGE ? Threads.STOP : spec.threads().orElse(Threads.RUN);
   }
 
   boolean holds(String node) {

@@ -9,12 +9,16 @@ import io.mq.ctl.chaos.files.SentMessages;
 import io.mq.ctl.chaos.txn.Transactions;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.Workloads;
+import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.support.ErrorLine;
+import io.mq.ctl.support.Excerpt;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.PacketCount;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.HistoryReader;
 import io.mq.shared.history.Operation;
+import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -36,6 +40,9 @@ record ReportData(String journal, String run) {
 
   /** The page cannot draw more at once. */
   private static final int MAX_OPERATIONS = 40_000;
+
+  private static final int SEARCHED_LINES = 1_000;
+  private static final int LOG_LINES = 15;
 
   /** The page knows outcomes by their place here. */
   private static final List<Operation.Outcome> OUTCOMES = List.of(Operation.Outcome.values());
@@ -82,6 +89,9 @@ record ReportData(String journal, String run) {
                 "detail",
                 verdict.text("reason", "")));
     run.put("command", verdict.has("run") ? verdict.object("run").text("command", "") : "");
+    run.put(
+        "dataCommand", verdict.has("run") ? verdict.object("run").text("data_command", "") : "");
+    run.put("story", story(folder, verdict, names));
     run.put("version", verdict.text("system_version", ""));
     run.put("schedule", Files.exists(folder.schedule()) ? Files.readString(folder.schedule()) : "");
     run.put("names", names.byNode());
@@ -101,6 +111,24 @@ record ReportData(String journal, String run) {
     return TestsWorkload.wrote(history) // What tests print stays as it is.
         ? new ReportData(journal, rest)
         : new ReportData(readable(journal), readable(rest));
+  }
+
+  /** Returns the story of the fault, with the log of its node around the error. */
+  private static List<String> story(RunFolder folder, JsonObject verdict, NodeNames names)
+      throws IOException {
+    if (!verdict.has("fault_story")) {
+      return List.of();
+    }
+    JsonObject story = verdict.object("fault_story");
+    List<String> lines = new ArrayList<>(story.texts("lines"));
+    for (NodeId node : NodeId.parse(story.text("node")).stream().toList()) {
+      List<String> log = new NodeLog(folder.logs().resolve(node + ".log")).tail(0, SEARCHED_LINES);
+      if (!log.isEmpty()) {
+        lines.add(names.in("the log of " + node + ":"));
+        ErrorLine.around(log, LOG_LINES).forEach(line -> lines.add("  " + Excerpt.of(line)));
+      }
+    }
+    return lines;
   }
 
   /** A run ends so soon after an exit that no poll may have seen the node down by its last test. */

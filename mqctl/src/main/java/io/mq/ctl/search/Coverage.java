@@ -1,12 +1,15 @@
 package io.mq.ctl.search;
 
 import io.mq.ctl.point.Points;
+import io.mq.ctl.search.loop.KnownPoint;
 import io.mq.ctl.search.loop.Ledger.State;
 import io.mq.ctl.search.loop.Ledger.Tally;
 import io.mq.ctl.search.loop.Outage;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +22,7 @@ import java.util.stream.Stream;
 final class Coverage {
 
   private static final List<String> COLUMNS =
-      List.of("nodes", "point", "count", "first seen", "status", "faults");
+      List.of("nodes", "point", "count", "first seen", "status", "faults", "occasion");
 
   /** A point counts as tried only if a fault has struck there, and a check has followed. */
   private enum Standing {
@@ -35,7 +38,8 @@ final class Coverage {
     }
   }
 
-  private record Row(Progress.Place place, String nodes) {
+  /** A point, and how many other calls of a loop it stands for. */
+  private record Row(Progress.Place place, String nodes, long folded) {
 
     String name() {
       return place.point().point().name();
@@ -48,7 +52,9 @@ final class Coverage {
       if (place.left() > 0 || place.tallies().stream().anyMatch(it -> it.state() != State.MISSED)) {
         return Standing.LEFT;
       }
-      return place.tallies().isEmpty() ? Standing.SKIPPED : Standing.UNREACHED;
+      return place.tallies().isEmpty() && place.point().origin() != KnownPoint.Origin.FIRST_USE
+          ? Standing.SKIPPED
+          : Standing.UNREACHED;
     }
 
     /** A point at which one fault has been tried is still left for the others. */
@@ -66,7 +72,9 @@ final class Coverage {
           place.tallies().stream()
               .map(it -> it.outage().word() + " " + word(it.state()))
               .distinct()
-              .collect(Collectors.joining(", ")));
+              .collect(Collectors.joining(", ")),
+          place.point().occasion().words
+              + (folded == 0 ? "" : ", in a loop over " + (folded + 2) + " kinds of files"));
     }
 
     private static String word(State state) {
@@ -81,9 +89,15 @@ final class Coverage {
 
   Coverage(Progress progress) {
     this.progress = progress;
+    Collection<String> loops = progress.catalog().folded().values();
     rows =
         progress.places().stream()
-            .map(place -> new Row(place, names(place.point().nodes())))
+            .map(
+                place ->
+                    new Row(
+                        place,
+                        names(place.point().nodes()),
+                        Collections.frequency(loops, place.point().key())))
             .sorted(Comparator.comparing(Row::nodes).thenComparing(Row::name))
             .toList();
     left = progress.open().stream().filter(it -> !it.isCell()).count();

@@ -10,6 +10,7 @@ import io.mq.ctl.search.loop.KnownPoint;
 import io.mq.ctl.search.loop.Layout;
 import io.mq.ctl.search.loop.Ledger.State;
 import io.mq.ctl.search.loop.Ledger.Tally;
+import io.mq.ctl.search.loop.Manner;
 import io.mq.ctl.search.loop.Move;
 import io.mq.ctl.search.loop.Outage;
 import io.mq.ctl.search.loop.Outcome;
@@ -74,7 +75,8 @@ final class FirstFormat {
     JsonObject rest =
         points.orElse(new JsonObject(Json.object("catalog", Map.of(), "plain", Map.of())));
     for (JsonObject point : rest.object("catalog").objects("points")) {
-      KnownPoint it = changed(point, "prefix", List.of()).as(KnownPoint.class);
+      KnownPoint it =
+          changed(changed(point, "prefix", List.of()), "occasion", "WORK").as(KnownPoint.class);
       List<Move> prefix = moves(point.objects("prefix"));
       known.add(
           new KnownPoint(
@@ -85,7 +87,10 @@ final class FirstFormat {
               it.origin(),
               prefix,
               it.selector(),
-              it.waitMillis()));
+              it.waitMillis(),
+              it.origin() == KnownPoint.Origin.LONG_OUTAGE
+                  ? KnownPoint.Occasion.CATCHING_UP
+                  : it.occasion()));
     }
     for (String cell : rest.object("plain").fields().keySet()) {
       JsonObject runs = rest.object("plain").object(cell);
@@ -111,6 +116,7 @@ final class FirstFormat {
         new PointCatalog.Saved(
             known,
             rest.object("catalog").texts("logLines"),
+            Map.of(),
             rest.object("catalog").truth("isCutOff", false)),
         tallies,
         new Trust.Saved(trust, List.of(), rest.truth("toleratesDiskErrors", false)),
@@ -275,8 +281,16 @@ final class FirstFormat {
     List<Move> moves = new ArrayList<>();
     for (JsonObject move : old) {
       Move.Form form = move.truth("dropsSome", false) ? Move.Form.PARTIAL : Move.Form.PLAIN;
+      // That release let the other threads run before a kill.
+      JsonObject named =
+          move.has("aim")
+              ? changed(
+                  move,
+                  "aim",
+                  changed(move.object("aim"), "manner", Manner.THREADS_RUN.name()).fields())
+              : move;
       moves.add(
-          changed(changed(move, "outage", outage(move, "kind").name()), "form", form.name())
+          changed(changed(named, "outage", outage(move, "kind").name()), "form", form.name())
               .as(Move.class));
     }
     return moves;

@@ -174,7 +174,10 @@ record Grid(Layout layout, Traits traits) {
     if (move.aim().isPresent()) {
       return List.of(
           planned(
-              move, new Outage.Fault(move.outage().faults().getFirst().kind(), Map.of()), true));
+              move,
+              new Outage.Fault(
+                  move.outage().faults().getFirst().kind(), move.aim().get().manner().settings()),
+              true));
     }
     List<Outage.Fault> fitting = faults(move.outage(), traits, layout.services().size());
     return IntStream.range(0, move.form() == Move.Form.WHOLE ? fitting.size() : 1)
@@ -197,7 +200,9 @@ record Grid(Layout layout, Traits traits) {
                             new PointPattern(it.point()),
                             it.times(),
                             it.unsyncedBytes(),
-                            OptionalLong.of(it.withinMillis()))));
+                            OptionalLong.of(it.withinMillis()),
+                            it.manner().threads().filter(_ -> move.hasThreads()),
+                            it.manner().runsOn())));
     boolean isNamed = layout.services().stream().anyMatch(it -> it.selector().equals(move.nodes()));
     Map<String, String> settings = new TreeMap<>(fault.settings());
     if (move.form() != Move.Form.WHOLE) {

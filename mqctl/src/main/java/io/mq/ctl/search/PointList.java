@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The points that a load reaches, at work and while each node recovers from a kill.
@@ -34,7 +36,13 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
    *
    * @param isOfRecovery whether it first came after a kill
    */
-  public record Row(String node, Point point, long count, boolean isOfRecovery) {}
+  public record Row(String node, Point point, long count, boolean isOfRecovery) {
+
+    private Row plus(Row other) {
+      return new Row(
+          node, point.merge(other.point), count + other.count, isOfRecovery && other.isOfRecovery);
+    }
+  }
 
   /**
    * Runs the load on a temporary cluster.
@@ -83,6 +91,14 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
                         each.point(),
                         each.count(),
                         each.time() > killNanos))
+            .collect(
+                Collectors.toMap(
+                    row -> List.of(row.node(), row.point().name()),
+                    row -> row,
+                    Row::plus,
+                    LinkedHashMap::new))
+            .values()
+            .stream()
             .sorted(Comparator.comparing(Row::node).thenComparing(row -> row.point().kind()))
             .toList();
     return new PointList(run, rows, evidence.last(Cued.PointsCutOff.class).isEmpty());

@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Cued.FaultBegun;
 import io.mq.ctl.chaos.evidence.Cued.FaultMissed;
 import io.mq.ctl.chaos.evidence.Cued.PointReached;
+import io.mq.ctl.chaos.evidence.DiskWitness;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
@@ -32,6 +33,7 @@ import io.mq.ctl.support.Excerpt;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.history.Operation;
 import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -143,12 +145,47 @@ final class Reading {
         new Result.Sights(
             evidence.all(PointReached.class),
             evidence.last(Cued.PointsCutOff.class).isPresent(),
+            starts(),
+            readyNanos(),
             loadEndNanos,
             facts.timeline().leaders().stream().filter(it -> it.toNanos() == Long.MAX_VALUE).count()
                 == 1,
             ended,
             empty,
             Reach.of(evidence, layout)));
+  }
+
+  /** A server may talk long before it serves, if only to say that it is starting. */
+  private List<Result.Start> starts() {
+    List<Operation> served =
+        operations()
+            .filter(
+                it ->
+                    tests.isEmpty()
+                        ? it.outcome() == Operation.Outcome.OK
+                        : TestsWorkload.TEST.is(it) && hasPassed(it))
+            .toList();
+    return facts.evidence().all(DiskWitness.LastCalls.class).stream()
+        .filter(end -> end.trail().point().isEmpty())
+        .map(
+            end ->
+                new Result.Start(
+                    end.node(),
+                    end.time(),
+                    served.stream()
+                        .filter(it -> it.callNanos() > end.time())
+                        // A test does much more after the start than before, so its beginning is
+                        // closer.
+                        .mapToLong(it -> tests.isEmpty() ? it.endNanos() : it.callNanos())
+                        .min()
+                        .orElse(end.time())))
+        .toList();
+  }
+
+  private long readyNanos() {
+    return tests.isEmpty()
+        ? operations().mapToLong(Operation::callNanos).min().orElse(0)
+        : tests.stream().filter(Phase.BEFORE::has).mapToLong(Operation::endNanos).max().orElse(0);
   }
 
   /**
@@ -178,11 +215,31 @@ final class Reading {
     return new Result.Faults(
         List.copyOf(begun.values()),
         missed,
-        facts.faults().stream().anyMatch(FaultOutcome::hasActed));
+        facts.faults().stream().anyMatch(FaultOutcome::hasActed),
+        verdict.suspectNanos().stream()
+            .flatMap(nanos -> begun.values().stream().filter(it -> it.time() == nanos))
+            .map(FaultBegun::index)
+            .toList());
   }
 
   private Stream<Operation> operations() {
     return facts.history().history().operations().stream();
+  }
+
+  /**
+   * Returns true if the reads before the load have found more than the adds before them explain.
+   */
+  boolean hasFoundData() {
+    List<Operation> setup = operations().filter(it -> it.process().startsWith("setup")).toList();
+    long adds = setup.stream().filter(it -> !it.f().endsWith("read")).count();
+    return setup.stream()
+        .filter(it -> it.outcome() == Operation.Outcome.OK && it.f().endsWith("read"))
+        .map(Operation::result)
+        .anyMatch(
+            found ->
+                found instanceof List<?> elements
+                    ? elements.size() > adds
+                    : found instanceof Number sum && Math.abs(sum.longValue()) > adds);
   }
 
   private Stream<Operation> afterSetup() {
@@ -301,7 +358,13 @@ final class Reading {
     }
     List<FaultBegun> aimed = begun.stream().filter(fault -> !fault.point().isEmpty()).toList();
     return "After %d faults, %d of them at points".formatted(begun.size(), aimed.size())
-        + (aimed.isEmpty() ? "" : " (the last: " + clause(aimed.getLast()) + ")");
+        + aimed.reversed().stream()
+            .filter(
+                fault ->
+                    faults.suspects().isEmpty() || fault.index() <= faults.suspects().getFirst())
+            .findFirst()
+            .map(fault -> " (the likeliest cause: " + clause(fault) + ")")
+            .orElse("");
   }
 
   private String clause(FaultBegun fault) {
@@ -384,11 +447,17 @@ final class Reading {
     boolean isGood = kind == Outcome.Kind.BACK || kind == Outcome.Kind.IDLE;
     Optional<String> culprit =
         verdict.symptom().flatMap(Symptom::node).or(() -> victims.reversed().stream().findFirst());
+    JsonObject commands = Json.parse(Files.readString(result.folder().verdict())).object("run");
+    List<String> details = isGood ? new ArrayList<>() : details(culprit);
+    verdict.story().ifPresent(story -> details.addAll(story.lines()));
+    if (commands.has("data_command")) {
+      details.add("start on its data: " + commands.text("data_command"));
+    }
     Outcome.Run run =
         new Outcome.Run(
             result.folder().path().getFileName().toString(),
-            Json.parse(Files.readString(result.folder().verdict())).object("run").text("command"),
-            isGood ? List.of() : details(culprit),
+            commands.text("command"),
+            details,
             victims);
     return new Outcome(kind, verdict.symptom(), text, reason, run, failures(), backMillis);
   }
@@ -411,7 +480,9 @@ final class Reading {
     output.stream()
         .skip(Math.max(0, output.size() - LOG_LINES))
         .forEach(line -> lines.add("test | " + Excerpt.of(line)));
-    if (tests.isEmpty()) {
+    // The evidence of an exit is the log, which is already here.
+    if (tests.isEmpty()
+        && verdict.symptom().filter(it -> it.kind() == Symptom.Kind.EXIT).isEmpty()) {
       verdict.evidence().stream().limit(2 * LOG_LINES).map(facts::named).forEach(lines::add);
     }
     return lines;

@@ -174,6 +174,12 @@ public final class Search implements AutoCloseable {
     Job job = report.job();
     switch (report.end()) {
       case Worker.End.Started _ -> loop.started(job, report.millis());
+      case Worker.End.Spoilt _ -> {
+        loop.spoilt(job, report.millis());
+        narrator
+            .out()
+            .accept("The client ignores its keys, so each run gets a new cluster from now on.");
+      }
       case Worker.End.Ran(Result result) ->
           narrator.ended(job, result, loop.observe(job, result, report.millis()), loop.progress());
       case Worker.End.Failed(ClusterException problem) -> {

@@ -42,8 +42,8 @@ final class SearchFolder implements Closeable {
 
   static final String STATE = "progress.json";
 
-  /** The files of format 1 have no number. */
-  private static final int FORMAT = 2;
+  /** The files of format 1 have no number, and no release has written format 2. */
+  private static final int FORMAT = 3;
 
   /** The contents of {@link #STATE}. */
   public record State(int format, Inputs inputs, Saved search) {}

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -38,9 +39,14 @@ final class Trials {
   /** The value of {@code --fragile} that believes all cases. */
   private static final String NONE = "none";
 
+  /** So many runs of one call keep a data folder. */
+  private static final int MAX_KEPT_DATA = 12;
+
+  private final AtomicInteger keptData = new AtomicInteger();
   private final ChaosLauncher launcher;
   private final Choices choices;
   private final Grid grid;
+  private final boolean beginsEmpty;
   private final Options options;
   private final Path folder;
   private final Search.Log log;
@@ -58,6 +64,7 @@ final class Trials {
     this.choices = choices;
     this.backWithinMillis = choices.backWithinMillis;
     this.grid = grid;
+    this.beginsEmpty = choices.trial(folder, "search").driver().workload().workload().beginsEmpty();
     this.folder = folder;
     this.log = log;
   }
@@ -75,8 +82,9 @@ final class Trials {
    * Runs the script of a task.
    *
    * @param name for its folder
+   * @return empty if the run shows nothing, because its client has met the data of an earlier one
    */
-  Result run(Testbed testbed, Task task, String name, Habits habits)
+  Optional<Result> run(Testbed testbed, Task task, String name, Habits habits)
       throws IOException, InterruptedException {
     Task.Script script = task.run().orElseThrow();
     if (script.moves().isEmpty()) {
@@ -94,7 +102,10 @@ final class Trials {
           || Thread.currentThread().isInterrupted()) {
         throw e;
       }
-      return Result.unclear(e.getMessage());
+      return Optional.of(Result.unclear(e.getMessage()));
+    }
+    if (wasUsed && beginsEmpty && reading.hasFoundData()) {
+      return Optional.empty();
     }
     // The commands of a template cannot run again, and each of their failures is a violation.
     boolean keepFailing =
@@ -103,12 +114,13 @@ final class Trials {
             && (grid.layout().load() == Layout.Load.TEMPLATE
                 || !read(testbed, Task.Script.calm(0, AGAIN_MILLIS, false), "again", habits)
                     .isWell());
-    return reading.result(
-        keepFailing,
-        nodes(testbed::isCompleted),
-        script.moves().isEmpty() && reading.isWell()
-            ? nodes(testbed::hasUnusedVolumes)
-            : List.of());
+    return Optional.of(
+        reading.result(
+            keepFailing,
+            nodes(testbed::isCompleted),
+            script.moves().isEmpty() && reading.isWell()
+                ? nodes(testbed::hasUnusedVolumes)
+                : List.of()));
   }
 
   /**
@@ -139,6 +151,7 @@ final class Trials {
     RunResult result;
     long lostMillis;
     testbed.awaitTests(script.awaitsTests());
+    testbed.keepData(script.keepsData() && keptData.get() < MAX_KEPT_DATA);
     try (StarvationMeter meter = StarvationMeter.start()) {
       result =
           script.countsPoints()
@@ -150,6 +163,9 @@ final class Trials {
     }
     if (result.wasInterrupted() || Thread.interrupted()) {
       throw new InterruptedException();
+    }
+    if (result.verdict().story().isPresent() && script.keepsData()) {
+      keptData.incrementAndGet();
     }
     Reading reading =
         new Reading(result, grid.layout(), script, plan.moves(), habits.pace(), lostMillis);

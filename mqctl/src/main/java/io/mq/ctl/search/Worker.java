@@ -22,6 +22,9 @@ final class Worker implements AutoCloseable {
 
     record Ran(Result result) implements End {}
 
+    /** Its run has met the data of an earlier one. */
+    record Spoilt() implements End {}
+
     record Failed(Throwable problem) implements End {}
   }
 
@@ -79,7 +82,10 @@ final class Worker implements AutoCloseable {
         trials.warmUp(testbed.orElseThrow(), habits);
         return new End.Started();
       }
-      return new End.Ran(trials.run(testbed.orElseThrow(), job.task(), name, habits));
+      return trials
+          .run(testbed.orElseThrow(), job.task(), name, habits)
+          .<End>map(End.Ran::new)
+          .orElseGet(End.Spoilt::new);
     } finally {
       setWorking(false);
     }

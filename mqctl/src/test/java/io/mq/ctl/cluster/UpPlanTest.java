@@ -52,7 +52,7 @@ class UpPlanTest {
   }
 
   private UpPlan plan(Optional<ClusterFile> file) {
-    return clusters().plan("demo", file, false);
+    return clusters().plan("demo", file, Optional.empty());
   }
 
   private List<Path> files() throws Exception {

@@ -473,6 +473,20 @@ final class SupervisorIT {
   }
 
   @Test
+  void the_bytes_of_a_failed_fsync_can_stay_readable_although_no_later_sync_saves_them()
+      throws Exception {
+    start("put('a', '11', True)");
+    inject(new FailForce(1, 1, true));
+
+    assertEquals("EIO", program.attempt("put('a', '22', True)"));
+    assertEquals("a=1122", files());
+    program.run("put('a', '', True)");
+
+    assertEquals(2, program.losePower().bytes());
+    assertEquals("a=11\0\0", files());
+  }
+
+  @Test
   void a_new_file_does_not_inherit_the_last_sync_of_its_inode() throws Exception {
     start("put('a', '1', True); sync(); unlink('a')", "put('b', '2')");
 

@@ -155,7 +155,8 @@ final class UnsyncedFileTest {
     file.beforeResize(0);
     disk.resize(0);
     assertFalse(file.afterResize(), "too much to save");
-    assertEquals(PAGE, disk.bytesRead);
+    assertTrue(
+        disk.bytesRead < 1 << 20, "only its end is read, to see whether that is preallocated");
   }
 
   @Test
@@ -320,5 +321,34 @@ final class UnsyncedFileTest {
         Set.of(new Tear(Loss.LATER_PAGES, 96, PAGE), new Tear(Loss.ZEROED_APPEND, 96, 4200)),
         appends);
     assertEquals(1, TornWrite.choose(PAGE, 2, PAGE, true, random).orElseThrow().kept());
+  }
+
+  @Test
+  void
+      a_failed_fsync_can_leave_its_pages_readable_until_a_power_loss_unless_they_are_written_again()
+          throws IOException {
+    synced(filled(PAGE, 1));
+    write(0, filled(3 * PAGE, 2));
+
+    file.failWriteBack();
+    assertArrayEquals(filled(3 * PAGE, 2), disk.bytes);
+    write(2 * PAGE, new byte[] {2});
+    file.synced();
+
+    assertEquals(2 * PAGE, file.dropAll() + file.dropUnwritten());
+    assertArrayEquals(filled(PAGE, 1), disk.read(0, PAGE));
+    assertArrayEquals(filled(PAGE, 0), disk.read(PAGE, PAGE));
+    assertArrayEquals(filled(PAGE, 2), disk.read(2 * PAGE, PAGE));
+  }
+
+  @Test
+  void the_truncation_of_much_preallocated_space_is_followed_and_can_be_lost() throws IOException {
+    byte[] log = Arrays.copyOf(filled(3 * PAGE, 1), 2 * (int) UnsyncedFile.MAX_CHANGE_BYTES);
+    synced(log.clone());
+
+    resize(PAGE);
+    var _ = file.dropAll();
+
+    assertArrayEquals(log, disk.bytes);
   }
 }

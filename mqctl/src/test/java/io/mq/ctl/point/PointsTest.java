@@ -20,7 +20,7 @@ class PointsTest {
   private final Points points = new Points();
 
   private Trap arm(String pattern, int times, Trap.Fit fit) {
-    return points.arm(new Trap.Spec(List.of("n1", "n2"), pattern, times, 0, fit));
+    return points.arm(new Trap.Spec(List.of("n1", "n2"), pattern, times, 0, fit, Optional.empty()));
   }
 
   @Test
@@ -52,7 +52,8 @@ class PointsTest {
 
   @Test
   void a_trap_that_waits_for_unsynced_data_lets_earlier_occurrences_pass() {
-    Trap trap = points.arm(new Trap.Spec(List.of("n1"), "sync log", 1, 8, Trap.Fit.ANY));
+    Trap trap =
+        points.arm(new Trap.Spec(List.of("n1"), "sync log", 1, 8, Trap.Fit.ANY, Optional.empty()));
 
     assertEquals(Optional.empty(), points.reach("n1", SYNC));
     assertEquals(Optional.of(trap), points.reach("n1", new Point(SYNC.name(), true, false, 8)));
@@ -103,5 +104,24 @@ class PointsTest {
     assertFalse(points.report().isComplete());
     assertEquals(Points.MAX_OF_KIND + 1, points.report().counts().size());
     assertEquals(SYNC, points.report().counts().getLast().point());
+  }
+
+  @Test
+  void a_call_is_counted_apart_at_work_in_a_start_and_after_the_first_message() {
+    points.expectMessages();
+    points.count();
+
+    var _ = points.reach("n1", WRITE);
+    points.started("n1");
+    var _ = points.reach("n1", WRITE);
+    var _ = points.reach("n1", Point.named("reply on 80 to client"));
+    var _ = points.reach("n1", WRITE);
+
+    assertEquals(
+        List.of(false, true, false),
+        points.report().counts().stream()
+            .filter(it -> it.point().equals(WRITE))
+            .map(Points.Count::isStarting)
+            .toList());
   }
 }

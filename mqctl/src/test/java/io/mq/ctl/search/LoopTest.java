@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.disk.DiskError;
 import io.mq.ctl.report.JunitFile;
 import io.mq.ctl.report.SearchPage;
 import io.mq.ctl.search.Model.Effect;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -132,7 +134,7 @@ class LoopTest {
         "Not tried: the service web; the faults slow, disk-fail, disk-full; all points.",
         table.result().notTried());
     assertTrue(
-        points.result().notTried().endsWith("; 16 points, which points.tsv lists."),
+        points.result().notTried().endsWith("; 11 points, which points.tsv lists."),
         points.result().notTried());
   }
 
@@ -239,6 +241,63 @@ class LoopTest {
         moves.stream()
             .map(move -> move.outage() + " " + move.aim().orElseThrow().point())
             .toList());
+  }
+
+  @Test
+  void each_kind_of_fault_and_each_form_of_a_disk_error_has_struck_within_three_minutes() {
+    SimulatedSearch search =
+        search(Models.named("answers before it logs").fixed(), "", "").call(180_000);
+
+    List<Move> aimed =
+        search.jobs.stream()
+            .flatMap(it -> it.job().task().run().stream())
+            .flatMap(script -> script.moves().stream())
+            .filter(move -> move.aim().isPresent())
+            .toList();
+    assertEquals(
+        EnumSet.complementOf(EnumSet.of(DiskError.READ_ONLY)),
+        aimed.stream()
+            .flatMap(move -> move.aim().orElseThrow().manner().error().stream())
+            .collect(Collectors.toSet()));
+    assertTrue(
+        aimed.stream()
+            .map(Move::outage)
+            .toList()
+            .containsAll(List.of(Outage.KILL, Outage.POWER_LOSS, Outage.RESET)));
+  }
+
+  @Test
+  void a_name_is_a_point_on_each_of_its_occasions_and_a_loop_is_one_point() {
+    List<List<String>> table =
+        search(Models.named("crash in recovery, after a scan of many files").fixed(), "", "")
+            .call(120_000)
+            .result()
+            .points();
+
+    assertEquals(List.of("at work", "recovering"), occasions(table, "write wal/"));
+    assertEquals(
+        List.of("recovering", "recovering, in a loop over 26 kinds of files"),
+        occasions(table, "unlink first/"));
+  }
+
+  private static List<String> occasions(List<List<String>> table, String start) {
+    return table.stream()
+        .filter(row -> row.get(1).startsWith(start))
+        .map(List::getLast)
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  void no_fault_waits_for_a_point_that_has_come_only_before_faults_begin() {
+    SimulatedSearch search = search(soundShop(), "request HELLO*,reply INSERT", "").call(HOURS);
+
+    assertEquals(Status.OK, search.status(), search.verdict());
+    assertTrue(search.verdict().contains("5 did not come again"), search.verdict());
+    assertTrue(
+        search.jobs.stream()
+            .flatMap(it -> it.result().stream())
+            .allMatch(it -> it.faults().missed().isEmpty()));
   }
 
   @Test
@@ -541,7 +600,15 @@ class LoopTest {
         it -> {
           Result.Sights sights =
               new Result.Sights(
-                  List.of(), false, 0, false, List.of("n2"), List.of("n1"), Topology.UNKNOWN);
+                  List.of(),
+                  false,
+                  List.of(),
+                  0,
+                  0,
+                  false,
+                  List.of("n2"),
+                  List.of("n1"),
+                  Topology.UNKNOWN);
           return new Result(
               it.outcome(), it.isWell(), false, it.tookMillis(), it.faults(), it.tests(), sights);
         };

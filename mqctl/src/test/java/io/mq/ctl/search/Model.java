@@ -1,7 +1,9 @@
 package io.mq.ctl.search;
 
+import io.mq.ctl.disk.DiskError;
 import io.mq.ctl.point.Point;
 import io.mq.ctl.search.loop.Layout;
+import io.mq.ctl.search.loop.Manner;
 import io.mq.ctl.search.loop.Move;
 import io.mq.ctl.search.loop.Outage;
 import io.mq.ctl.search.loop.Service;
@@ -28,7 +30,9 @@ final class Model {
     /** The return after ten seconds or more. */
     CATCH_UP,
     /** Its time, once: its name has a part that varies unnoticed, so no fault can wait for it. */
-    PHANTOM
+    PHANTOM,
+    /** The first use of a new cluster, before any fault can strike. */
+    FIRST_USE
   }
 
   record Spot(List<String> nodes, Point point, Occasion occasion, long periodMillis) {}
@@ -44,6 +48,19 @@ final class Model {
     boolean is(Outage outage, String point) {
       return move.outage() == outage
           && spot.filter(it -> it.point().name().startsWith(point)).isPresent();
+    }
+
+    boolean is(Manner manner, String point) {
+      return is(move.outage(), point) && move.aim().orElseThrow().manner() == manner;
+    }
+
+    boolean hasError(DiskError error, String point) {
+      return is(move.outage(), point)
+          && move.aim().orElseThrow().manner().error().equals(Optional.of(error));
+    }
+
+    boolean isCatchingUp() {
+      return spot.filter(it -> it.occasion() == Occasion.CATCH_UP).isPresent();
     }
 
     boolean stops() {

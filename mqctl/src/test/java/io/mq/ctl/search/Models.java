@@ -1,7 +1,10 @@
 package io.mq.ctl.search;
 
+import io.mq.ctl.disk.DiskError;
+import io.mq.ctl.point.Point;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.Model.Occasion;
+import io.mq.ctl.search.loop.Manner;
 import io.mq.ctl.search.loop.Move;
 import io.mq.ctl.search.loop.Outage;
 import io.mq.ctl.search.loop.Service;
@@ -158,6 +161,7 @@ final class Models {
             "sync wal/# after write",
             "reply INSERT on 5432 to n2")
         .at("n1", Occasion.RESTART, 0, 1, numbered("sync base/%s after start", 12))
+        .at("n2", Occasion.FIRST_USE, 0, 0, numbered("request HELLO%s on 5432 to n1", 5))
         .at("n2", suiteMillis, "request INSERT on 5432 to n1", "reply POST /orders on 80 to client")
         .with(it -> it.failsInOutage = true)
         .with(it -> it.topology = uncalled(it.services.subList(1, it.services.size())))
@@ -291,7 +295,10 @@ final class Models {
         server("answers before it logs", 1, 3_000)
             .bug(
                 Effect.DAMAGE,
-                (hit, _, random) -> hit.crashesAt("write wal") && random.nextDouble() < 0.7),
+                (hit, _, random) ->
+                    hit.crashesAt("write wal")
+                        && hit.is(Manner.USUAL, "write wal")
+                        && random.nextDouble() < 0.9),
         server("crash while installing a snapshot", 3, 3_000)
             .at(
                 THREE,
@@ -303,6 +310,37 @@ final class Models {
                     "rename received.tmp after sync",
                     "write state after rename"))
             .bug(Effect.EXITS, (hit, _, _) -> hit.crashesAt("write state")),
+        server("received snapshot has the name of a routine one", 3, 3_000)
+            .at(THREE, Occasion.CATCH_UP, 0, 1, numbered("write received/%s after start", 8))
+            .at(
+                THREE,
+                Occasion.CATCH_UP,
+                0,
+                1,
+                List.of("create snap.tmp after rename", "write snap.tmp after create"))
+            .bug(
+                Effect.EXITS,
+                (hit, _, _) -> hit.crashesAt("create snap.tmp") && hit.isCatchingUp()),
+        server("deletes what a failed sync has left readable", 1, 3_000)
+            .bug(
+                Effect.EXITS, (hit, _, _) -> hit.hasError(DiskError.SYNC_KEEPS_BYTES, "sync snap")),
+        server("a retry mends a failed sync", 1, 3_000)
+            .bug(
+                Effect.DAMAGE,
+                (hit, _, _) ->
+                    hit.is(Manner.KEEPS_BYTES, "sync snap")
+                        || hit.is(Manner.DROPS_BYTES, "sync snap")),
+        server("empty snapshot on a disk that stays full", 1, 3_000)
+            .bug(Effect.EXITS, (hit, _, _) -> hit.hasError(DiskError.STAYS_FULL, "write snap")),
+        server("crash in recovery, after a scan of many files", 1, 3_000)
+            .at("n1", Occasion.RESTART, 0, 1, numbered("unlink first/%s after start", 26))
+            .at("n1", Occasion.RESTART, 0, 1, numbered("create second/%s after start", 26))
+            .at("n1", Occasion.RESTART, 0, 1, List.of("write wal/#.wal after sync"))
+            .bug(
+                Effect.EXITS,
+                (hit, _, _) ->
+                    hit.crashesAt("write wal")
+                        && hit.spot().orElseThrow().occasion() == Occasion.RESTART),
         server("empty newest log", 1, 12_000)
             .with(it -> it.restartMillis = 3_000)
             .with(Models::phantoms)
@@ -322,7 +360,8 @@ final class Models {
                         && hit.spot().orElseThrow().occasion() == Occasion.CATCH_UP),
         server("checkpoint retried once a minute", 1, 3_000)
             .at("n1", 60_000, "sync table after write", "rename control after sync")
-            .bug(Effect.DAMAGE, (hit, _, _) -> hit.is(Outage.DISK_FAIL, "sync table")),
+            .bug(
+                Effect.DAMAGE, (hit, _, _) -> hit.is(Manner.DROPS_BYTES_AND_RUNS_ON, "sync table")),
         server("full disk in a compaction every 12 s", 1, 3_000)
             .at("n1", 12_000, "create table.tmp after sync", "write table.tmp after create")
             .bug(Effect.EXITS, (hit, _, _) -> hit.is(Outage.DISK_FULL, "write table.tmp")),
@@ -333,6 +372,29 @@ final class Models {
                     hit.move().outage() == Outage.POWER_LOSS
                         && !earlier.isEmpty()
                         && earlier.getLast().is(Outage.KILL, "sync wal")),
+        server("damage that shows at the next start", 3, 3_000)
+            .bug(
+                Effect.EXITS,
+                (hit, earlier, _) ->
+                    hit.move().outage() == Outage.POWER_LOSS
+                        && hit.spot().isEmpty()
+                        && earlier.stream()
+                            .anyMatch(
+                                it ->
+                                    it.node().equals(hit.node())
+                                        && it.is(Outage.DISK_FULL, "write snap"))),
+        server("retried sync among the many of a checkpoint", 1, 3_000)
+            .at("n1", Occasion.WORK, 4_000, 1, numbered("sync state/%s after sync", 12))
+            .with(
+                it ->
+                    it.spots.add(
+                        new Model.Spot(
+                            List.of("n1"),
+                            new Point("sync table after write", true, false, 1, 30_000),
+                            Occasion.WORK,
+                            4_000)))
+            .bug(
+                Effect.DAMAGE, (hit, _, _) -> hit.is(Manner.DROPS_BYTES_AND_RUNS_ON, "sync table")),
         server("stale leader after a long cut", 3, 3_000)
             .bug(
                 Effect.DAMAGE,

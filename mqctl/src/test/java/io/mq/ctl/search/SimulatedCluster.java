@@ -89,6 +89,10 @@ final class SimulatedCluster {
     private long clearedAt = now;
     private int testRuns;
     private boolean lasts;
+    private boolean hasMissed;
+    private Optional<Integer> culprit = Optional.empty();
+    private long readyNanos;
+    private final Map<String, Integer> starts = new HashMap<>();
     private boolean isWarm = true;
     private long noticeMillis;
     private long longestMillis = model.suiteMillis;
@@ -129,6 +133,10 @@ final class SimulatedCluster {
         return failure(Symptom.Kind.KEEPS_FAILING, "used", false);
       }
       now += keepsPass ? 0 : model.suiteMillis > 0 ? model.suiteMillis : CLIENTS_MILLIS;
+      readyNanos = nanos();
+      model.spots.stream()
+          .filter(it -> it.occasion() == Occasion.FIRST_USE && start == 0)
+          .forEach(it -> see(it, it.nodes().getFirst(), 0, 1, 0));
       if (brokenAt <= now && !keepsPass) {
         now += model.effect == Effect.EXITS ? 0 : limitMillis();
         return result(Outcome.Kind.DOUBT, Optional.empty(), false);
@@ -159,9 +167,11 @@ final class SimulatedCluster {
       if (!move.overlaps()) {
         work(Math.max(0, servesAt - now) + (index > 0 ? model.suiteMillis : 0));
         previous = Optional.empty();
+        hasMissed = false;
       }
       work(move.delayMillis());
-      List<String> nodes = select(move.nodes());
+      boolean endsChain = hasMissed && move.aim().isPresent() && move.nodes().equals(Move.SAME);
+      List<String> nodes = endsChain ? List.of() : select(move.nodes());
       if (hasEnded()) {
         return;
       }
@@ -221,7 +231,8 @@ final class SimulatedCluster {
       if (winner.isPresent()) {
         strike(index, move, List.of(victim), winner);
       } else {
-        same = List.of();
+        hasMissed = true;
+        same = move.nodes().equals(Move.SAME) ? same : List.of();
         missed.add(new FaultMissed(nanos(), index, true, "the point did not come"));
       }
     }
@@ -232,7 +243,7 @@ final class SimulatedCluster {
         case WORK ->
             up + (Math.max(0, now - up) / spot.periodMillis() + times) * spot.periodMillis();
         case RESTART, CATCH_UP -> times == 1 && up >= now && brings(spot, node) ? up : NEVER;
-        case PHANTOM -> NEVER;
+        case PHANTOM, FIRST_USE -> NEVER;
       };
     }
 
@@ -245,7 +256,8 @@ final class SimulatedCluster {
                   hit ->
                       hit.stops()
                           && (spot.occasion() == Occasion.RESTART
-                              || hit.move().forMillis() >= 10_000))
+                              || hit.move().forMillis() >= 10_000
+                              || hit.isCatchingUp()))
               .isPresent();
     }
 
@@ -255,7 +267,13 @@ final class SimulatedCluster {
       if (spot.isPresent() || !move.nodes().equals(Move.OTHERS)) {
         same = nodes;
       }
-      long end = now + move.forMillis();
+      boolean endsEarly =
+          move.aim().filter(it -> it.manner().runsOn()).isPresent()
+              && spot.orElseThrow().occasion() == Occasion.WORK;
+      long end =
+          now
+              + Math.min(
+                  move.forMillis(), endsEarly ? spot.orElseThrow().periodMillis() + 1_000 : NEVER);
       clearedAt = Math.max(clearedAt, end);
       servesAt = Math.max(servesAt, end);
       for (String node : nodes) {
@@ -263,12 +281,14 @@ final class SimulatedCluster {
             spot.filter(it -> it.periodMillis() > 0).map(it -> now / it.periodMillis()).orElse(1L);
         Hit hit = new Hit(move, node, spot, occurrence);
         if ((isWarm || !model.needsFirstPass) && model.trigger.fires(hit, hits, random)) {
+          culprit = culprit.or(() -> Optional.of(index));
           fire(end);
         }
         hits.add(hit);
         previous = Optional.of(hit);
         if (hit.stops()) {
           upSince.put(node, end + model.restartMillis);
+          starts.merge(node, 1, Integer::sum);
           servesAt = Math.max(servesAt, end + model.restartMillis);
           model.spots.stream()
               .filter(it -> it.occasion() == Occasion.RESTART || it.occasion() == Occasion.CATCH_UP)
@@ -344,16 +364,24 @@ final class SimulatedCluster {
 
     private void see(Spot spot, String node, long first, long count, long last) {
       points.merge(
-          node + spot.point().name(),
+          node + starts.get(node) + spot.occasion() + spot.point().name(),
           new PointReached(
-              (first - start) * 1_000_000, node, spot.point(), count, (last - start) * 1_000_000),
+              (first - start) * 1_000_000,
+              node,
+              spot.point(),
+              count,
+              (last - start) * 1_000_000,
+              count > 1 ? spot.periodMillis() : 0,
+              spot.occasion() == Occasion.RESTART),
           (old, more) ->
               new PointReached(
                   old.time(),
                   node,
                   old.point().merge(more.point()),
                   old.count() + count,
-                  more.lastTime()));
+                  more.lastTime(),
+                  spot.periodMillis(),
+                  old.isStarting()));
     }
 
     private Result judge() {
@@ -431,12 +459,14 @@ final class SimulatedCluster {
           isWell,
           symptom.filter(it -> it.cause().equals("stall")).isPresent(),
           now - start,
-          new Result.Faults(begun, missed, !begun.isEmpty()),
+          new Result.Faults(begun, missed, !begun.isEmpty(), culprit.stream().toList()),
           new Result.Tests(
               model.suiteMillis, longestMillis, testRuns, failedCases, quotes(), lasts, false),
           new Result.Sights(
               script.countsPoints() ? List.copyOf(points.values()) : List.of(),
               false,
+              List.of(),
+              readyNanos,
               loadEndNanos,
               model.elects,
               List.of(),

@@ -113,7 +113,7 @@ class SimulationTest {
     for (Heuristic heuristic : Heuristic.values()) {
       Model model = Models.named(witness(heuristic));
       // This one helps only the unlucky searches, about one in ten.
-      int seeds = heuristic == Heuristic.RETRY_SINGLE_FAILURE ? Math.max(SEEDS, 20) : SEEDS;
+      int seeds = heuristic == Heuristic.RETRY_SINGLE_FAILURE ? Math.max(SEEDS, 40) : SEEDS;
       double with = Figures.meanSeconds(Figures.of(List.of(model), seeds).all());
       double without = Figures.meanSeconds(Figures.of(List.of(model), seeds, heuristic).all());
       System.out.printf(
@@ -132,11 +132,16 @@ class SimulationTest {
   private static String witness(Heuristic heuristic) {
     return switch (heuristic) {
       case RAREST_FIRST -> "a test that fails once in 20 runs";
-      case LIKELIEST_FAULT_FIRST -> "empty newest log";
+      case FAULTS_IN_TURN -> "empty newest log";
+      case LARGEST_SYNC_FIRST -> "retried sync among the many of a checkpoint";
+      case FOLDED_LOOPS -> "crash in recovery, after a scan of many files";
+      case CHAINED_CATCH_UP -> "received snapshot has the name of a routine one";
+      case SUSPECT_FIRST -> "deletes what a failed sync has left readable";
       case EARLIER_TRIALS -> "exits 15 s after a cut";
       case DEPENDENCIES_FIRST -> "keeps an old address, slow suite";
       case ROUNDS -> "segment removed before its copy is synced";
-      case RESTART_TO_CHECK -> "trusts a log that it never synced";
+      case RESTART_TO_CHECK -> "damage that shows at the next start";
+      case SHARED_CHECK -> "empty newest log";
       case CONFIRM_FIRST, SHORT_FIRST_LIMIT -> "stops taking jobs after a pause, patient tests";
       case RETRY_SINGLE_FAILURE -> "charges twice, patient tests";
       case UNSYNCED_STAKE -> "catch-up without syncs";

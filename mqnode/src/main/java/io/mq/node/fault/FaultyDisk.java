@@ -111,7 +111,7 @@ public final class FaultyDisk extends ForwardingDisk {
           long jitter = jitterMillis == 0 ? 0 : nextLong(fault, -jitterMillis, jitterMillis + 1);
           waitFor(fault, delayMillis + jitter);
         }
-        case FailForce(double rate, long calls) -> {
+        case FailForce(double rate, long calls, _) -> {
           if (happens(fault, rate) && mayFail(fault, calls)) {
             throw new IOException("fault " + fault.id() + ": fsync failed");
           }

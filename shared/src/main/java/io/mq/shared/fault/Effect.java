@@ -93,12 +93,18 @@ public sealed interface Effect {
    * Fails some fsyncs. The node stops at the first one.
    *
    * @param calls if not 0, how many fail at most
+   * @param keepsBytes whether the bytes of a failed fsync stay readable until a power loss
    */
-  record FailForce(double rate, long calls) implements DiskEffect {
+  record FailForce(double rate, long calls, boolean keepsBytes) implements DiskEffect {
     /** Checks the ranges. */
     public FailForce {
       checkRate(rate);
       FaultFields.checkRange("calls", calls, 0, 1_000_000);
+    }
+
+    /** Fails some fsyncs, and drops their bytes at once. */
+    public FailForce(double rate, long calls) {
+      this(rate, calls, false);
     }
 
     /** Fails fsyncs for as long as it is active. */
@@ -109,7 +115,10 @@ public sealed interface Effect {
     /** Leaves out the default, because earlier releases reject a field that they do not know. */
     @Override
     public Map<String, Object> parameters() {
-      return calls == 0 ? Map.of("rate", rate) : DiskEffect.super.parameters();
+      Map<String, Object> parameters = DiskEffect.super.parameters();
+      parameters.remove("calls", 0L);
+      parameters.remove("keepsBytes", false);
+      return parameters;
     }
   }
 
@@ -210,7 +219,9 @@ public sealed interface Effect {
     SLOW_FORCE(
         SlowForce.class,
         in -> new SlowForce(in.number("delayMillis"), in.number("jitterMillis", 0))),
-    FAIL_FORCE(FailForce.class, in -> new FailForce(in.rate(), in.number("calls", 0))),
+    FAIL_FORCE(
+        FailForce.class,
+        in -> new FailForce(in.rate(), in.number("calls", 0), in.truth("keepsBytes"))),
     FULL_DISK(FullDisk.class, in -> new FullDisk(in.number("calls", 0))),
     BIT_FLIP(BitFlip.class, in -> new BitFlip(in.rate())),
     TORN_TAIL(TornTail.class, in -> new TornTail(in.number("atFsync", 0))),
@@ -278,7 +289,7 @@ public sealed interface Effect {
       case Duplicate(double rate) -> rate < 1;
       case Reorder(double rate, _) -> rate < 1;
       case Reset(double rate) -> rate < 1;
-      case FailForce(double rate, _) -> rate < 1;
+      case FailForce(double rate, _, _) -> rate < 1;
       case BitFlip _, TornTail _ -> true;
       case Block _, Bandwidth _, FullDisk _, ClockDrift _, ClockJump _ -> false;
     };
@@ -298,7 +309,7 @@ public sealed interface Effect {
           case Reorder(double rate, long delay) -> percent(rate) + " by " + delay + " ms";
           case Bandwidth(long bytesPerSecond) -> " " + bytesPerSecond + " B/s";
           case Reset(double rate) -> percent(rate);
-          case FailForce(double rate, long calls) -> percent(rate) + describeCalls(calls);
+          case FailForce(double rate, long calls, _) -> percent(rate) + describeCalls(calls);
           case BitFlip(double rate) -> percent(rate);
           case ClockDrift(double speed) -> percent(speed);
           case ClockJump(long jumpMillis) -> " " + jumpMillis + " ms";

@@ -58,6 +58,15 @@ final class FaultFields {
     };
   }
 
+  /** Returns false if the field is missing. */
+  boolean truth(String name) {
+    return switch (take(name)) {
+      case null -> false;
+      case Boolean truth -> truth;
+      default -> throw wrong(name, "true or false");
+    };
+  }
+
   double rate() {
     return fields.get("rate") == null ? 1 : decimal("rate");
   }

@@ -32,8 +32,15 @@ public final class Cued {
   public record FaultMissed(long time, int index, boolean wasArmed, String reason)
       implements Observation {}
 
-  /** How often a node has reached a point, between two times. */
-  public record PointReached(long time, String node, Point point, long count, long lastTime)
+  /** How often a node has reached a point, between two times; see {@link Points.Count}. */
+  public record PointReached(
+      long time,
+      String node,
+      Point point,
+      long count,
+      long lastTime,
+      long gapMillis,
+      boolean isStarting)
       implements Observation {}
 
   /** The nodes have reached more points than can be counted. */
@@ -49,7 +56,15 @@ public final class Cued {
       // The time is rounded up, so that a point never seems to come before its cause.
       long time = clock.nanosOf(Instant.ofEpochMilli(each.firstMillis() + 1));
       long lastTime = time + (each.lastMillis() - each.firstMillis()) * 1_000_000;
-      log.add(new PointReached(time, each.node(), each.point(), each.count(), lastTime));
+      log.add(
+          new PointReached(
+              time,
+              each.node(),
+              each.point(),
+              each.count(),
+              lastTime,
+              each.gapMillis(),
+              each.isStarting()));
     }
     if (!report.isComplete()) {
       log.add(new PointsCutOff(clock.nanos()));

@@ -32,6 +32,9 @@ public final class DiskWitness implements Witness {
   /** What a node has lost. {@link PowerLoss#atMillis} counts from the start of the run. */
   public record Loss(long time, String node, PowerLoss loss) implements Observation {}
 
+  /** The last calls of a node before a fault, an error or its end. */
+  public record LastCalls(long time, String node, DiskRecord.Trail trail) implements Observation {}
+
   @Override
   public void report(SystemUnderTest system, RunClock clock, EvidenceLog log) {
     if (system.disks().isEmpty()) {
@@ -59,6 +62,11 @@ public final class DiskWitness implements Witness {
     for (DiskRecord.Syncs syncs : record.syncs()) {
       long time = TimeUnit.MILLISECONDS.toNanos(syncs.atMillis() - startMillis);
       log.add(new Syncs(time, node, syncs.count()));
+    }
+    for (DiskRecord.Trail trail : record.trails()) {
+      log.add(
+          new LastCalls(
+              TimeUnit.MILLISECONDS.toNanos(trail.atMillis() - startMillis), node, trail));
     }
     for (PowerLoss loss : record.losses()) {
       long millis = loss.atMillis() - startMillis;

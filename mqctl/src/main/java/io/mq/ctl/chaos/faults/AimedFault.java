@@ -29,6 +29,7 @@ public final class AimedFault {
   private final Target target;
   private final NodePoints.Armed trap;
   private boolean wasExact = true;
+  private Optional<AimedError> error = Optional.empty();
 
   private AimedFault(PlannedFault plan, Target target, NodePoints.Armed trap) {
     this.plan = plan;
@@ -43,8 +44,22 @@ public final class AimedFault {
     return kind.equals(DiskFaults.FULL_DISK) ? Trap.Fit.GROWTH : Trap.Fit.ANY;
   }
 
+  /** A thread that went on writing could save the very data that the kill should lose. */
+  private static Trap.Threads threads(PlannedFault plan) {
+    return STOPPING.contains(plan.kind())
+        ? plan.cue().aim().orElseThrow().threads().orElse(Trap.Threads.ANSWER)
+        : Trap.Threads.RUN;
+  }
+
   /** Returns why a kind of fault cannot strike before a point, if it cannot. */
-  static Optional<String> misfit(FaultKind kind, Point.Kind point) {
+  static Optional<String> misfit(FaultKind kind, Cue.Aim aim) {
+    Point.Kind point = aim.point().kind();
+    if (aim.threads().isPresent() && (!STOPPING.contains(kind) || point == Point.Kind.MESSAGE)) {
+      return Optional.of("threads is only for a kill or a power loss before a call or a log line");
+    }
+    if (aim.endsWhenRepeated() && fit(kind) == Trap.Fit.ANY) {
+      return Optional.of("until is only for disk-fail and disk-full");
+    }
     if (RESETTING.contains(kind)) {
       return Optional.of("it needs a request or a reply").filter(_ -> point != Point.Kind.MESSAGE);
     }
@@ -72,7 +87,12 @@ public final class AimedFault {
         target.select(plan.nodes().split("[|]", 2)[0]).stream().map(NodeId::toString).toList();
     Trap.Spec spec =
         new Trap.Spec(
-            nodes, aim.point().text(), aim.times(), aim.unsyncedBytes(), fit(plan.kind()));
+            nodes,
+            aim.point().text(),
+            aim.times(),
+            aim.unsyncedBytes(),
+            fit(plan.kind()),
+            Optional.of(threads(plan)));
     NodePoints points =
         target
             .system()
@@ -114,19 +134,12 @@ public final class AimedFault {
       return new Injected("had one connection reset", node, () -> {});
     }
     if (fit(kind) != Trap.Fit.ANY) {
-      boolean isSync = fit(kind) == Trap.Fit.SYNC;
-      release(isSync ? Trap.Release.FAIL_SYNC : Trap.Release.REFUSE_SPACE);
-      // A program may give up in any way after an error of its disk, so it is restarted.
-      Runnable restart =
-          () -> {
-            var _ = target.stop(node, false);
-            target.start(node);
-          };
-      return new Injected(isSync ? "had one sync fail" : "had no space for a call", node, restart);
+      return fail(strike);
     }
     Injected injected;
     try {
       if (STOPPING.contains(kind)
+          && threads(plan) != Trap.Threads.STOP
           && Point.Kind.of(strike.point()).orElseThrow() != Point.Kind.MESSAGE) {
         Threads.sleep(HOLD_MILLIS);
       }
@@ -141,6 +154,34 @@ public final class AimedFault {
     }
     release(STOPPING.contains(kind) ? Trap.Release.DISCARD : Trap.Release.PASS);
     return injected;
+  }
+
+  private Injected fail(Trap.Strike strike) {
+    Trap.Fit fit = fit(plan.kind());
+    try {
+      error = Optional.of(new AimedError(plan, target, strike, fit));
+    } catch (ClusterException e) {
+      release(Trap.Release.PASS);
+      throw e;
+    }
+    if (fit == Trap.Fit.GROWTH) {
+      release(Trap.Release.REFUSE_SPACE);
+    } else {
+      release(
+          DiskFaults.keepsBytes(plan.settings())
+              ? Trap.Release.FAIL_SYNC_KEEPING_BYTES
+              : Trap.Release.FAIL_SYNC);
+    }
+    return error.orElseThrow().injected(fit);
+  }
+
+  /** Returns true if the fault should end before its time. Call it often while the fault lasts. */
+  public boolean hasRunItsCourse(long nowMillis) {
+    try {
+      return error.filter(it -> it.hasRunItsCourse(nowMillis)).isPresent();
+    } catch (ClusterException e) {
+      return true; // Ending the fault reports the problem.
+    }
   }
 
   private void release(Trap.Release how) {

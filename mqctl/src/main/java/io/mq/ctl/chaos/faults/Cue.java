@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.faults;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.point.Point;
 import io.mq.ctl.point.PointPattern;
+import io.mq.ctl.point.Trap;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -30,8 +31,17 @@ public record Cue(OptionalLong afterMillis, OptionalLong duringMillis, Optional<
    * @param times it strikes when the point comes for that time
    * @param unsyncedBytes an occurrence counts only if the node has at least so much unsynced
    * @param withinMillis how long it waits while no other fault is active; empty until the run ends
+   * @param threads what the node's other threads do before it is killed; empty for the default
+   * @param endsWhenRepeated whether an error of the disk ends early, soon after the node has tried
+   *     the failed step again
    */
-  public record Aim(PointPattern point, int times, int unsyncedBytes, OptionalLong withinMillis) {
+  public record Aim(
+      PointPattern point,
+      int times,
+      int unsyncedBytes,
+      OptionalLong withinMillis,
+      Optional<Trap.Threads> threads,
+      boolean endsWhenRepeated) {
 
     /** Returns what a cluster needs to see the point. */
     Need need() {
@@ -44,6 +54,6 @@ public record Cue(OptionalLong afterMillis, OptionalLong duringMillis, Optional<
     return new Cue(
         OptionalLong.empty(),
         OptionalLong.empty(),
-        Optional.of(new Aim(point, 1, 0, OptionalLong.empty())));
+        Optional.of(new Aim(point, 1, 0, OptionalLong.empty(), Optional.empty(), false)));
   }
 }

@@ -34,7 +34,12 @@ final class DiskFaults {
           .orElse(0L)
           .withOption("--at-fsync", Unit.N, "Cut it at the Nth fsync instead, if not 0");
 
-  private static final Setting<Long> CALLS =
+  private static final String CACHED = "cached";
+
+  /** What becomes of the bytes of a failed fsync. */
+  private static final Setting<String> BYTES = Setting.choice("bytes", List.of("gone", CACHED));
+
+  static final Setting<Long> CALLS =
       Setting.number("calls")
           .orElse(0L)
           .withOption("--calls", Unit.N, "Fail only N calls, if not 0");
@@ -58,10 +63,11 @@ final class DiskFaults {
 
   static final FaultKind FAIL_FORCE =
       ofCalls(Effect.Type.FAIL_FORCE, "Make an fsync fail, which stops the node")
-          .settings(Effects.rate("100%", "Share of fsyncs that fail"), CALLS)
+          .settings(Effects.rate("100%", "Share of fsyncs that fail"), CALLS, BYTES)
           .needs(Need.PROCESSES)
           .impacts(Impact.RESTARTS, Impact.DROPS_UNSYNCED, Impact.DAMAGES)
-          .effect(given -> new FailForce(given.get(Effects.RATE), given.get(CALLS)))
+          .effect(
+              given -> new FailForce(given.get(Effects.RATE), given.get(CALLS), keepsBytes(given)))
           .example("leader --rate 100%")
           .planner(random -> maybeOnce(random, random.onOneNode().with(Effects.RATE, 1.0)))
           .build();
@@ -109,6 +115,10 @@ final class DiskFaults {
           .build();
 
   private DiskFaults() {}
+
+  static boolean keepsBytes(Settings settings) {
+    return settings.get(BYTES).equals(CACHED);
+  }
 
   private static FaultKind.Builder ofCalls(Effect.Type type, String summary) {
     return FaultKind.named(type, summary).needs(Need.DISKS).evidence(Evidence.DISK_CALLS);

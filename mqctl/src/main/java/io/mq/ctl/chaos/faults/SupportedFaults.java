@@ -68,7 +68,7 @@ public record SupportedFaults(Traits traits) {
 
   private void requirePoint(PlannedFault fault, Cue.Aim aim) {
     Optional<String> refusal =
-        AimedFault.misfit(fault.kind(), aim.point().kind())
+        AimedFault.misfit(fault.kind(), aim)
             .or(
                 () ->
                     traits.isMqnode()

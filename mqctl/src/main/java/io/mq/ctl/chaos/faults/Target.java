@@ -38,6 +38,7 @@ public final class Target {
   private final Set<NodeId> damaged = new TreeSet<>();
   private final CatchUp catchUp;
   private Optional<String> escape = Optional.empty();
+  private Consumer<List<NodeId>> beforeStart = _ -> {};
 
   /**
    * Creates the target of a schedule.
@@ -73,6 +74,11 @@ public final class Target {
    */
   public static Target ofTest(SystemUnderTest system) {
     return new Target(system, Optional.empty(), true, RandomGenerator.getDefault(), _ -> {});
+  }
+
+  /** Names what to do with the nodes that a fault has stopped, before they start again. */
+  public void beforeStart(Consumer<List<NodeId>> action) {
+    beforeStart = action;
   }
 
   /** Returns the system under test. */
@@ -253,6 +259,7 @@ public final class Target {
 
   /** Starts nodes without waiting for them: the recovery reports those that stay down. */
   void start(List<NodeId> nodes) {
+    beforeStart.accept(nodes);
     system.start(nodes);
     nodes.forEach(stopped::remove);
     nodes.forEach(node -> starting.put(node, lastDoneNanos()));

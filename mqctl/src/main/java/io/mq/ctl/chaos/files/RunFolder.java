@@ -23,7 +23,8 @@ import java.util.Locale;
  * events.jsonl    events and states of the nodes
  * evidence.jsonl  what else the verdict rests on; absent in runs of earlier releases
  * logs/n1.log     output of each node
- * syncs.json      when each node synced, if it ran under the supervisor
+ * data/n1/        its data folder as a fault left it, for a finding of a search
+ * syncs.json       when each node synced, if it ran under the supervisor
  * verdict.json    the verdict
  * report.html     the report
  * </pre>

@@ -243,7 +243,11 @@ public final class Nemesis {
 
   private void clearExpired() {
     List<Active> expired = new ArrayList<>(active);
-    expired.removeIf(each -> clock.millis() < each.endMillis());
+    expired.removeIf(
+        each ->
+            clock.millis() < each.endMillis()
+                && (each.isRetry()
+                    || each.aimed().filter(it -> it.hasRunItsCourse(clock.millis())).isEmpty()));
     expired.sort(QUORUM_LAST);
     for (Active each : expired) {
       if (each.aimed().isPresent()) {

@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.faults.Settings;
 import io.mq.ctl.config.Durations;
 import io.mq.ctl.point.Point;
 import io.mq.ctl.point.PointPattern;
+import io.mq.ctl.point.Trap;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import io.mq.shared.json.Yaml;
@@ -58,9 +59,12 @@ public final class ScheduleFile {
           "times",
           "unsyncedBytes",
           "within",
+          "threads",
+          "until",
           "kind",
           "nodes",
           "for");
+  private static final String REPEATED = "repeated";
   private static final int MAX_TIMES = 1_000_000;
   private static final int MAX_UNSYNCED_BYTES = 1 << 30;
 
@@ -155,8 +159,10 @@ public final class ScheduleFile {
       throw new ConfigException(fault.place() + "after and during exclude each other");
     }
     if (before.isEmpty()) {
-      if (within.isPresent()) {
-        throw new ConfigException(fault.place() + "within requires the field before");
+      for (String field : List.of("within", "threads", "until")) {
+        if (fault.field(field).isPresent()) {
+          throw new ConfigException(fault.place() + field + " requires the field before");
+        }
       }
       var _ = unsyncedBytes(fault, false);
       return new Cue(after, during, Optional.empty());
@@ -165,10 +171,36 @@ public final class ScheduleFile {
       PointPattern point = new PointPattern(before.get().text().strip());
       int count = times.isPresent() ? times.get().number(1, MAX_TIMES) : 1;
       int unsynced = unsyncedBytes(fault, point.kind() == Point.Kind.FILE);
-      return new Cue(after, during, Optional.of(new Cue.Aim(point, count, unsynced, within)));
+      return new Cue(
+          after,
+          during,
+          Optional.of(
+              new Cue.Aim(
+                  point,
+                  count,
+                  unsynced,
+                  within,
+                  choice(fault, "threads", List.of(Trap.Threads.values())),
+                  choice(fault, "until", List.of(REPEATED)).isPresent())));
     } catch (IllegalArgumentException e) {
       throw new ConfigException(before.get().place() + e.getMessage());
     }
+  }
+
+  private static <T> Optional<T> choice(ConfigValue fault, String field, List<T> values)
+      throws ConfigException {
+    Optional<ConfigValue> given = fault.field(field);
+    if (given.isEmpty()) {
+      return Optional.empty();
+    }
+    String text = given.get().scalar();
+    Optional<T> value = values.stream().filter(each -> each.toString().equals(text)).findFirst();
+    if (value.isEmpty()) {
+      String expected = values.stream().map(Object::toString).collect(Collectors.joining(" or "));
+      throw new ConfigException(
+          given.get().place() + "expected " + expected + "; got \"" + text + '"');
+    }
+    return value;
   }
 
   private static int unsyncedBytes(ConfigValue fault, boolean isBeforeCall) throws ConfigException {
@@ -269,6 +301,10 @@ public final class ScheduleFile {
         fields.put("unsyncedBytes", (long) aim.unsyncedBytes());
       }
       aim.withinMillis().ifPresent(millis -> fields.put("within", Durations.format(millis)));
+      aim.threads().ifPresent(threads -> fields.put("threads", threads.toString()));
+      if (aim.endsWhenRepeated()) {
+        fields.put("until", REPEATED);
+      }
     }
     fields.putAll(fault.settings().written());
     fields.put("for", Durations.format(fault.forMillis()));

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param startMillis how long a new cluster may fail the tests at first, even if the run gives it
  *     less time to come back
  * @param awaitsTests false if the run only watches for exits, so that no run of the tests must end
+ * @param keepsData whether the data folders are copied as the faults leave them
  */
 public record Site(
     SystemUnderTest system,
@@ -21,9 +22,10 @@ public record Site(
     boolean isShared,
     boolean hasJustPassed,
     long startMillis,
-    boolean awaitsTests) {
+    boolean awaitsTests,
+    boolean keepsData) {
 
   public Site(SystemUnderTest system, Optional<TestHost> testHost, boolean isShared) {
-    this(system, testHost, isShared, false, 0, true);
+    this(system, testHost, isShared, false, 0, true, false);
   }
 }

@@ -78,7 +78,7 @@ record Cause(String phrase, String explanation, List<String> details) {
             operation -> operation.endNanos() >= ousted && operation.callNanos() <= old.toNanos());
   }
 
-  private static List<FaultSpan> suspects(
+  static List<FaultSpan> suspects(
       Scene scene, Timeline timeline, List<FaultSpan> earlier, DiskFindings disks) {
     List<FaultSpan> near =
         earlier.stream()

@@ -60,7 +60,8 @@ public record DiskFindings(
                   .map(DiskWitness.Loss::loss)
                   .toList(),
               List.of(),
-              disk.unmodelled()));
+              disk.unmodelled(),
+              List.of()));
     }
     Map<String, String> refusing =
         refusing(evidence.all(MissingNode.class), evidence.all(FaultOutcome.class));
@@ -151,7 +152,7 @@ public record DiskFindings(
   }
 
   /** Returns a line for each node, and one for each of the other files that it lost bytes of. */
-  private static List<String> details(Map<String, PowerLoss> losses) {
+  static List<String> details(Map<String, PowerLoss> losses) {
     List<String> lines = new ArrayList<>();
     losses.forEach(
         (node, loss) -> {
@@ -176,7 +177,8 @@ public record DiskFindings(
         || file.unsyncedMillis() + ROUNDING_MILLIS >= millis;
   }
 
-  private Map<String, PowerLoss> losses(FaultSpan fault) {
+  /** Returns what each victim of a fault has lost by it. */
+  Map<String, PowerLoss> losses(FaultSpan fault) {
     Map<String, PowerLoss> losses = new LinkedHashMap<>();
     records.forEach(
         (node, record) ->

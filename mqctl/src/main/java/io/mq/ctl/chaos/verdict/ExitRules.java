@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The rules about nodes that have ended by themselves. */
@@ -21,6 +22,8 @@ final class ExitRules {
 
   /** SIGHUP, SIGINT, SIGKILL and SIGTERM, which another process or the kernel has sent. */
   private static final Set<Integer> FROM_OUTSIDE = Set.of(129, 130, 137, 143);
+
+  private static final long START_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private ExitRules() {}
 
@@ -101,11 +104,18 @@ final class ExitRules {
         .map(
             exit ->
                 Symptom.of(
-                    Symptom.Kind.EXIT,
-                    facts.named(exit.node()) + " EXITS",
-                    facts.named(describe(exit) + lastWords(exit)),
-                    Optional.of(exit.node()),
-                    exit.time()));
+                        Symptom.Kind.EXIT,
+                        facts.named(exit.node()) + " EXITS",
+                        facts.named(describe(exit) + lastWords(exit)),
+                        Optional.of(exit.node()),
+                        exit.time())
+                    .atStart(isAtStart(facts, exit)));
+  }
+
+  private static boolean isAtStart(Facts facts, Exit exit) {
+    return facts.spans().stream()
+        .filter(fault -> facts.disks().hasRestarted(fault) && fault.victims().contains(exit.node()))
+        .anyMatch(fault -> fault.overlaps(exit.time() - START_NANOS, exit.time()));
   }
 
   private static String lastWords(Exit exit) {

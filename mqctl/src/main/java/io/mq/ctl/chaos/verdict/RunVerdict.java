@@ -155,6 +155,21 @@ public record RunVerdict(
     return !facts.plan().faults().isEmpty() && !facts.isOfTests();
   }
 
+  /**
+   * Returns when the faults began to which the evidence of a violation points, the likeliest first.
+   */
+  public List<Long> suspectNanos() {
+    return symptom.stream()
+        .flatMap(it -> FaultStory.suspects(facts, it).stream())
+        .map(FaultSpan::fromNanos)
+        .toList();
+  }
+
+  /** Returns what a supervisor has seen of the first of those faults. */
+  public Optional<FaultStory> story() {
+    return symptom.flatMap(it -> FaultStory.of(facts, it));
+  }
+
   /** Returns the history, with the result of its check. */
   public HistoryVerdict history() {
     return facts.history();
@@ -239,6 +254,9 @@ public record RunVerdict(
     map.put("kinds", kinds());
     map.put("evidence", evidence);
     map.put("hints", hints);
+    story()
+        .ifPresent(
+            it -> map.put("fault_story", Json.object("node", it.node(), "lines", it.lines())));
     map.put("operations", (long) history().history().operations().size());
     map.put("faults", new LinkedHashMap<>(facts.effectiveFaults()));
     map.put("network_faults", facts.counted().stream().map(RunVerdict::asMap).toList());

@@ -12,9 +12,21 @@ import java.util.Optional;
  * @param clause continues a sentence such as "After db was killed, "
  * @param node whose log explains it best, if that is known
  * @param millis from the start of the run until it began to show
+ * @param isAtStart whether it is the exit of a node that a fault had just restarted
  */
 public record Symptom(
-    Kind kind, String cause, String label, String clause, Optional<String> node, long millis) {
+    Kind kind,
+    String cause,
+    String label,
+    String clause,
+    Optional<String> node,
+    long millis,
+    boolean isAtStart) {
+
+  public Symptom(
+      Kind kind, String cause, String label, String clause, Optional<String> node, long millis) {
+    this(kind, cause, label, clause, node, millis, false);
+  }
 
   /** A run with several symptoms has the first of these, which tends to explain the others. */
   public enum Kind {
@@ -58,6 +70,10 @@ public record Symptom(
   static Symptom named(Kind kind, String violation, String clause, long nanos) {
     String label = violation.replace('_', ' ');
     return new Symptom(kind, violation, label, clause, Optional.empty(), nanos / 1_000_000);
+  }
+
+  Symptom atStart(boolean is) {
+    return new Symptom(kind, cause, label, clause, node, millis, is);
   }
 
   public boolean isLike(Symptom other) {

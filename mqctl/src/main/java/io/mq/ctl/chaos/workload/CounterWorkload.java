@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.workload;
 import static io.mq.shared.history.Values.show;
 
 import io.mq.ctl.chaos.workload.Call.Shape;
+import io.mq.ctl.chaos.workload.Generator.Drained;
 import io.mq.shared.check.Findings;
 import io.mq.shared.history.History;
 import java.math.BigInteger;
@@ -52,6 +53,11 @@ final class CounterWorkload implements Workload {
   @Override
   public String promise() {
     return "all sums right";
+  }
+
+  @Override
+  public boolean beginsEmpty() {
+    return true;
   }
 
   @Override

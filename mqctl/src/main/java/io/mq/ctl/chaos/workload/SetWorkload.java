@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.workload;
 import static io.mq.shared.history.Values.show;
 
 import io.mq.ctl.chaos.workload.Call.Shape;
+import io.mq.ctl.chaos.workload.Generator.Drained;
 import io.mq.shared.check.Findings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
@@ -191,6 +192,11 @@ final class SetWorkload implements Workload {
     return IntStream.rangeClosed(1, setup.keys())
         .mapToObj(i -> setup.prefix() + (i == 1 ? "" : "s" + i + "-") + G_SET.name())
         .toList();
+  }
+
+  @Override
+  public boolean beginsEmpty() {
+    return true;
   }
 
   @Override

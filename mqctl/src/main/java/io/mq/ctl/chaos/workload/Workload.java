@@ -106,4 +106,11 @@ public interface Workload {
     }
     return keys;
   }
+
+  /**
+   * Returns true if a new key has no element, or a count of 0, and the setup adds one at a time.
+   */
+  default boolean beginsEmpty() {
+    return false;
+  }
 }

@@ -120,6 +120,12 @@ final class SeedRuns {
   static List<String> details(RunResult result) {
     List<String> lines = new ArrayList<>(result.verdict().evidence());
     lines.addAll(result.verdict().hints());
+    result
+        .verdict()
+        .story()
+        .ifPresent(
+            story ->
+                story.lines().stream().filter(line -> !lines.contains(line)).forEach(lines::add));
     lines.addAll(result.counts());
     lines.add("report: " + result.folder().report());
     return lines;

@@ -25,6 +25,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.shared.backup.BackupSummary;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.id.NodeId;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ final class ClusterUpCommand extends BaseCommand {
   @Option(
       names = "--from",
       paramLabel = "FILE",
-      description = "Start a new cluster with the data of a backup (see mqctl cluster backup)")
+      description = "Start a new cluster with a backup, or with a copy of the data of a finding")
   Path backup;
 
   @Option(names = "--tls", description = "Encrypt all traffic, with a new CA and certificates")
@@ -114,7 +115,8 @@ final class ClusterUpCommand extends BaseCommand {
           Optional.of(settings.orElseGet(() -> ClusterFile.ofSize(size(cluster))).temporary());
     }
     Optional<Path> from = Optional.ofNullable(backup);
-    Optional<BackupSummary> restored = from.map(Backup::verify);
+    Optional<BackupSummary> restored =
+        from.filter(it -> !Files.isDirectory(it)).map(Backup::verify);
     if (dryRun) {
       return showPlan(cluster, settings);
     }
@@ -253,7 +255,7 @@ final class ClusterUpCommand extends BaseCommand {
   }
 
   private ExitCode showPlan(String cluster, Optional<ClusterFile> settings) {
-    UpPlan plan = context().clusters().plan(cluster, settings, backup != null);
+    UpPlan plan = context().clusters().plan(cluster, settings, Optional.ofNullable(backup));
     Table table = new Table(plan.nodes().getFirst().fields().keySet().toArray(String[]::new));
     plan.nodes().forEach(node -> table.add(node.fields().values().toArray()));
     if (isTable()) {

@@ -14,7 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** Copies a file or folder of the user, so that a node cannot change the original. */
-final class FileCopy extends SimpleFileVisitor<Path> {
+public final class FileCopy extends SimpleFileVisitor<Path> {
 
   private static final long MAX_BYTES = 2L << 30;
   private static final long MAX_FILES = 200_000;
@@ -22,13 +22,28 @@ final class FileCopy extends SimpleFileVisitor<Path> {
   private final Path source;
   private final Path target;
   private final Path holder;
+  private final long maxBytes;
+  private final String ifTooLarge;
   private long bytes;
   private long files;
 
-  private FileCopy(Path source, Path target) throws IOException {
+  private FileCopy(Path source, Path target, long maxBytes, String ifTooLarge) throws IOException {
+    this.maxBytes = maxBytes;
+    this.ifTooLarge = ifTooLarge;
     this.source = source;
     this.target = target;
     holder = target.getParent().toRealPath();
+  }
+
+  /**
+   * Copies a file or folder to a new name, and leaves what it has copied if it fails.
+   *
+   * @throws ClusterException if that holds more than so many bytes, or too many files
+   */
+  public static void copy(Path source, Path target, long maxBytes) throws IOException {
+    String ifTooLarge =
+        "%s holds more than %d MiB or %d files.".formatted(source, maxBytes >> 20, MAX_FILES);
+    Files.walkFileTree(source, new FileCopy(source, target, maxBytes, ifTooLarge));
   }
 
   /** Copies a file or folder unless the copy exists. A missing source is an empty folder. */
@@ -42,7 +57,15 @@ final class FileCopy extends SimpleFileVisitor<Path> {
     if (Files.exists(source)) {
       try {
         Path real = source.toRealPath();
-        Files.walkFileTree(real, new FileCopy(real, copy));
+        Files.walkFileTree(
+            real,
+            new FileCopy(
+                real,
+                copy,
+                MAX_BYTES,
+                ("a bind mount is copied, and %s holds more than %d GiB or %d files; mount a"
+                     + " smaller folder, or put it into the image.")
+                    .formatted(real, MAX_BYTES >> 30, MAX_FILES)));
       } catch (AccessDeniedException e) {
         throw ClusterException.failed(
             "cannot copy %s for a bind mount, because %s cannot be read; use a named volume."
@@ -72,11 +95,8 @@ final class FileCopy extends SimpleFileVisitor<Path> {
   @Override
   public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
     bytes += attributes.isRegularFile() ? attributes.size() : 0;
-    if (bytes > MAX_BYTES || ++files > MAX_FILES) {
-      throw ClusterException.usage(
-          ("a bind mount is copied, and %s holds more than %d GiB or %d files; mount a smaller"
-                  + " folder, or put it into the image.")
-              .formatted(source, MAX_BYTES >> 30, MAX_FILES));
+    if (bytes > maxBytes || ++files > MAX_FILES) {
+      throw ClusterException.usage(ifTooLarge);
     }
     if (!attributes.isOther()) {
       Files.copy(file, target.resolve(source.relativize(file)), COPY_ATTRIBUTES, NOFOLLOW_LINKS);

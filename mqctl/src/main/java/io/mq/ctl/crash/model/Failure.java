@@ -2,6 +2,7 @@ package io.mq.ctl.crash.model;
 
 import static io.mq.ctl.disk.Loss.PAGE;
 
+import io.mq.ctl.disk.DiskError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,13 +19,26 @@ import java.util.stream.IntStream;
  * @param call its index in the log of the run without failures
  * @param earlier how many calls before it can fail with the same error, as {@link #errnoOf} tells.
  *     This finds the call again in a run whose temporary names differ.
- * @param lasts whether later calls fail too: those that need space on a disk that stays full, and
- *     all changes after the sync of a directory, since that fails only along with the journal
  */
-public record Failure(Errno errno, int call, int earlier, boolean lasts) {
+public record Failure(DiskError error, int call, int earlier) {
 
-  public Failure(Errno errno, int call, int earlier) {
-    this(errno, call, earlier, false);
+  /** Returns the first form of an error, or the one in which later calls fail too. */
+  public static Failure of(Errno errno, int call, int earlier, boolean lasts) {
+    DiskError error =
+        switch (errno) {
+          case ENOSPC -> lasts ? DiskError.STAYS_FULL : DiskError.FULL_ONCE;
+          // Bytes that are gone need no run of their own: the states after the run have that loss.
+          case EIO -> lasts ? DiskError.READ_ONLY : DiskError.SYNC_KEEPS_BYTES;
+        };
+    return new Failure(error, call, earlier);
+  }
+
+  public Errno errno() {
+    return error.failsSync() ? Errno.EIO : Errno.ENOSPC;
+  }
+
+  public boolean lasts() {
+    return error.lasts();
   }
 
   public enum Errno {
@@ -84,7 +98,7 @@ public record Failure(Errno errno, int call, int earlier, boolean lasts) {
                 && shortLength(write.offset(), write.bytes().length, write.room()) > 0;
         alike
             .computeIfAbsent(isShort + Shapes.around(calls, i), _ -> new ArrayList<>())
-            .add(new Failure(errno, i, counts.merge(errno, 1, Integer::sum) - 1));
+            .add(of(errno, i, counts.merge(errno, 1, Integer::sum) - 1, false));
       }
     }
     Set<Failure> chosen = new LinkedHashSet<>();
@@ -97,7 +111,7 @@ public record Failure(Errno errno, int call, int earlier, boolean lasts) {
     for (List<Failure> all : alike.values()) {
       Failure one = all.get((all.size() - 1) / 3);
       if (wouldFailLaterCall(log, one)) {
-        chosen.add(new Failure(one.errno(), one.call(), one.earlier(), true));
+        chosen.add(of(one.errno(), one.call(), one.earlier(), true));
       }
     }
     return List.copyOf(chosen);

@@ -25,7 +25,17 @@ final class FirstWord {
       Pattern.compile(
           "(?is).{0,3}\\x00.{1,4}?(SELECT|INSERT|UPDATE|DELETE|BEGIN|COMMIT|ROLLBACK)\\b");
 
+  private static final Pattern INTERIM = Pattern.compile("HTTP/1[.]1 10[023] ");
+
   private FirstWord() {}
+
+  /**
+   * Returns true for an answer such as {@code 100 Continue}, unless the real one is right behind
+   * it.
+   */
+  static boolean isInterim(String start) {
+    return INTERIM.matcher(start).lookingAt() && !start.contains("\r\n\r\nHTTP/");
+  }
 
   /** Returns a text such as {@code POST /orders}, or an empty one. */
   static String of(String start) {

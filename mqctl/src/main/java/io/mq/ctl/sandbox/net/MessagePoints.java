@@ -68,6 +68,7 @@ final class MessagePoints {
 
   MessagePoints(Points points, Wire wire, IntPredicate isOwnPort) {
     this.points = points;
+    points.expectMessages();
     this.wire = wire;
     this.isOwnPort = isOwnPort;
   }
@@ -91,7 +92,12 @@ final class MessagePoints {
   synchronized boolean takes(NodeId from, NodeId to, MemorySegment bytes, Packet start) {
     Optional<Trap> trap = Optional.empty();
     if (!held.containsKey(from)) {
-      trap = point(from, to, start).flatMap(point -> points.reach(from.toString(), point));
+      Optional<Point> reached = point(from, to, start);
+      trap =
+          points
+              .restraining(from.toString())
+              .filter(it -> it.threads() == Trap.Threads.STOP && start.hasTcpData())
+              .or(() -> reached.flatMap(point -> points.reach(from.toString(), point)));
       trap.ifPresent(_ -> held.put(from, new ArrayList<>()));
     }
     List<Held> waiting = held.get(from);
@@ -145,6 +151,9 @@ final class MessagePoints {
       return Optional.empty(); // The second case is a retransmission.
     }
     flow.sent[side] = packet.dataEnd();
+    if (!isRequest && FirstWord.isInterim(packet.dataAsText(FirstWord.MAX_BYTES))) {
+      return Optional.empty(); // The body that follows belongs to the same request.
+    }
     boolean continues = flow.wasRequest.equals(Optional.of(isRequest));
     flow.wasRequest = Optional.of(isRequest);
     if (isRequest && !continues) {

@@ -1,11 +1,14 @@
 package io.mq.ctl.search.loop;
 
+import io.mq.ctl.disk.Loss;
 import io.mq.ctl.point.Point;
 import io.mq.ctl.search.loop.Attempt.Share;
 import io.mq.ctl.search.loop.KnownPoint.Origin;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -23,18 +26,48 @@ final class AtPoints implements Source {
 
   private static final int MAX_TIMES = 8;
 
-  private record Slot(KnownPoint point, Outage outage, List<String> victims, int rank) {
-    String key() {
-      return point.key() + "|" + outage.word();
-    }
+  /** Long enough for the code that handles an error, and too short for most retries. */
+  private static final long AT_ONCE_MILLIS = 50;
 
-    boolean comesOnce() {
-      return KnownPoint.isOfStart(point.point());
+  /** What a step gets, on top of its wait, to come again and to finish. */
+  private static final long FINISH_MILLIS = 1_000;
+
+  private record Slot(KnownPoint point, Outage outage, Manner manner, List<String> victims) {
+    String key() {
+      boolean isFirstForm = Manner.of(outage).getFirst() == manner;
+      return point.key()
+          + "|"
+          + outage.word()
+          + (isFirstForm ? "" : "|" + manner.error().orElseThrow());
     }
 
     /** At a point that has no later occurrence, only a power loss can be harsher. */
     boolean hasSecondForm() {
-      return !comesOnce() || outage == Outage.POWER_LOSS;
+      return !point.comesOnce() || outage == Outage.POWER_LOSS;
+    }
+
+    /** A kill before a sync leaves the same files as one after it. */
+    boolean addsLittle() {
+      return outage == Outage.KILL && point.point().syncs();
+    }
+
+    /** Returns the order of magnitude of what a failed sync loses; 0 for other faults. */
+    int riskedPages() {
+      long pages =
+          outage == Outage.DISK_FAIL ? Math.ceilDiv(point.point().syncedBytes(), Loss.PAGE) : 0;
+      return Long.SIZE - Long.numberOfLeadingZeros(pages);
+    }
+
+    /** Returns the slots with which it shares a turn. */
+    List<Object> line() {
+      return List.of(share(this), outage, manner, addsLittle());
+    }
+
+    /** Returns how many turns its kind of fault gets for one of an error of the disk. */
+    double turns() {
+      return outage.has(Outage.Trait.FAILS_CALL)
+          ? 1
+          : addsLittle() ? 0.5 : outage == Outage.POWER_LOSS ? 2 : 4;
     }
   }
 
@@ -45,45 +78,53 @@ final class AtPoints implements Source {
       if (point.point().kind() == Point.Kind.FILE && !known.calm.canSupervise()) {
         continue;
       }
-      int rank = 0;
       for (Outage outage : outages(known, point)) {
         List<String> victims =
             chosen(known, point, outage).stream()
                 .filter(node -> known.mayUse(node, outage))
                 .toList();
         if (!victims.isEmpty()) {
-          // A request is a step in a change of two nodes, so its reset is as telling as a kill.
-          boolean isFirst = point.isRequest() || outage == Outage.PAUSE;
-          slots.add(new Slot(point, outage, victims, isFirst ? 0 : rank++));
+          Manner.of(outage).forEach(manner -> slots.add(new Slot(point, outage, manner, victims)));
         }
       }
     }
-    slots.sort(
-        Comparator.comparingInt(
-                (Slot it) -> known.options.uses(Heuristic.LIKELIEST_FAULT_FIRST) ? it.rank() : 0)
-            .thenComparingInt(
-                it -> known.options.uses(Heuristic.RAREST_FIRST) ? it.point().frequency() : 0));
+    if (known.options.uses(Heuristic.RAREST_FIRST)) {
+      slots.sort(Comparator.comparingInt(it -> it.point().frequency()));
+    }
+    if (known.options.uses(Heuristic.LARGEST_SYNC_FIRST)) {
+      slots.sort(Comparator.comparingInt(Slot::riskedPages).reversed());
+    }
+    List<Slot> ordered = known.options.uses(Heuristic.FAULTS_IN_TURN) ? inTurn(slots) : slots;
     return Stream.concat(
-            slots.stream().map(slot -> attempt(known, slot, false)),
-            slots.stream().filter(Slot::hasSecondForm).map(slot -> attempt(known, slot, true)))
+            ordered.stream().map(slot -> attempt(known, slot, false)),
+            ordered.stream().filter(Slot::hasSecondForm).map(slot -> attempt(known, slot, true)))
         .toList();
   }
 
-  /** Returns the outages to try at a point, the likeliest first. */
+  private static List<Slot> inTurn(List<Slot> slots) {
+    record Turn(Slot slot, double number) {}
+    Map<List<Object>, Integer> lengths = new HashMap<>();
+    List<Turn> turns = new ArrayList<>();
+    for (Slot slot : slots) {
+      turns.add(new Turn(slot, (lengths.merge(slot.line(), 1, Integer::sum) - 0.5) / slot.turns()));
+    }
+    return turns.stream().sorted(Comparator.comparingDouble(Turn::number)).map(Turn::slot).toList();
+  }
+
+  /** Returns the outages to try at a point. */
   static List<Outage> outages(Knowledge known, KnownPoint point) {
     // A pause lets others act in between. A single node has only its clients for that.
     boolean mayPause =
         point.origin() == Origin.WORK
             && (known.layout.services().size() > 1 || point.point().name().startsWith("reply"));
     return Outage.at(point.point()).stream()
-        .filter(
-            outage -> point.origin() != Origin.TWO_FAULTS && (mayPause || outage != Outage.PAUSE))
+        .filter(outage -> point.hasWay() && (mayPause || outage != Outage.PAUSE))
         .toList();
   }
 
   /** Returns the nodes on which an outage is wanted at a point, even if they cannot stand it. */
   static List<String> chosen(Knowledge known, KnownPoint point, Outage outage) {
-    return point.nodes().stream()
+    return nodes(known, point).stream()
         .map(known.layout::service)
         .filter(service -> service.fits().contains(outage))
         .filter(service -> known.options.selection().includes(service, outage, point.point()))
@@ -91,9 +132,14 @@ final class AtPoints implements Source {
         .toList();
   }
 
+  /** Only the leader may reach a point, and on the next cluster another node leads. */
+  private static List<String> nodes(Knowledge known, KnownPoint point) {
+    return known.calm.hasRoles() ? known.targets() : point.nodes();
+  }
+
   private static Attempt attempt(Knowledge known, Slot slot, boolean isSecond) {
     KnownPoint point = slot.point();
-    Share share = share(slot);
+    Share share = isSecond && share(slot) == Share.WORK ? Share.SECOND_PASS : share(slot);
     List<Move> moves = new ArrayList<>(point.prefix());
     moves.add(fault(known, slot, isSecond));
     boolean hitsAll =
@@ -122,20 +168,31 @@ final class AtPoints implements Source {
         point.key(),
         share,
         List.copyOf(moves),
-        hitsAll || point.selector().equals(Move.OTHERS) ? known.targets() : point.nodes(),
+        hitsAll || point.selector().equals(Move.OTHERS) ? known.targets() : nodes(known, point),
         isSecond ? slot.key() : "");
   }
 
   private static Move fault(Knowledge known, Slot slot, boolean isSecond) {
     KnownPoint point = slot.point();
     List<String> victims = slot.victims();
-    int times = isSecond && !slot.comesOnce() ? 2 : 1;
+    // The first sync after a start often saves what the start has left, and not what the load
+    // wrote.
+    boolean isRetried =
+        slot.manner() == Manner.DROPS_BYTES_AND_RUNS_ON
+            && point.origin() == Origin.WORK
+            && point.waitMillis() < LATER_MILLIS;
+    int times = (isSecond || isRetried) && !point.comesOnce() ? 2 : 1;
     if (isSecond && point.origin() == Origin.WORK) {
       // The first pass has hit the node that gets there first, which tends to be the leader.
-      victims = List.of(victims.get(Math.floorMod(slot.key().hashCode(), victims.size())));
+      boolean mayNeedRole = known.calm.hasRoles() && point.point().kind() == Point.Kind.MESSAGE;
+      victims =
+          mayNeedRole
+              ? victims
+              : List.of(victims.get(Math.floorMod(slot.key().hashCode(), victims.size())));
       times = Math.clamp(2 * LATER_MILLIS / point.waitMillis(), 2, MAX_TIMES);
     }
-    long forMillis = forMillis(known, slot.outage(), isSecond);
+    Manner manner = isSecond ? secondManner(slot) : slot.manner();
+    long forMillis = forMillis(known, slot, manner, isSecond);
     Move move =
         point.prefix().isEmpty()
             ? Move.after(
@@ -144,16 +201,31 @@ final class AtPoints implements Source {
     // A partial loss of much unsynced data leaves holes in a file, so it is tried first there.
     boolean isPartial = slot.outage() == Outage.POWER_LOSS && isSecond == (point.stakeBytes() == 0);
     long waitMillis = point.waitMillis() * (times + 1) / 2;
-    return move.before(new Move.Aim(point.point().name(), times, point.stakeBytes(), waitMillis))
+    return move.before(
+            new Move.Aim(point.point().name(), times, point.stakeBytes(), waitMillis, manner))
         .in(isPartial ? Move.Form.PARTIAL : Move.Form.PLAIN);
   }
 
-  private static long forMillis(Knowledge known, Outage outage, boolean isSecond) {
-    if (outage == Outage.PAUSE) {
+  private static Manner secondManner(Slot slot) {
+    if (slot.manner().error().isPresent()) {
+      return slot.manner().flipped();
+    }
+    // Replicas that lose their power together must not pass on what the first of them loses.
+    return slot.outage() == Outage.POWER_LOSS && slot.point().nodes().size() > 1
+        ? Manner.THREADS_STOP
+        : Manner.THREADS_RUN;
+  }
+
+  private static long forMillis(Knowledge known, Slot slot, Manner manner, boolean isSecond) {
+    if (slot.outage() == Outage.PAUSE) {
       long chosen = known.options.outageMillis();
       return (chosen > 0 ? chosen : PAUSE_MILLIS) * (isSecond ? 2 : 1);
     }
-    return outage.has(Outage.Trait.FAILS_CALL) ? known.pace().afterErrorMillis() : 0;
+    if (manner.runsOn()) {
+      return (slot.point().comesOnce() ? known.pace().usualMillis() : slot.point().waitMillis())
+          + FINISH_MILLIS;
+    }
+    return manner.error().isPresent() ? AT_ONCE_MILLIS : 0;
   }
 
   private static Share share(Slot slot) {
@@ -161,10 +233,10 @@ final class AtPoints implements Source {
       return slot.point().isRequest() ? Share.PAUSED_REQUESTS : Share.OTHER_PAUSES;
     }
     return switch (slot.point().origin()) {
-      case WORK -> Share.WORK;
+      case WORK, FIRST_USE -> Share.WORK;
       case RECOVERY -> Share.RECOVERY;
       case LONG_OUTAGE -> Share.LONG_OUTAGES;
-      case FAULT_AT_POINT, TWO_FAULTS -> Share.SECOND_FAULTS;
+      case NEW_CLUSTER, FAULT_AT_POINT, TWO_FAULTS -> Share.SECOND_FAULTS;
     };
   }
 }

@@ -18,31 +18,49 @@ public record Attempt(
 
   /**
    * The kinds of work, which share the time by their weights. Otherwise the many points of a
-   * recovery, or the slow pauses, would keep all others waiting.
+   * recovery, or the slow pauses, would keep all others waiting. A server under a built-in workload
+   * has met plain outages all its life, so there the points get more of the time.
    */
   public enum Share {
-    TABLE(32),
+    TABLE(32, 8),
     /** The long outages of the table. They mostly wait, so they begin beside the others. */
     LONG_CELLS(32),
     /** Under a built-in workload, the cells that test how the nodes find each other again. */
     CELLS_OF_PEERS(2),
     /** Confirming and shortening findings. */
     FINDINGS(16),
-    WORK(8),
+    WORK(8, 16),
     /** Between a node's check and its use of the result lies a request. */
-    PAUSED_REQUESTS(8),
-    LONG_OUTAGES(8),
+    PAUSED_REQUESTS(8, 2),
+    LONG_OUTAGES(8, 16),
     RECOVERY(4),
+    /** That of the points at work. */
+    SECOND_PASS(4),
+    /**
+     * The runs that find most of the points of a server: the second without faults, and the first
+     * in which a node catches up.
+     */
+    LEARNING(64),
     /** Runs without faults. */
     CALM(4),
     SECOND_FAULTS(2),
     SEQUENCES(2),
     OTHER_PAUSES(1);
 
-    final int weight;
+    private final int withTests;
+    private final int withWorkload;
 
     Share(int weight) {
-      this.weight = weight;
+      this(weight, weight);
+    }
+
+    Share(int withTests, int withWorkload) {
+      this.withTests = withTests;
+      this.withWorkload = withWorkload;
+    }
+
+    int weight(Layout layout) {
+      return layout.hasTests() ? withTests : withWorkload;
     }
 
     boolean isOfCells() {
@@ -57,6 +75,19 @@ public record Attempt(
   /** Returns true if it has an outage after which a node must catch up. */
   boolean isLong() {
     return share == Share.LONG_OUTAGES || share == Share.SEQUENCES;
+  }
+
+  /** Returns true for the long outage of a replica that shows the points of catching up. */
+  boolean leavesNodeBehind() {
+    return share == Share.LONG_OUTAGES && point.isEmpty();
+  }
+
+  /**
+   * Returns true if it has left out its way to the point, because the attempt before it leads
+   * there.
+   */
+  boolean isChained() {
+    return moves.getFirst().isRelative();
   }
 
   /** Returns the position of its last move at a point; negative if it has none. */

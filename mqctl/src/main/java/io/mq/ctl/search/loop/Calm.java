@@ -14,6 +14,9 @@ public final class Calm {
 
   private static final long POINTS_MILLIS = 4_000;
 
+  /** Long enough for a server to do its steps of every few seconds twice. */
+  private static final long SECOND_MILLIS = 16_000;
+
   /** Servers like to do their rare work once a minute. */
   private static final long MINUTE_MILLIS = 70_000;
 
@@ -136,6 +139,10 @@ public final class Calm {
     return pace.isEmpty() || supervisedFailure.isPresent();
   }
 
+  boolean isSecondNext() {
+    return nextMillis == SECOND_MILLIS;
+  }
+
   /** Returns the next run without faults, if one is left. */
   Optional<Task.Script> next() {
     if (!isUrgent() && (nextMillis == 0 || !seeksPoints())) {
@@ -169,6 +176,9 @@ public final class Calm {
     supervisedFailure = Optional.empty();
     boolean wantsMinute = seeksPoints() && !hasNamedPoint && options.uses(Heuristic.MINUTE_OF_CALM);
     nextMillis = wantsMinute && millis < MINUTE_MILLIS ? MINUTE_MILLIS : 0;
+    if (nextMillis > 0 && millis < SECOND_MILLIS && !layout.hasTests()) {
+      nextMillis = SECOND_MILLIS;
+    }
   }
 
   /**

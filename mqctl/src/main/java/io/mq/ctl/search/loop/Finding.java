@@ -106,7 +106,8 @@ public record Finding(
 
   /** Returns how long a run without faults must last. */
   long controlMillis() {
-    long millis = outcome.symptom().map(Symptom::millis).orElse(0L);
+    // However long a run without faults lasts, it restarts no node.
+    long millis = outcome.symptom().filter(it -> !it.isAtStart()).map(Symptom::millis).orElse(0L);
     return Math.max(MIN_CONTROL_MILLIS, Math.min(2 * millis, millis + MAX_EXTRA_MILLIS));
   }
 

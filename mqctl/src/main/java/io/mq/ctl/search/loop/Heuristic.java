@@ -4,8 +4,21 @@ package io.mq.ctl.search.loop;
 public enum Heuristic {
   /** Rare points go first, because ordinary tests have seldom run the code around them. */
   RAREST_FIRST,
-  /** Each point gets its likeliest fault before any point gets a second one. */
-  LIKELIEST_FAULT_FIRST,
+  /**
+   * The kinds of faults take turns, each with its rarest point, so that all begin in the first
+   * minutes.
+   */
+  FAULTS_IN_TURN,
+  /** The syncs that have the most to lose are failed first. */
+  LARGEST_SYNC_FIRST,
+  /** A start that does the same to many files has one point for that. */
+  FOLDED_LOOPS,
+  /**
+   * One long outage serves many points: a node that is killed while it catches up is still behind.
+   */
+  CHAINED_CATCH_UP,
+  /** The trial to which the evidence of a failed round points is repeated first. */
+  SUSPECT_FIRST,
   /** The table begins with the services that others connect to, and with the likeliest outages. */
   DEPENDENCIES_FIRST,
   /** The kinds of work get unequal shares of the time. */
@@ -14,6 +27,8 @@ public enum Heuristic {
   ROUNDS,
   /** A fault at a point is followed by a power loss, since damage shows only at the next start. */
   RESTART_TO_CHECK,
+  /** On one node, the trials of a round share that power loss. */
+  SHARED_CHECK,
   /** A finding that does not repeat is tried with what its cluster had seen before. */
   EARLIER_TRIALS,
   /** An exit is repeated and compared without waiting for a slow suite. */

@@ -13,6 +13,9 @@ final class Inquiries {
   private static final long NEW_CLUSTER_MILLIS = 10_000;
   private static final long MAX_CONTROL_MILLIS = 60_000;
 
+  /** Each move may cost a copy of the data, and a longer recipe is about to be shortened. */
+  private static final int MAX_KEPT_MOVES = 6;
+
   /** The tests begin at most so often. */
   private static final long TEST_INTERVAL_MILLIS = 100;
 
@@ -69,7 +72,7 @@ final class Inquiries {
     Task task =
         switch (findings.need(finding).orElseThrow()) {
           case Finding.Need.Run(Recipe recipe) ->
-              new Task.Repeat(finding.id(), recipe, script(recipe));
+              new Task.Repeat(finding.id(), recipe, script(finding, recipe));
           case Finding.Need.Control _ -> control(finding);
         };
     Recipe recipe = task instanceof Task.Repeat repeat ? repeat.recipe() : finding.recipe();
@@ -81,11 +84,15 @@ final class Inquiries {
         Share.FINDINGS, NEW_CLUSTER_MILLIS + task.run().orElseThrow().lingerMillis(), () -> demand);
   }
 
-  private Task.Script script(Recipe recipe) {
+  private Task.Script script(Finding finding, Recipe recipe) {
     List<Move> moves =
         recipe.moves().stream()
             .map(it -> it.aiming(aim -> aim.onNewCluster(NEW_CLUSTER_MILLIS)))
             .toList();
+    // A mere confirmation does not become the run that the finding shows.
+    boolean keepsData =
+        moves.size() <= MAX_KEPT_MOVES
+            && (finding.proof().repeats() == 0 || !recipe.equals(finding.recipe()));
     return new Task.Script(
         moves,
         recipe.lingerMillis(),
@@ -93,7 +100,8 @@ final class Inquiries {
         recipe.fragile(),
         0,
         false,
-        recipe.awaitsTests());
+        recipe.awaitsTests(),
+        keepsData);
   }
 
   /** One run serves all findings that have been repeated by now on that kind of cluster. */
@@ -114,7 +122,8 @@ final class Inquiries {
             .map(Finding::id)
             .toList();
     return new Task.Control(
-        served, new Task.Script(List.of(), millis, 0, Optional.empty(), 0, false, awaitsTests));
+        served,
+        new Task.Script(List.of(), millis, 0, Optional.empty(), 0, false, awaitsTests, false));
   }
 
   /** The tests also run once before the time of a run begins, and once after it has ended. */

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  * @param prefix the faults after which it first came; empty if it comes without any
  * @param selector {@code same} or {@code others}, as seen from the prefix
  * @param waitMillis how long to wait for it
+ * @param occasion what its node is doing. One name is a point of its own on each occasion
  */
 public record KnownPoint(
     String service,
@@ -21,7 +22,8 @@ public record KnownPoint(
     Origin origin,
     List<Move> prefix,
     String selector,
-    long waitMillis) {
+    long waitMillis,
+    Occasion occasion) {
 
   /** Each so many unsynced bytes make a point seem rarer, because more is at stake there. */
   private static final double BYTES_AT_STAKE = 64 << 10;
@@ -31,11 +33,15 @@ public record KnownPoint(
   /** What brings a point about. */
   public enum Origin {
     WORK("at work"),
+    /** It has come once, early in the life of a cluster. A fault waits for it only on a new one. */
+    NEW_CLUSTER("on a new cluster"),
     RECOVERY("after a restart"),
     LONG_OUTAGE("after a long outage"),
     FAULT_AT_POINT("after a fault at a point"),
     /** A third fault would be needed, so it is not tried. */
-    TWO_FAULTS("after two faults at points");
+    TWO_FAULTS("after two faults at points"),
+    /** It has come only before a fault can strike, such as a greeting. Nothing waits for it. */
+    FIRST_USE("as the load began");
 
     public final String words;
 
@@ -44,13 +50,44 @@ public record KnownPoint(
     }
   }
 
-  /** A name can stand for two points: as it comes at work, and after a long outage. */
-  public String key() {
-    return usualKey() + (origin == Origin.LONG_OUTAGE ? "|long" : "");
+  /** What a node is doing when it reaches a point. */
+  public enum Occasion {
+    WORK("at work"),
+    /** It does not serve yet, after it was stopped gracefully. */
+    STARTING("starting"),
+    /** The same after a crash. */
+    RECOVERING("recovering"),
+    /** It is back among replicas that have gone on without it. */
+    CATCHING_UP("catching up");
+
+    public final String words;
+
+    Occasion(String words) {
+      this.words = words;
+    }
+
+    boolean isOfStart() {
+      return this == STARTING || this == RECOVERING;
+    }
   }
 
-  String usualKey() {
-    return service + ":" + point.name();
+  /** A recovery does what a start does and more, so those two share their points. */
+  public String key() {
+    String key = service + ":" + point.name();
+    return switch (occasion) {
+      case WORK -> key;
+      case STARTING, RECOVERING -> isOfStart(point) ? key : key + "|start";
+      case CATCHING_UP -> key + "|long";
+    };
+  }
+
+  /** Returns true if a fault cannot wait for a later occurrence. */
+  boolean comesOnce() {
+    return isOfStart(point) || occasion.isOfStart() || origin == Origin.NEW_CLUSTER;
+  }
+
+  boolean hasWay() {
+    return origin != Origin.TWO_FAULTS && origin != Origin.FIRST_USE;
   }
 
   /** Returns true if so much is unsynced here that it matters how the node got there. */
@@ -64,7 +101,7 @@ public record KnownPoint(
    * run to run, and a power of two, so that similar points can be waited for together.
    */
   int stakeBytes() {
-    return origin == Origin.LONG_OUTAGE && risksMuch()
+    return occasion == Occasion.CATCHING_UP && risksMuch()
         ? Integer.highestOneBit((int) Math.min(point.unsyncedBytes() / 3, Integer.MAX_VALUE))
         : 0;
   }
@@ -88,7 +125,12 @@ public record KnownPoint(
   }
 
   KnownPoint waiting(long millis) {
-    return new KnownPoint(service, point, nodes, count, origin, prefix, selector, millis);
+    return new KnownPoint(service, point, nodes, count, origin, prefix, selector, millis, occasion);
+  }
+
+  KnownPoint from(Origin other) {
+    return new KnownPoint(
+        service, point, nodes, count, other, prefix, selector, waitMillis, occasion);
   }
 
   /** Adds further occurrences. It keeps its way, and what was unsynced on that way. */
@@ -105,6 +147,7 @@ public record KnownPoint(
         // A later run without faults is longer, and so knows the distance better.
         other.origin == Origin.WORK && origin == Origin.WORK && other.waitMillis > 0
             ? other.waitMillis
-            : waitMillis);
+            : waitMillis,
+        occasion);
   }
 }

@@ -63,6 +63,7 @@ public final class Lanes {
   private final boolean isFixed;
   private int most;
   private int limit;
+  private boolean sharesClusters = true;
 
   Lanes(Capacity capacity) {
     lanes = Stream.generate(Lane::new).limit(capacity.most()).toList();
@@ -134,6 +135,11 @@ public final class Lanes {
     lanes.stream().filter(lane -> !lane.isBusy).forEach(lane -> lane.isUp = false);
   }
 
+  /** From now on, each job gets a new cluster. */
+  void stopSharing() {
+    sharesClusters = false;
+  }
+
   boolean hasRoom() {
     return busy() < limit && count(lane -> lane.isBusy && lane.demandsQuiet) == 0;
   }
@@ -163,8 +169,9 @@ public final class Lanes {
     return lanes.stream().filter(lane -> !lane.isBusy).filter(test).findFirst();
   }
 
-  private static boolean suits(Lane lane, Demand demand) {
-    return lane.isUp
+  private boolean suits(Lane lane, Demand demand) {
+    return sharesClusters
+        && lane.isUp
         && demand.isSupervised().orElse(lane.isSupervised) == lane.isSupervised
         && switch (demand.age()) {
           case ANY -> true;

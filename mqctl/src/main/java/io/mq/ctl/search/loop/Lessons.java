@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 final class Lessons {
 
   private static final long MIN_WATCH_MILLIS = 5_000;
+  private static final int MAX_HUNCHES = 2;
 
   private final Knowledge known;
 
@@ -112,7 +113,12 @@ final class Lessons {
 
   /** Counts a run for each of its attempts, except for those that it did not get to. */
   private void count(Round round, boolean wasFair) {
-    IntStream.range(0, round.reached()).forEach(attempt -> count(round, attempt, wasFair));
+    IntStream.range(0, round.reached())
+        // The node has caught up, and the next chain begins here.
+        .filter(
+            attempt ->
+                !round.attempts().get(attempt).isChained() || round.missed(attempt).isEmpty())
+        .forEach(attempt -> count(round, attempt, wasFair));
   }
 
   /**
@@ -199,7 +205,23 @@ final class Lessons {
           new Recipe(
               own.steps(), Math.max(MIN_WATCH_MILLIS, 2 * tookMillis), own.fragile(), false));
     }
-    return List.of();
+    if (own.steps().size() == 1 || !known.options.uses(Heuristic.SUSPECT_FIRST)) {
+      return List.of();
+    }
+    return result.faults().suspects().stream()
+        .map(move -> round.attempts().get(round.owner(move)))
+        // After the kills before it, a link of a chain may have met its point in another state.
+        .filter(step -> !step.isChained())
+        .map(this::whole)
+        .distinct()
+        .limit(MAX_HUNCHES)
+        .map(attempt -> own.with(List.of(attempt)))
+        .toList();
+  }
+
+  /** Returns an attempt of a round with the moves that it has on its own. */
+  private Attempt whole(Attempt step) {
+    return known.plan().stream().filter(it -> it.key().equals(step.key())).findFirst().orElse(step);
   }
 
   /** Takes a run without faults in which some cases may have failed, but passed in the end. */

@@ -38,7 +38,7 @@ public final class Loop {
     boolean isSingle =
         known.company.answer() == Company.Answer.NO || !options.uses(Heuristic.SIDE_BY_SIDE);
     lanes = new Lanes(isSingle ? new Lanes.Capacity(1, true) : capacity);
-    shares = new Shares(saved.spentMillis(), options);
+    shares = new Shares(saved.spentMillis(), layout, options);
     rounds = new Rounds(known);
     inquiries = new Inquiries(known);
     lessons = new Lessons(known);
@@ -136,7 +136,12 @@ public final class Loop {
             Lanes.Age.UNHARMED,
             Optional.of(known.calm.prefersSupervisors()),
             known.calm.isUrgent());
-    return new Shares.Offer(Share.CALM, script.lingerMillis(), () -> demand);
+    // The second run finds most of the points of a server, and can still use the cluster of the
+    // first.
+    return new Shares.Offer(
+        known.calm.isSecondNext() ? Share.LEARNING : Share.CALM,
+        known.calm.isSecondNext() ? 0 : script.lingerMillis(),
+        () -> demand);
   }
 
   /**
@@ -170,7 +175,8 @@ public final class Loop {
 
   private Job begin(Shares.Offer offer, Lanes.Demand demand) {
     Job job = lanes.begin(demand, known.calm.prefersSupervisors());
-    shares.begin(job, offer);
+    shares.begin(
+        job, offer, job.task() instanceof Task.Try task ? rounds.millis(task.script().moves()) : 0);
     inquiries.begin(job.task());
     if (job.task() instanceof Task.Try task) {
       rounds.begin(task);
@@ -184,6 +190,12 @@ public final class Loop {
   public void started(Job job, long millis) {
     hasSupervised |= job.isSupervised();
     end(job, List.of(), millis, true);
+  }
+
+  /** Takes a run whose client has met the data of an earlier run. Its job is simply open again. */
+  public void spoilt(Job job, long millis) {
+    end(job, List.of(), millis, false);
+    lanes.stopSharing();
   }
 
   /**
@@ -287,7 +299,11 @@ public final class Loop {
     known.calm.passed(
         script.lingerMillis(),
         result,
-        known.catalog.all().stream().anyMatch(it -> known.options.selection().names(it.point())));
+        known.catalog.all().stream()
+            .anyMatch(
+                it ->
+                    it.origin() == KnownPoint.Origin.WORK
+                        && known.options.selection().names(it.point())));
     noteFlakes(result, wasAlone);
     if (result.tests().shareReports() && !lanes.isFixed()) {
       refuseCompany();

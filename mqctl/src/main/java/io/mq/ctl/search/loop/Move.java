@@ -42,19 +42,23 @@ public record Move(
    * A pattern of points, the occurrence to strike at, what must be unsynced there, and how long to
    * wait for it.
    */
-  public record Aim(String point, int times, int unsyncedBytes, long withinMillis) {
+  public record Aim(String point, int times, int unsyncedBytes, long withinMillis, Manner manner) {
 
     private static final long MAX_EXTRA_MILLIS = 15_000;
 
     /** Waits longer, and for less data, since the amount differs from run to run. */
     Aim relaxed() {
       return new Aim(
-          point, times, unsyncedBytes / 4, withinMillis + Math.min(withinMillis, MAX_EXTRA_MILLIS));
+          point,
+          times,
+          unsyncedBytes / 4,
+          withinMillis + Math.min(withinMillis, MAX_EXTRA_MILLIS),
+          manner);
     }
 
     /** A new cluster may need longer to get to the point. */
     Aim onNewCluster(long startMillis) {
-      return new Aim(point, times, unsyncedBytes, 2 * withinMillis + startMillis);
+      return new Aim(point, times, unsyncedBytes, 2 * withinMillis + startMillis, manner);
     }
   }
 
@@ -85,12 +89,20 @@ public record Move(
     return aim.map(change).map(this::before).orElse(this);
   }
 
+  /** Returns true if it kills a node while one of its threads is held at a call. */
+  public boolean hasThreads() {
+    return (outage == Outage.KILL || outage == Outage.POWER_LOSS) && isAtCall();
+  }
+
+  private boolean isAtCall() {
+    return aim.flatMap(it -> Point.Kind.of(it.point()))
+        .filter(kind -> kind != Point.Kind.MESSAGE)
+        .isPresent();
+  }
+
   /** Returns true if it needs a cluster under supervisors. */
   boolean needsDisk() {
-    return outage.has(Outage.Trait.NEEDS_DISK)
-        || aim.flatMap(it -> Point.Kind.of(it.point()))
-            .filter(kind -> kind != Point.Kind.MESSAGE)
-            .isPresent();
+    return outage.has(Outage.Trait.NEEDS_DISK) || isAtCall();
   }
 
   /** Returns the longest time that it takes, apart from the wait for the system to serve. */
@@ -103,7 +115,7 @@ public record Move(
     return form == Form.WHOLE && outage.has(Outage.Trait.SLOW_TO_END);
   }
 
-  private boolean isRelative() {
+  boolean isRelative() {
     return nodes.equals(SAME) || nodes.equals(OTHERS);
   }
 

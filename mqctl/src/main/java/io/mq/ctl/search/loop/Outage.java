@@ -1,11 +1,9 @@
 package io.mq.ctl.search.loop;
 
 import io.mq.ctl.point.Point;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -16,17 +14,16 @@ import java.util.stream.Stream;
 @SuppressWarnings("ImmutableEnumChecker") // Set.of and List.of are immutable
 public enum Outage {
   KILL("was killed", Set.of(Trait.STOPS_NODE), new Fault("kill")) {
-    // A kill before a sync leaves the same files as one after it.
     @Override
-    OptionalInt rankAt(Point point) {
-      return OptionalInt.of(point.syncs() ? 9 : 0);
+    boolean fits(Point point) {
+      return true;
     }
   },
   RESTART("was restarted", Set.of(Trait.STOPS_NODE), new Fault("terminate")),
   PAUSE("was paused", Set.of(), new Fault("pause")) {
     @Override
-    OptionalInt rankAt(Point point) {
-      return OptionalInt.of(5);
+    boolean fits(Point point) {
+      return true;
     }
   },
   /** The links between the nodes and those to the clients have faults of their own. */
@@ -38,8 +35,8 @@ public enum Outage {
       new Fault("reset", Map.of("direction", "out")),
       new Fault("lost-reply")) {
     @Override
-    OptionalInt rankAt(Point point) {
-      return rankIf(point.kind() == Point.Kind.MESSAGE, 4);
+    boolean fits(Point point) {
+      return point.kind() == Point.Kind.MESSAGE;
     }
 
     @Override
@@ -57,8 +54,8 @@ public enum Outage {
       Set.of(Trait.STOPS_NODE, Trait.NEEDS_DISK, Trait.SLOW_TO_END),
       new Fault("power-loss")) {
     @Override
-    OptionalInt rankAt(Point point) {
-      return rankIf(point.unsyncedBytes() > 0, 1);
+    boolean fits(Point point) {
+      return point.unsyncedBytes() > 0;
     }
 
     // These losses are about the files. Dead connections would only make each of them slow.
@@ -98,14 +95,14 @@ public enum Outage {
       new Fault("client-cut")),
   DISK_FAIL("had one sync fail", Trait.OF_DISK_ERRORS, new Fault("disk-fail")) {
     @Override
-    OptionalInt rankAt(Point point) {
-      return rankIf(point.syncs(), 2);
+    boolean fits(Point point) {
+      return point.syncs();
     }
   },
   DISK_FULL("found its disk full", Trait.OF_DISK_ERRORS, new Fault("disk-full")) {
     @Override
-    OptionalInt rankAt(Point point) {
-      return rankIf(point.grows(), 3);
+    boolean fits(Point point) {
+      return point.grows();
     }
   };
 
@@ -130,7 +127,7 @@ public enum Outage {
     LONG,
     /** It needs data in a volume, and a cluster under supervisors. */
     NEEDS_DISK,
-    /** It fails one call, so it has no column. The program runs on for a moment, and is killed. */
+    /** It fails a call, so it has no column. The program is then restarted; see {@link Manner}. */
     FAILS_CALL;
 
     private static final Set<Trait> OF_DISK_ERRORS = Set.of(STOPS_NODE, NEEDS_DISK, FAILS_CALL);
@@ -168,21 +165,14 @@ public enum Outage {
     return 0;
   }
 
-  /** Returns the outages that fit a point, the likeliest to find something first. */
+  /** Returns the outages that fit a point. */
   public static List<Outage> at(Point point) {
-    return Stream.of(values())
-        .filter(each -> each.rankAt(point).isPresent())
-        .sorted(Comparator.comparingInt(each -> each.rankAt(point).orElseThrow()))
-        .toList();
+    return Stream.of(values()).filter(each -> each.fits(point)).toList();
   }
 
-  /** Returns its place among the outages at a point; empty if it does not fit there. */
-  OptionalInt rankAt(Point point) {
-    return OptionalInt.empty();
-  }
-
-  private static OptionalInt rankIf(boolean fits, int rank) {
-    return fits ? OptionalInt.of(rank) : OptionalInt.empty();
+  /** Returns true if it can strike at a point. */
+  boolean fits(Point point) {
+    return false;
   }
 
   /** Returns its name in options and results. */

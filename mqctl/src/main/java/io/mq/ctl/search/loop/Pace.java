@@ -48,13 +48,6 @@ public record Pace(long usualMillis, long atMillis, long forMillis) {
     return usualMillis > 0 ? 0 : SETTLE_MILLIS;
   }
 
-  /**
-   * A program runs on after an error of its disk, so that it can acknowledge what it should not.
-   */
-  long afterErrorMillis() {
-    return SETTLE_MILLIS / 2 + usualMillis;
-  }
-
   /** Returns the time after which a test hangs: it may wait out the outage and the comeback. */
   public long hangMillis(List<Move> moves, long backWithinMillis) {
     long longest =

@@ -28,8 +28,13 @@ public record Result(
    * What became of the moves. The index of each record is that of its move.
    *
    * @param haveActed whether any of them has touched a node or its traffic
+   * @param suspects the moves to which the evidence of a violation points, the likeliest first
    */
-  public record Faults(List<FaultBegun> begun, List<FaultMissed> missed, boolean haveActed) {}
+  public record Faults(
+      List<FaultBegun> begun,
+      List<FaultMissed> missed,
+      boolean haveActed,
+      List<Integer> suspects) {}
 
   /**
    * What the user's tests did.
@@ -56,6 +61,9 @@ public record Result(
    * What was seen of the nodes.
    *
    * @param isCutOff whether they reached more points than can be counted
+   * @param starts those of the nodes under supervisors
+   * @param readyNanos when a fault could first have struck: the clients had begun, or the tests had
+   *     passed
    * @param loadEndNanos when the final reads of a built-in workload began, or else the run ended
    * @param hasOneLeader whether one of them led at the end, and the others did not
    * @param ended those that are jobs, and have done their work
@@ -64,11 +72,21 @@ public record Result(
   public record Sights(
       List<PointReached> points,
       boolean isCutOff,
+      List<Start> starts,
+      long readyNanos,
       long loadEndNanos,
       boolean hasOneLeader,
       List<String> ended,
       List<String> empty,
       Topology topology) {}
+
+  /** The time from the end of a node's program until it served again. */
+  public record Start(String node, long fromNanos, long toNanos) {
+
+    boolean includes(PointReached point) {
+      return point.node().equals(node) && point.time() >= fromNanos && point.time() < toNanos;
+    }
+  }
 
   /** Returns the result of a run that has left no evidence. */
   public static Result unclear(String reason) {
@@ -77,9 +95,10 @@ public record Result(
         false,
         false,
         0,
-        new Faults(List.of(), List.of(), false),
+        new Faults(List.of(), List.of(), false, List.of()),
         new Tests(0, 0, 0, Map.of(), List.of(), false, false),
-        new Sights(List.of(), false, 0, false, List.of(), List.of(), Topology.UNKNOWN));
+        new Sights(
+            List.of(), false, List.of(), 0, 0, false, List.of(), List.of(), Topology.UNKNOWN));
   }
 
   /** Returns true if the run has a symptom that its moves may have caused. */

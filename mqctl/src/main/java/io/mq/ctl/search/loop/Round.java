@@ -36,7 +36,7 @@ record Round(List<Attempt> attempts, Result result) {
     return 1 + result.faults().begun().stream().mapToInt(it -> owner(it.index())).max().orElse(0);
   }
 
-  private Optional<FaultMissed> missed(int attempt) {
+  Optional<FaultMissed> missed(int attempt) {
     return result.faults().missed().stream().filter(it -> owner(it.index()) == attempt).findFirst();
   }
 

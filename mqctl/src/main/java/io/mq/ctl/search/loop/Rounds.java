@@ -110,16 +110,22 @@ final class Rounds {
 
   private Shares.Offer offer(Share share, Attempt first, List<Attempt> ready, long leftMillis) {
     return new Shares.Offer(
-        share,
+        first.leavesNodeBehind() ? Share.LEARNING : share,
         millis(first.moves()) + 2 * known.pace().usualMillis(),
-        () -> demand(pack(first, ready, leftMillis)));
+        () -> demand(mayChain(first) ? chain(first, ready) : pack(first, ready, leftMillis)));
   }
 
   /** A wait for a point allows for twice its usual distance, and begins halfway on average. */
-  private long millis(List<Move> moves) {
+  long millis(List<Move> moves) {
     long millis = 0;
     for (Move move : moves) {
-      millis += move.delayMillis() + move.forMillis() + RESTART_MILLIS + known.pace().usualMillis();
+      // An error ends when its step has come again, which its time allows twice for.
+      boolean endsEarly = move.aim().filter(aim -> aim.manner().runsOn()).isPresent();
+      millis +=
+          move.delayMillis()
+              + move.forMillis() / (endsEarly ? 2 : 1)
+              + RESTART_MILLIS
+              + known.pace().usualMillis();
       millis += move.aim().map(aim -> aim.withinMillis() / 4).orElse(0L);
     }
     return millis;
@@ -129,12 +135,20 @@ final class Rounds {
     return !attempt.isCell() && !known.layout.hasTests() && known.options.uses(Heuristic.ROUNDS);
   }
 
+  private boolean needsNewCluster(Attempt attempt) {
+    return known
+        .catalog
+        .get(attempt.point())
+        .filter(it -> it.origin() == KnownPoint.Origin.NEW_CLUSTER)
+        .isPresent();
+  }
+
   /** Returns how many attempts may share a run with one. */
   private int room(Attempt attempt) {
     int doubts =
         known.ledger.is(attempt.key(), State.MISSED) ? 0 : known.ledger.runs(attempt.key());
     // A long outage leaves the most behind when it begins on a new cluster.
-    if (!isForRounds(attempt) || attempt.isLong() || doubts > 1) {
+    if (!isForRounds(attempt) || attempt.isLong() || needsNewCluster(attempt) || doubts > 1) {
       return 1;
     }
     return doubts > 0 ? SECOND_ROUND : MAX_ROUND;
@@ -142,11 +156,11 @@ final class Rounds {
 
   private List<Attempt> pack(Attempt first, List<Attempt> ready, long leftMillis) {
     List<Attempt> round = new ArrayList<>(List.of(retried(first)));
-    long millis = millis(first.moves());
+    long millis = millis(unchecked(first).moves());
     int room = room(first);
     for (Iterator<Attempt> rest = ready.iterator(); rest.hasNext() && round.size() < room; ) {
       Attempt other = rest.next();
-      long more = millis(other.moves());
+      long more = millis(unchecked(other).moves());
       if (!other.equals(first)
           && room(other) == room
           && millis + more <= Math.min(ROUND_MILLIS, leftMillis)) {
@@ -154,7 +168,69 @@ final class Rounds {
         millis += more;
       }
     }
+    Attempt last = round.removeLast();
+    round.replaceAll(
+        it ->
+            it.nodes().equals(last.nodes()) && !unchecked(last).equals(last) ? unchecked(it) : it);
+    // The shared check must not depend on whether the last point has come.
+    boolean isShared = !round.isEmpty() && !unchecked(last).equals(last);
+    List<Move> moves = new ArrayList<>(last.moves());
+    if (isShared) {
+      moves.add(moves.removeLast().on(known.selectors(last.nodes())));
+    }
+    round.add(last.with(List.copyOf(moves)));
     return round;
+  }
+
+  /**
+   * Returns an attempt without the restart that checks it, if it may leave that to the last one of
+   * its round. They must hit one node. The second pass checks each fault by itself.
+   */
+  private Attempt unchecked(Attempt attempt) {
+    boolean mayShare =
+        known.options.uses(Heuristic.SHARED_CHECK)
+            && attempt.follows().isEmpty()
+            && attempt.nodes().size() == 1
+            && attempt.aimed() >= 0
+            && attempt.aimed() == attempt.moves().size() - 2;
+    return mayShare
+        ? attempt.with(List.copyOf(attempt.moves().subList(0, attempt.aimed() + 1)))
+        : attempt;
+  }
+
+  private boolean mayChain(Attempt attempt) {
+    return known.options.uses(Heuristic.CHAINED_CATCH_UP)
+        && isForRounds(attempt)
+        && attempt.follows().isEmpty()
+        && known.ledger.runs(attempt.key()) == 0
+        && known
+            .catalog
+            .get(attempt.point())
+            .filter(it -> it.occasion() == KnownPoint.Occasion.CATCHING_UP)
+            .isPresent()
+        && attempt.moves().get(attempt.aimed()).hasThreads();
+  }
+
+  /**
+   * Returns attempts that share one outage. They strike in the order in which their points came,
+   * each as soon as the node has started again, and only the last is followed by a check.
+   */
+  private List<Attempt> chain(Attempt first, List<Attempt> ready) {
+    List<String> order = known.catalog.all().stream().map(KnownPoint::key).toList();
+    List<Move> way = first.moves().subList(0, first.aimed());
+    List<Attempt> links =
+        ready.stream()
+            .filter(it -> mayChain(it) && it.moves().subList(0, it.aimed()).equals(way))
+            .limit(MAX_ROUND)
+            .sorted(Comparator.comparingInt(it -> order.indexOf(it.point())))
+            .toList();
+    List<Attempt> chain = new ArrayList<>();
+    for (Attempt link : links) {
+      int end = chain.size() == links.size() - 1 ? link.moves().size() : link.aimed() + 1;
+      chain.add(
+          link.with(List.copyOf(link.moves().subList(chain.isEmpty() ? 0 : link.aimed(), end))));
+    }
+    return chain;
   }
 
   private Attempt retried(Attempt attempt) {
@@ -179,10 +255,13 @@ final class Rounds {
             known.fragile(round),
             first.isCell() && runs == 0 ? shortLimitMillis(moves) : 0,
             !first.isCell(),
-            true);
+            true,
+            false);
     return new Lanes.Demand(
         new Task.Try(round, script),
-        isForRounds(first) ? Lanes.Age.UNHARMED : Lanes.Age.ANY,
+        needsNewCluster(first)
+            ? Lanes.Age.NEW
+            : isForRounds(first) ? Lanes.Age.UNHARMED : Lanes.Age.ANY,
         isSupervised,
         runs > 1 && known.ledger.is(first.key(), State.STARVED));
   }

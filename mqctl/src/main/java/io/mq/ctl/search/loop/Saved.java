@@ -38,7 +38,7 @@ public record Saved(
               "",
               Optional.empty()),
           Company.Answer.UNKNOWN,
-          new PointCatalog.Saved(List.of(), List.of(), false),
+          new PointCatalog.Saved(List.of(), List.of(), Map.of(), false),
           List.of(),
           new Trust.Saved(Map.of(), List.of(), false),
           new Oddities.Saved(List.of(), List.of()),

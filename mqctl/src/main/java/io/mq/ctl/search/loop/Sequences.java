@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 final class Sequences implements Source {
 
   private static final long LONG_MILLIS = 12_000;
+  private static final long MAX_AWAY_MILLIS = 24_000;
+  private static final long RESTART_MILLIS = 4_000;
   private static final int MAX_MOVES = 3;
   private static final int MAX_SEQUENCES = 200;
 
@@ -62,7 +64,10 @@ final class Sequences implements Source {
   }
 
   private static Optional<Attempt> fallingBehind(Knowledge known, List<String> replicas) {
-    if (replicas.isEmpty() || !known.mayUse(replicas.getLast(), Outage.KILL)) {
+    // How long it must stay away is known only after the second run without faults.
+    if (replicas.isEmpty()
+        || known.calm.isSecondNext()
+        || !known.mayUse(replicas.getLast(), Outage.KILL)) {
       return Optional.empty();
     }
     boolean areAll = replicas.equals(known.targets());
@@ -71,11 +76,20 @@ final class Sequences implements Source {
         areAll && known.mayUseAll(Outage.KILL)
             ? "follower"
             : known.selectors(List.of(replicas.getLast()));
-    List<Move> moves =
-        new ArrayList<>(List.of(Move.after(0, Outage.KILL, behind, longMillis(known))));
+    // The others must get through their rarest step, which tends to be the one that trims their
+    // log.
+    long rarestMillis =
+        files(known)
+            .filter(it -> it.origin() == Origin.WORK)
+            .mapToLong(KnownPoint::waitMillis)
+            .max()
+            .orElse(0);
+    long awayMillis =
+        Math.max(longMillis(known), Math.min(rarestMillis + RESTART_MILLIS, MAX_AWAY_MILLIS));
+    List<Move> moves = new ArrayList<>(List.of(Move.after(0, Outage.KILL, behind, awayMillis)));
     if (areAll && known.mayUseAll(Outage.RESTART)) {
       // Many programs take a snapshot when they stop, and then cannot send their log any more.
-      moves.add(Move.during(2 * longMillis(known) / 3, Outage.RESTART, Move.OTHERS, 0));
+      moves.add(Move.during(awayMillis - RESTART_MILLIS, Outage.RESTART, Move.OTHERS, 0));
     }
     return Optional.of(attempt(Share.LONG_OUTAGES, moves, replicas));
   }

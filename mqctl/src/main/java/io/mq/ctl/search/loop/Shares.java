@@ -21,13 +21,15 @@ final class Shares {
    */
   record Offer(Share share, long millis, Supplier<Lanes.Demand> demand) {}
 
+  private final Layout layout;
   private final Options options;
   private final Map<String, Long> spentMillis;
 
   /** The jobs that run, by their lanes. */
   private final Map<Integer, Offer> running = new HashMap<>();
 
-  Shares(Map<String, Long> saved, Options options) {
+  Shares(Map<String, Long> saved, Layout layout, Options options) {
+    this.layout = layout;
     this.options = options;
     spentMillis = new TreeMap<>(saved);
   }
@@ -57,11 +59,13 @@ final class Shares {
     for (Offer other : running.values()) {
       millis += other.share() == offer.share() ? other.millis() : 0;
     }
-    return millis / (options.uses(Heuristic.WEIGHTED_SHARES) ? offer.share().weight : 1);
+    return millis / (options.uses(Heuristic.WEIGHTED_SHARES) ? offer.share().weight(layout) : 1);
   }
 
-  void begin(Job job, Offer offer) {
-    running.put(job.lane(), offer);
+  /** Takes a job, and how long it is likely to take now that its round is packed. */
+  void begin(Job job, Offer offer, long millis) {
+    running.put(
+        job.lane(), new Offer(offer.share(), Math.max(offer.millis(), millis), offer.demand()));
   }
 
   void end(Job job, long millis) {

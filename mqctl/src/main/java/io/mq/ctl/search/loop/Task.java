@@ -33,6 +33,7 @@ public sealed interface Task {
    * @param limitMillis a shorter limit for coming back than the user's, or 0
    * @param awaitsTests false if the run only watches for exits: the tests are started, and never
    *     waited for
+   * @param keepsData whether a violation keeps the data folder as its fault has left it
    */
   record Script(
       List<Move> moves,
@@ -41,11 +42,13 @@ public sealed interface Task {
       Optional<List<String>> fragile,
       long limitMillis,
       boolean countsPoints,
-      boolean awaitsTests) {
+      boolean awaitsTests,
+      boolean keepsData) {
 
     /** Returns a run without faults. */
     public static Script calm(long millis, long limitMillis, boolean countsPoints) {
-      return new Script(List.of(), millis, 0, Optional.empty(), limitMillis, countsPoints, true);
+      return new Script(
+          List.of(), millis, 0, Optional.empty(), limitMillis, countsPoints, true, false);
     }
   }
 

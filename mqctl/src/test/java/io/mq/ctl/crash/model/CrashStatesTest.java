@@ -277,7 +277,7 @@ class CrashStatesTest {
     program.fsync(".").append("g", "1").fsync(".").print("ok");
 
     assertEquals(
-        List.of(new Failure(Errno.ENOSPC, 0, 0, true), new Failure(Errno.EIO, 2, 1, true)),
+        List.of(Failure.of(Errno.ENOSPC, 0, 0, true), Failure.of(Errno.EIO, 2, 1, true)),
         Failure.choose(program.log()).stream().filter(Failure::lasts).toList());
   }
 
@@ -310,9 +310,9 @@ class CrashStatesTest {
 
     assertEquals(
         List.of(
-            new Failure(Errno.ENOSPC, 100, 33),
-            new Failure(Errno.EIO, 101, 33),
-            new Failure(Errno.ENOSPC, 302, 100)),
+            Failure.of(Errno.ENOSPC, 100, 33, false),
+            Failure.of(Errno.EIO, 101, 33, false),
+            Failure.of(Errno.ENOSPC, 302, 100, false)),
         chosen.subList(0, 3));
     assertEquals(9, chosen.stream().filter(failure -> !failure.lasts()).count());
   }

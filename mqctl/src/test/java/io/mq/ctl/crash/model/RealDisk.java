@@ -131,7 +131,7 @@ final class RealDisk implements AutoCloseable {
           record(
               seed,
               real,
-              new Intervention.Fail(new Failure(Failure.Errno.EIO, sync, (int) earlier)));
+              new Intervention.Fail(Failure.of(Failure.Errno.EIO, sync, (int) earlier, false)));
     }
     Assertions.assertEquals(
         String.join("\n", lines),

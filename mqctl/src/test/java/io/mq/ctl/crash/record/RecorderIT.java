@@ -51,7 +51,7 @@ class RecorderIT {
   }
 
   private String calls(String program, Errno errno, int earlier, boolean lasts) throws Exception {
-    return calls(program, new Intervention.Fail(new Failure(errno, 0, earlier, lasts)));
+    return calls(program, new Intervention.Fail(Failure.of(errno, 0, earlier, lasts)));
   }
 
   private String calls(String program, Intervention intervention) throws Exception {

@@ -1,6 +1,8 @@
 package io.mq.ctl.sandbox.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -20,5 +22,12 @@ class FirstWordTest {
             "\u0017\u0003\u0003\0 secret", "",
             "{\"op\":\"put\"}", "")
         .forEach((start, word) -> assertEquals(word, FirstWord.of(start), start));
+  }
+
+  @Test
+  void an_interim_answer_is_none_unless_the_real_one_comes_with_it() {
+    assertTrue(FirstWord.isInterim("HTTP/1.1 100 Continue\r\n\r\n"));
+    assertFalse(FirstWord.isInterim("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\n"));
+    assertFalse(FirstWord.isInterim("HTTP/1.1 101 Switching Protocols\r\n"));
   }
 }

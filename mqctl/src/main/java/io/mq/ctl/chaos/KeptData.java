@@ -1,0 +1,90 @@
+package io.mq.ctl.chaos;
+
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.verdict.FaultStory;
+import io.mq.ctl.cluster.host.FileCopy;
+import io.mq.ctl.cluster.state.DataFolder;
+import io.mq.ctl.fault.Disks;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Copies of data folders as faults have left them. While a run goes on, each node is copied before
+ * it starts again. The verdict then chooses one of those copies, and the others are deleted.
+ */
+public final class KeptData {
+
+  private static final long MAX_BYTES = 256L << 20;
+
+  private final Path drafts;
+  private final Path kept;
+
+  /** After a gap, a later copy could be taken for the missing one. */
+  private boolean isComplete = true;
+
+  public KeptData(RunFolder folder) {
+    drafts = folder.path().resolve("data-drafts");
+    kept = folder.path().resolve("data");
+  }
+
+  /** Copies the folders of stopped nodes. One that is too large, or cannot be read, is left out. */
+  void copy(Disks disks, List<NodeId> nodes, long nanos, Consumer<String> log) {
+    for (NodeId node : nodes) {
+      if (!isComplete) {
+        return;
+      }
+      Path copy = drafts.resolve(Long.toString(nanos)).resolve(node.toString());
+      try {
+        for (Path folder : disks.folderOf(node).stream().toList()) {
+          // The copy gets its name when it is whole.
+          Path partial = Files.createDirectories(copy.getParent()).resolve("partial");
+          try {
+            FileCopy.copy(folder.toRealPath(), partial, MAX_BYTES);
+            Files.move(partial, copy);
+          } finally {
+            DataFolder.deleteTree(partial);
+          }
+        }
+      } catch (IOException | ClusterException e) {
+        log.accept("the data of " + node + " is not kept: " + e.getMessage());
+        isComplete = false;
+      }
+    }
+  }
+
+  /** Returns the copies, the oldest first. */
+  private List<Path> drafts() throws IOException {
+    if (!Files.isDirectory(drafts)) {
+      return List.of();
+    }
+    try (Stream<Path> all = Files.list(drafts)) {
+      return all.sorted(Comparator.comparingLong(KeptData::nanos)).toList();
+    }
+  }
+
+  private static long nanos(Path draft) {
+    return Long.parseLong(draft.getFileName().toString());
+  }
+
+  /** Keeps the copy that the fault of a story has left, if there is one, and returns its folder. */
+  public Optional<Path> keep(Optional<FaultStory> story) throws IOException {
+    for (Path draft : drafts()) {
+      if (story
+          .filter(it -> nanos(draft) >= it.fromNanos() && Files.exists(draft.resolve(it.node())))
+          .isPresent()) {
+        Files.move(draft, kept);
+        break;
+      }
+    }
+    DataFolder.deleteTree(drafts);
+    return Optional.of(kept).filter(Files::exists);
+  }
+}

@@ -1,0 +1,180 @@
+package io.mq.ctl.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.evidence.DiskWitness;
+import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.e2e.Tool.Ended;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The forms of faults at points, each on a small server whose mistake needs just that form. */
+@EnabledOnOs(OS.LINUX)
+@Timeout(900)
+class DiskErrorsIT {
+
+  private static final String TEST = " -- python3 add_one.py";
+
+  @TempDir Path folder;
+  private Tool mqctl;
+
+  @BeforeEach
+  void open() throws IOException {
+    RequiredProgram.find("python3");
+    for (String name : List.of("careless.py", "add_one.py", "one_set.py")) {
+      Files.copy(
+          Tool.root().resolve("mqctl/src/test/resources/servers").resolve(name),
+          folder.resolve(name));
+    }
+    Files.writeString(
+        folder.resolve("cluster.yaml"),
+        """
+        nodes: 1
+        sandbox: true
+        command: [python3, "{folder}/careless.py"]
+        port: 7000
+        ready: "{port}"
+        keeps_data: true
+        """);
+    mqctl = new Tool();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    if (mqctl != null) {
+      mqctl.close();
+    }
+  }
+
+  private Ended shell(String line) throws IOException, InterruptedException {
+    String script =
+        "cd '%s' && PATH='%s':$PATH && ".formatted(folder, mqctl.launcher().getParent());
+    return mqctl.runProgram(Path.of("/bin/sh"), "-c", script + line);
+  }
+
+  private Ended run(String mistake, String fault) throws IOException, InterruptedException {
+
+    Files.writeString(
+        folder.resolve("s.yaml"), "duration: 120s\nlinger: 0s\nfaults: [{%s}]".formatted(fault));
+    return shell(
+        "MISTAKE=%s mqctl chaos run -f cluster.yaml --schedule s.yaml --back-within 60s --fragile none%s"
+            .formatted(mistake, TEST));
+  }
+
+  private static void assertSays(int status, String part, Ended run) {
+    assertEquals(status, run.status(), run.toString());
+    assertTrue((run.out() + run.err()).contains(part), run.toString());
+  }
+
+  @Test
+  void a_second_write_mends_a_file_unless_the_disk_stays_full() throws Exception {
+    String fault = "kind: disk-full, before: 'write #.segment', until: repeated, for: 60s";
+
+    assertSays(0, "OK", run("indexes-first", fault));
+    assertSays(4, "has no header", run("indexes-first", fault + ", calls: 0"));
+  }
+
+  @Test
+  void a_retried_checkpoint_loses_data_if_the_server_runs_on_until_it() throws Exception {
+    Ended run =
+        run(
+            "retries-sync",
+            "kind: disk-fail, before: sync table after write, until: repeated, for: 100s");
+
+    assertSays(4, "a sync fails, and its bytes are gone", run);
+    assertTrue(
+        Files.readString(folder.resolve("runs/latest/logs/tests.log"))
+            .contains("numbers are lost"));
+  }
+
+  @Test
+  void other_threads_answer_before_a_kill_but_do_not_write() throws Exception {
+    // On a busy machine the answer may come too late, but the write never comes.
+    var _ = run("answers-early", "kind: kill, before: write log, times: 2");
+
+    List<String> beforeKill = trail(1);
+    assertEquals(trail(0), beforeKill);
+    assertTrue(beforeKill.getLast().startsWith("write log"), beforeKill.toString());
+  }
+
+  /** Returns the last calls when the trap sprang, or when the program ended. */
+  private List<String> trail(int index) throws IOException {
+    return Evidence.read(new RunFolder(folder.resolve("runs/latest")))
+        .all(DiskWitness.LastCalls.class)
+        .get(index)
+        .trail()
+        .calls();
+  }
+
+  @Test
+  void a_client_that_ignores_its_keys_is_not_accused_of_the_data_of_an_earlier_run()
+      throws Exception {
+    Path file = folder.resolve("cluster.yaml");
+    Files.writeString(
+        file,
+        Files.readString(file)
+            .replace("ready: \"{port}\"", "client: [python3, one_set.py]\nworkload: g-set"));
+
+    Ended search =
+        shell(
+            "MISTAKE=none mqctl chaos search -f cluster.yaml --only n1:kill --for 1s --topics 1"
+                + " --rate 40");
+
+    assertSays(0, "The client ignores its keys", search);
+  }
+
+  @Test
+  void fields_that_do_not_fit_their_fault_are_refused() throws Exception {
+    assertSays(2, "threads requires the field before", run("none", "kind: kill, threads: run"));
+    assertSays(
+        2,
+        "expected answer or run or stop",
+        run("none", "kind: kill, before: write log, threads: few"));
+    assertSays(
+        2,
+        "until is only for disk-fail",
+        run("none", "kind: kill, before: write log, until: repeated"));
+  }
+
+  @Test
+  void a_finding_tells_its_fault_and_one_command_starts_the_server_on_a_copy_of_its_data()
+      throws Exception {
+    Ended search =
+        shell(
+            "MISTAKE=removes-indexed mqctl chaos search -f cluster.yaml --only 'disk-fail before"
+                + " sync index after write' --confirm 1 --jobs 1"
+                + TEST);
+
+    assertSays(4, "has no header", search);
+    assertSays(4, "sync index  <- failed", search);
+    assertSays(
+        4, "As can happen on ext4 or XFS, a sync fails, and its bytes stay readable", search);
+    String command =
+        (search.out() + search.err()).replaceFirst("(?s).*?start on its data: ([^\n]*).*", "$1");
+    Path data = folder.resolve(command.substring(command.lastIndexOf(' ') + 1));
+    String index = Files.readString(data.resolve("n1/index"));
+    assertTrue(
+        Files.readString(data.resolveSibling("report.html")).contains("the last calls of n1"));
+    assertFalse(Files.exists(data.resolveSibling("data-drafts")));
+
+    assertSays(1, "has no header", shell(command));
+    assertSays(2, "cluster finding exists", shell(command));
+    assertEquals(0, shell("mqctl --no-input cluster down --purge --cluster finding").status());
+    assertEquals(index, Files.readString(data.resolve("n1/index")));
+    assertSays(
+        2, "holds no folder of a node", shell("mqctl cluster up -f cluster.yaml --from runs"));
+  }
+}
