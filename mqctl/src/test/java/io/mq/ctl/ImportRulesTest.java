@@ -20,10 +20,12 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.NodeRunner;
+import io.mq.ctl.disk.DiskError;
 import io.mq.ctl.point.Point;
 import io.mq.ctl.point.PointPattern;
 import io.mq.ctl.point.Points;
 import io.mq.ctl.point.StableText;
+import io.mq.ctl.point.Trap;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.Timer;
@@ -148,6 +150,8 @@ class ImportRulesTest {
                     Cue.class,
                     Cued.class,
                     Course.class,
+                    DiskError.class,
+                    Trap.class,
                     StableText.class,
                     Symptom.class)));
   }

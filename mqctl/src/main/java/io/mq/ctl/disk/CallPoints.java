@@ -4,7 +4,6 @@ import io.mq.ctl.point.Point;
 import io.mq.ctl.point.Points;
 import io.mq.ctl.point.StableText;
 import io.mq.ctl.point.Trap;
-import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.trace.Caller;
 import io.mq.ctl.trace.Syscall;
 import io.mq.ctl.trace.Tracer.Held;
@@ -34,6 +33,7 @@ final class CallPoints {
   private static final int MAX_REMEMBERED = 10_000;
   private static final int MAX_LINE_BYTES = 400;
   private static final int MAX_LAST_CALLS = 12;
+  private static final int MAX_CALL_CHARS = 200;
 
   /**
    * A path in the data folder, its kind and that of its directory, such as {@code wal/#.log} and
@@ -128,11 +128,11 @@ final class CallPoints {
   /** Returns the latest calls on the data folder since the start, the oldest first. */
   List<String> lastCalls() {
     return lastCalls.stream()
+        .map(it -> it.verb() + " " + it.place().path() + it.detail().get())
         .map(
-            it ->
-                Excerpt.of(
-                    (it.verb() + " " + it.place().path() + it.detail().get())
-                        .replaceAll("\\p{C}", " ")))
+            line ->
+                line.replaceAll("\\p{C}", " ")
+                    .replaceFirst("^(.{" + MAX_CALL_CHARS + "}).+", "$1..."))
         .toList();
   }
 

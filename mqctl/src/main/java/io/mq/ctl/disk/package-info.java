@@ -21,7 +21,7 @@
  * changes of names and sizes in their order. Both draw from the list in {@link
  * io.mq.ctl.disk.Loss}.
  *
- * <p>Import rule: the JDK, {@code shared}, {@code ctl.trace}, {@code ctl.point}, {@code ctl.clock},
- * {@code ctl.support} and {@code ctl.linux}.
+ * <p>Import rule: the JDK, {@code shared}, {@code ctl.trace}, {@code ctl.point}, {@code ctl.clock}
+ * and {@code ctl.linux}.
  */
 package io.mq.ctl.disk;

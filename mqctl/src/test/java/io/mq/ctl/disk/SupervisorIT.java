@@ -261,7 +261,7 @@ final class SupervisorIT {
   @Test
   void a_change_that_is_too_large_to_undo_is_reported_unless_it_is_synced() throws Exception {
     start(
-        "for n in 'ab': put(n, '', True); truncate(n, 17 << 20); put(n, '', True); truncate(n, 0)",
+        "for n in 'ab': put(n, '', True); truncate(n, 17 << 20); put(n, 'x', True); truncate(n, 0)",
         "put('a', 'kept', True)");
 
     program.losePower();

@@ -89,7 +89,7 @@ final class SimulatedCluster {
     private long clearedAt = now;
     private int testRuns;
     private boolean lasts;
-    private boolean hasMissed;
+
     private Optional<Integer> culprit = Optional.empty();
     private long readyNanos;
     private final Map<String, Integer> starts = new HashMap<>();
@@ -167,11 +167,9 @@ final class SimulatedCluster {
       if (!move.overlaps()) {
         work(Math.max(0, servesAt - now) + (index > 0 ? model.suiteMillis : 0));
         previous = Optional.empty();
-        hasMissed = false;
       }
       work(move.delayMillis());
-      boolean endsChain = hasMissed && move.aim().isPresent() && move.nodes().equals(Move.SAME);
-      List<String> nodes = endsChain ? List.of() : select(move.nodes());
+      List<String> nodes = select(move.nodes());
       if (hasEnded()) {
         return;
       }
@@ -231,8 +229,7 @@ final class SimulatedCluster {
       if (winner.isPresent()) {
         strike(index, move, List.of(victim), winner);
       } else {
-        hasMissed = true;
-        same = move.nodes().equals(Move.SAME) ? same : List.of();
+        same = List.of();
         missed.add(new FaultMissed(nanos(), index, true, "the point did not come"));
       }
     }

@@ -136,7 +136,7 @@ class SimulationTest {
       case LARGEST_SYNC_FIRST -> "retried sync among the many of a checkpoint";
       case FOLDED_LOOPS -> "crash in recovery, after a scan of many files";
       case CHAINED_CATCH_UP -> "received snapshot has the name of a routine one";
-      case SUSPECT_FIRST -> "deletes what a failed sync has left readable";
+      case SUSPECT_FIRST -> "empty newest log";
       case EARLIER_TRIALS -> "exits 15 s after a cut";
       case DEPENDENCIES_FIRST -> "keeps an old address, slow suite";
       case ROUNDS -> "segment removed before its copy is synced";

@@ -126,13 +126,6 @@ final class Agenda {
     List<NodeId> same =
         items.subList(0, item.index).reversed().stream()
             .filter(each -> !isRelative(each) || each.plan.cue().aim().isPresent())
-            // A chain of points ends where one does not come, but a fault at no point still has its
-            // node.
-            .filter(
-                each ->
-                    item.plan.cue().aim().isPresent()
-                        || !isRelative(each)
-                        || !each.victims.isEmpty())
             .findFirst()
             .map(each -> each.victims)
             .orElse(List.of());

@@ -1,6 +1,7 @@
 package io.mq.ctl.search.loop;
 
 import io.mq.ctl.point.Point;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -165,9 +166,12 @@ public enum Outage {
     return 0;
   }
 
-  /** Returns the outages that fit a point. */
+  /** Returns the outages that fit a point, with the pause last, because it fits them all. */
   public static List<Outage> at(Point point) {
-    return Stream.of(values()).filter(each -> each.fits(point)).toList();
+    return Stream.of(values())
+        .filter(each -> each.fits(point))
+        .sorted(Comparator.comparing(PAUSE::equals))
+        .toList();
   }
 
   /** Returns true if it can strike at a point. */

@@ -226,9 +226,23 @@ final class Rounds {
             .toList();
     List<Attempt> chain = new ArrayList<>();
     for (Attempt link : links) {
-      int end = chain.size() == links.size() - 1 ? link.moves().size() : link.aimed() + 1;
-      chain.add(
-          link.with(List.copyOf(link.moves().subList(chain.isEmpty() ? 0 : link.aimed(), end))));
+      List<Move> moves =
+          new ArrayList<>(
+              link.moves().subList(chain.isEmpty() ? 0 : link.aimed(), link.aimed() + 1));
+      if (chain.size() == links.size() - 1) {
+        // The check must come even if the chain has ended early, and then has no node of its own.
+        link.moves().stream()
+            .skip(link.aimed() + 1L)
+            .forEach(
+                check ->
+                    moves.add(
+                        check.on(
+                            known.selectors(
+                                known.targets().stream()
+                                    .filter(node -> known.mayUse(node, check.outage()))
+                                    .toList()))));
+      }
+      chain.add(link.with(List.copyOf(moves)));
     }
     return chain;
   }

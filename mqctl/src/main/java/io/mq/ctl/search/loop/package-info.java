@@ -12,7 +12,8 @@
  * <p>A choice that only makes the search quicker or luckier is a {@code Heuristic}, which the
  * simulation among the tests can turn off. It stays only while the figures are worse without it.
  *
- * <p>Import rule: collections of the JDK, the names of points, and the records in which runs report
- * faults and symptoms. No threads, clocks, files, processes or randomness.
+ * <p>Import rule: collections of the JDK, the names of points, the forms of disk errors, and the
+ * records in which runs report faults and symptoms. No threads, clocks, files, processes or
+ * randomness.
  */
 package io.mq.ctl.search.loop;
