@@ -1,0 +1,96 @@
+package io.mq.ctl.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.e2e.Tool.Ended;
+import io.mq.shared.history.HistoryReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When a search needs the word of the user's tests about a service, and when it does not. */
+@EnabledOnOs(OS.LINUX)
+@Timeout(900)
+class SuiteAndServicesIT {
+
+  private static final String ASK =
+      "python3 -c \"import urllib.request as r; r.urlopen('http://n1:7000', timeout=30)\"";
+
+  @TempDir Path folder;
+
+  /** Searches nodes that serve HTTP after a prelude. */
+  private Ended search(int nodes, String prelude, String cell, String test) throws Exception {
+    RequiredProgram.find("python3");
+    Files.writeString(folder.resolve("node.sh"), prelude + "\nexec python3 -m http.server 7000\n");
+    Files.writeString(folder.resolve("test.sh"), test);
+    Path file =
+        Files.writeString(
+            folder.resolve("cluster.yaml"),
+            """
+            nodes: %d
+            sandbox: true
+            command: [sh, "{folder}/node.sh", "{node}"]
+            port: 7000
+            ready: "{port}"
+            keeps_data: true
+            """
+                .formatted(nodes));
+    try (Tool mqctl = new Tool()) {
+      return mqctl.runProgram(
+          mqctl.launcher(),
+          "chaos",
+          "search",
+          "-f",
+          file.toString(),
+          "--only=" + cell,
+          "--confirm=1",
+          "--jobs=1",
+          "--runs=" + folder.resolve("runs"),
+          "--",
+          "sh",
+          folder.resolve("test.sh").toString());
+    }
+  }
+
+  @Test
+  void an_exit_is_confirmed_before_a_slow_suite_has_ended_once() throws Exception {
+    Ended search = search(1, "mkdir lock || exit 7", "n1:kill", ASK + " && sleep 10");
+
+    assertEquals(4, search.status(), search.toString());
+    assertTrue(search.out().contains("n1 exited with 7"), search.toString());
+    try (Stream<Path> runs = Files.list(folder.resolve("runs/latest"))) {
+      List<Path> proofs =
+          runs.filter(run -> run.getFileName().toString().matches(".*-(repeat|control)-.*"))
+              .toList();
+      assertEquals(2, proofs.size(), proofs.toString());
+      for (Path run : proofs) {
+        assertTrue(
+            HistoryReader.read(run.resolve("history.jsonl")).operations().stream()
+                .filter(TestsWorkload.TEST::is)
+                .noneMatch(
+                    test ->
+                        TestsWorkload.Phase.BEFORE.has(test)
+                            || TestsWorkload.Phase.AFTER.has(test)),
+            run.toString());
+      }
+    }
+  }
+
+  @Test
+  void a_service_that_only_sends_heartbeats_is_not_called_back() throws Exception {
+    Ended search =
+        search(2, "[ $1 = n1 ] || while sleep 0.3; do " + ASK + "; done &", "n1:kill,n2:kill", ASK);
+
+    assertEquals(0, search.status(), search.toString());
+    assertTrue(search.out().contains("No test reaches n2"), search.toString());
+  }
+}
