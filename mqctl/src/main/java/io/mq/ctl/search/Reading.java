@@ -174,9 +174,8 @@ final class Reading {
                     end.time(),
                     served.stream()
                         .filter(it -> it.callNanos() > end.time())
-                        // A test does much more after the start than before, so its beginning is
-                        // closer.
-                        .mapToLong(it -> tests.isEmpty() ? it.endNanos() : it.callNanos())
+                        // What the node does for that request or test is already its work.
+                        .mapToLong(Operation::callNanos)
                         .min()
                         .orElse(end.time())))
         .toList();

@@ -78,7 +78,9 @@ class PointsIT {
     assertSays(
         4, "VIOLATION After n1 was killed " + point + ".*add up to 9", shell(commands.get(1)));
     String table = Files.readString(folder.resolve("runs/latest/points.tsv"));
-    assertTrue(table.contains("\ttried\tkill failed\n"), table);
+    assertTrue(table.contains("\ttried\tkill failed\tat work\n"), table);
+    assertEquals(
+        1, table.lines().filter(row -> row.contains("rename bob.tmp after sync")).count(), table);
     assertSays(4, "VIOLATION (After|During) kill of n1 " + point, shell(commands.get(2)));
     assertSays(0, "OK \\d+ of the \\d+ points", shell(commands.get(3)));
     assertEquals(4, commands.size());

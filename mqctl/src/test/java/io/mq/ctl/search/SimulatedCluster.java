@@ -89,6 +89,7 @@ final class SimulatedCluster {
     private long clearedAt = now;
     private int testRuns;
     private boolean lasts;
+    private final List<Result.Start> restarts = new ArrayList<>();
 
     private Optional<Integer> culprit = Optional.empty();
     private long readyNanos;
@@ -286,6 +287,8 @@ final class SimulatedCluster {
         if (hit.stops()) {
           upSince.put(node, end + model.restartMillis);
           starts.merge(node, 1, Integer::sum);
+          long upNanos = (end + model.restartMillis - start) * 1_000_000;
+          restarts.add(new Result.Start(node, upNanos, upNanos + 1));
           servesAt = Math.max(servesAt, end + model.restartMillis);
           model.spots.stream()
               .filter(it -> it.occasion() == Occasion.RESTART || it.occasion() == Occasion.CATCH_UP)
@@ -462,7 +465,7 @@ final class SimulatedCluster {
           new Result.Sights(
               script.countsPoints() ? List.copyOf(points.values()) : List.of(),
               false,
-              List.of(),
+              restarts,
               readyNanos,
               loadEndNanos,
               model.elects,

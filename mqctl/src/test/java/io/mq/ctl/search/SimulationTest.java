@@ -141,7 +141,7 @@ class SimulationTest {
       case DEPENDENCIES_FIRST -> "keeps an old address, slow suite";
       case ROUNDS -> "segment removed before its copy is synced";
       case RESTART_TO_CHECK -> "damage that shows at the next start";
-      case SHARED_CHECK -> "empty newest log";
+      case SHARED_CHECK -> "trusts a log that it never synced";
       case CONFIRM_FIRST, SHORT_FIRST_LIMIT -> "stops taking jobs after a pause, patient tests";
       case RETRY_SINGLE_FAILURE -> "charges twice, patient tests";
       case UNSYNCED_STAKE -> "catch-up without syncs";

@@ -260,12 +260,18 @@ public final class PointCatalog {
       boolean isBehind = isSame && attempt.leavesNodeBehind();
       if (isBehind && !reached.isStarting()) {
         occasion = Occasion.CATCHING_UP;
-      } else if (reached.isStarting()
-          || round.result().sights().starts().stream().anyMatch(it -> it.includes(reached))) {
+      } else if (isOfStart(reached, round.result())) {
         occasion = stop.get() == Outage.RESTART ? Occasion.STARTING : Occasion.RECOVERING;
       }
     }
     return known(reached, origin, prefix, isSame ? Move.SAME : Move.OTHERS, waitMillis, occasion);
+  }
+
+  /** Before its first answer, a node also does its usual work for the first request. */
+  private boolean isOfStart(PointReached reached, Result run) {
+    return run.sights().starts().stream().anyMatch(it -> it.includes(reached))
+        || (reached.isStarting()
+            && get(atWork(reached, 0).key()).filter(it -> it.origin() == Origin.WORK).isEmpty());
   }
 
   private static long lastsAtLeast(Move move) {
