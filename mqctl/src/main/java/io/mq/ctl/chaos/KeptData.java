@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Copies of data folders as faults have left them. While a run goes on, each node is copied before
- * it starts again. The verdict then chooses one of those copies, and the others are deleted.
+ * Saves data folders in the state in which a fault left them. During a run, it copies the folder of
+ * a node before each restart. The verdict then chooses one copy, and the others are deleted.
  */
 public final class KeptData {
 
