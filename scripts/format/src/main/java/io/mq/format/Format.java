@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  * time.
  */
 final class Format {
+  private static final int MAX_REWRITES = 5;
+
   private Format() {}
 
   public static void main(String[] args) throws Exception {
@@ -40,22 +42,37 @@ final class Format {
     }
 
     List<Path> all = javaFiles(root);
-    List<Path> todo = new ArrayList<>();
-    for (Path file : all) {
-      if (!known.contains(digest(file))) {
-        todo.add(file);
+    // The formatter may change its own output again. So a rewritten file is formatted once more,
+    // and a content counts as well formatted only when a pass has left it alone.
+    List<Path> todo = unknown(all, known);
+    for (int pass = 0; !todo.isEmpty(); pass++) {
+      Set<String> before = digests(todo);
+      if (!format(todo, root, write && pass < MAX_REWRITES)) {
+        System.exit(1);
       }
-    }
-    if (!todo.isEmpty() && !format(todo, root, write)) {
-      System.exit(1);
+      todo = unknown(todo, before);
     }
 
-    Set<String> good = new TreeSet<>();
-    for (Path file : all) {
-      good.add(digest(file));
-    }
     Files.createDirectories(memory.getParent());
-    Files.write(memory, good);
+    Files.write(memory, digests(all));
+  }
+
+  private static Set<String> digests(List<Path> files) throws Exception {
+    Set<String> found = new TreeSet<>();
+    for (Path file : files) {
+      found.add(digest(file));
+    }
+    return found;
+  }
+
+  private static List<Path> unknown(List<Path> files, Set<String> known) throws Exception {
+    List<Path> found = new ArrayList<>();
+    for (Path file : files) {
+      if (!known.contains(digest(file))) {
+        found.add(file);
+      }
+    }
+    return found;
   }
 
   private static boolean format(List<Path> files, Path root, boolean write) throws Exception {

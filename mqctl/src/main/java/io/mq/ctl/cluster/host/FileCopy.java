@@ -64,7 +64,7 @@ public final class FileCopy extends SimpleFileVisitor<Path> {
                 copy,
                 MAX_BYTES,
                 ("a bind mount is copied, and %s holds more than %d GiB or %d files; mount a"
-                     + " smaller folder, or put it into the image.")
+                        + " smaller folder, or put it into the image.")
                     .formatted(real, MAX_BYTES >> 30, MAX_FILES)));
       } catch (AccessDeniedException e) {
         throw ClusterException.failed(
