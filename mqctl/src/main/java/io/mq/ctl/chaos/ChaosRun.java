@@ -71,7 +71,7 @@ public final class ChaosRun {
     if (run.site().keepsData() && system.disks().isPresent()) {
       KeptData data = new KeptData(run.folder());
       target.beforeStart(
-          nodes -> data.copy(system.disks().orElseThrow(), nodes, clock.nanos(), run.log()));
+          nodes -> data.copy(system.disks().orElseThrow()::folderOf, nodes, clock.nanos()));
     }
     this.nemesis =
         new Nemesis(

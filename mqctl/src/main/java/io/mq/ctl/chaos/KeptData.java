@@ -4,16 +4,16 @@ import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.verdict.FaultStory;
 import io.mq.ctl.cluster.host.FileCopy;
 import io.mq.ctl.cluster.state.DataFolder;
-import io.mq.ctl.fault.Disks;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -27,23 +27,31 @@ public final class KeptData {
   private final Path drafts;
   private final Path kept;
 
-  /** After a gap, a later copy could be taken for the missing one. */
-  private boolean isComplete = true;
+  /** Says why a copy is missing. None follows, since it could be taken for the missing one. */
+  private final Path gap;
+
+  /**
+   * What is left of the copies.
+   *
+   * @param problem why the folder is missing, if a copy has failed
+   */
+  public record Kept(Optional<Path> folder, Optional<String> problem) {}
 
   public KeptData(RunFolder folder) {
     drafts = folder.path().resolve("data-drafts");
     kept = folder.path().resolve("data");
+    gap = drafts.resolve("gap.txt");
   }
 
   /** Copies the folders of stopped nodes. One that is too large, or cannot be read, is left out. */
-  void copy(Disks disks, List<NodeId> nodes, long nanos, Consumer<String> log) {
+  void copy(Function<NodeId, Optional<Path>> folders, List<NodeId> nodes, long nanos) {
     for (NodeId node : nodes) {
-      if (!isComplete) {
+      if (Files.exists(gap)) {
         return;
       }
       Path copy = drafts.resolve(Long.toString(nanos)).resolve(node.toString());
       try {
-        for (Path folder : disks.folderOf(node).stream().toList()) {
+        for (Path folder : folders.apply(node).stream().toList()) {
           // The copy gets its name when it is whole.
           Path partial = Files.createDirectories(copy.getParent()).resolve("partial");
           try {
@@ -54,9 +62,17 @@ public final class KeptData {
           }
         }
       } catch (IOException | ClusterException e) {
-        log.accept("the data of " + node + " is not kept: " + e.getMessage());
-        isComplete = false;
+        noteGap("The data of " + node + " is not kept: " + e.getMessage());
       }
+    }
+  }
+
+  private void noteGap(String problem) {
+    try {
+      Files.createDirectories(drafts);
+      Files.writeString(gap, problem);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -66,7 +82,9 @@ public final class KeptData {
       return List.of();
     }
     try (Stream<Path> all = Files.list(drafts)) {
-      return all.sorted(Comparator.comparingLong(KeptData::nanos)).toList();
+      return all.filter(Files::isDirectory)
+          .sorted(Comparator.comparingLong(KeptData::nanos))
+          .toList();
     }
   }
 
@@ -74,8 +92,8 @@ public final class KeptData {
     return Long.parseLong(draft.getFileName().toString());
   }
 
-  /** Keeps the copy that the fault of a story has left, if there is one, and returns its folder. */
-  public Optional<Path> keep(Optional<FaultStory> story) throws IOException {
+  /** Keeps the copy that the fault of a story has left, if there is one, and deletes the rest. */
+  public Kept keep(Optional<FaultStory> story) throws IOException {
     for (Path draft : drafts()) {
       if (story
           .filter(it -> nanos(draft) >= it.fromNanos() && Files.exists(draft.resolve(it.node())))
@@ -84,7 +102,9 @@ public final class KeptData {
         break;
       }
     }
+    boolean isMissing = story.isPresent() && !Files.exists(kept) && Files.exists(gap);
+    Optional<String> problem = isMissing ? Optional.of(Files.readString(gap)) : Optional.empty();
     DataFolder.deleteTree(drafts);
-    return Optional.of(kept).filter(Files::exists);
+    return new Kept(Optional.of(kept).filter(Files::exists), problem);
   }
 }

@@ -72,7 +72,7 @@ final class SeededData {
         }
       } catch (IOException e) {
         throw ClusterException.failed(
-            "cannot copy %s: %s; run mqctl cluster down %s --purge before you try again."
+            "cannot copy %s: %s; run mqctl cluster down --purge --cluster %s before you try again."
                 .formatted(source, e.getMessage(), state.name()));
       }
     }

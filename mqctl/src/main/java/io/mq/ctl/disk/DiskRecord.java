@@ -33,7 +33,12 @@ public record DiskRecord(
    * @param point the name of the trap's point, or empty
    * @param error how the last of the calls has failed, if it has
    */
-  public record Trail(long atMillis, String point, List<String> calls, Optional<DiskError> error) {}
+  public record Trail(long atMillis, String point, List<String> calls, Optional<DiskError> error) {
+    /** Returns true if it was noted because the program ended. */
+    public boolean isOfEnd() {
+      return point.isEmpty() && error.isEmpty();
+    }
+  }
 
   /** Returns a copy with one more reason in {@link #unmodelled}. */
   public DiskRecord withUnmodelled(String reason) {

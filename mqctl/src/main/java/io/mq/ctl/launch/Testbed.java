@@ -98,10 +98,11 @@ public final class Testbed implements AutoCloseable {
     Map<String, Object> arguments = spec.asMap(folder.schedule().toString());
     RunResult result = RunResult.judge(folder);
     if (keepsData) {
-      new KeptData(folder)
-          .keep(result.verdict().story())
+      KeptData.Kept kept = new KeptData(folder).keep(result.verdict().story());
+      kept.folder()
           .flatMap(spec::commandOn)
           .ifPresent(command -> arguments.put("data_command", command));
+      kept.problem().ifPresent(problem -> arguments.put("data_problem", problem));
     }
     return conclude(result, arguments);
   }

@@ -166,7 +166,7 @@ final class Reading {
                         : TestsWorkload.TEST.is(it) && hasPassed(it))
             .toList();
     return facts.evidence().all(DiskWitness.LastCalls.class).stream()
-        .filter(end -> end.trail().point().isEmpty())
+        .filter(end -> end.trail().isOfEnd())
         .map(
             end ->
                 new Result.Start(
@@ -451,6 +451,9 @@ final class Reading {
     verdict.story().ifPresent(story -> details.addAll(story.lines()));
     if (commands.has("data_command")) {
       details.add("start on its data: " + commands.text("data_command"));
+    }
+    if (commands.has("data_problem")) {
+      details.add(facts.named(commands.text("data_problem")));
     }
     Outcome.Run run =
         new Outcome.Run(

@@ -60,9 +60,7 @@ class DiskErrorsIT {
   }
 
   private Ended shell(String line) throws IOException, InterruptedException {
-    String script =
-        "cd '%s' && PATH='%s':$PATH && ".formatted(folder, mqctl.launcher().getParent());
-    return mqctl.runProgram(Path.of("/bin/sh"), "-c", script + line);
+    return mqctl.shell(folder, line);
   }
 
   private Ended run(String mistake, String fault) throws IOException, InterruptedException {

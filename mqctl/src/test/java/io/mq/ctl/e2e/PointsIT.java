@@ -56,9 +56,7 @@ class PointsIT {
   }
 
   private Ended shell(String line) throws IOException, InterruptedException {
-    String script =
-        "cd '%s' && PATH='%s':$PATH && ".formatted(folder, mqctl.launcher().getParent());
-    return mqctl.runProgram(Path.of("/bin/sh"), "-c", script + line);
+    return mqctl.shell(folder, line);
   }
 
   private static void assertSays(int status, String pattern, Ended run) {

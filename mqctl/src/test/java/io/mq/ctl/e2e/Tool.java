@@ -126,6 +126,12 @@ final class Tool implements AutoCloseable {
     }
   }
 
+  /** Runs a line as a user would type it in a folder, with mqctl on the PATH. */
+  Ended shell(Path folder, String line) throws IOException, InterruptedException {
+    String script = "cd '%s' && PATH='%s':$PATH && ".formatted(folder, launcher().getParent());
+    return runProgram(Path.of("/bin/sh"), "-c", script + line);
+  }
+
   /** Runs another program with the environment of the tool, such as the mqctl of a release. */
   Ended runProgram(Path program, String... words) throws IOException, InterruptedException {
     ProcessBuilder builder =

@@ -574,6 +574,17 @@ class LoopTest {
   }
 
   @Test
+  void a_double_charge_that_plain_resets_hit_by_luck_is_never_ok() {
+    for (int seed = 1; seed <= 20; seed++) {
+      SimulatedSearch search =
+          new SimulatedSearch(Models.named("charges twice, patient tests"), seed, options("", ""))
+              .call(HOURS);
+
+      assertNotEquals(Status.OK, search.status(), "seed " + seed + ": " + search.verdict());
+    }
+  }
+
+  @Test
   void tests_that_pass_only_once_get_a_new_cluster_for_each_run() {
     SimulatedSearch search =
         search(Models.named("exits after a reset, tests pass once").fixed(), "", "").call(HOURS);

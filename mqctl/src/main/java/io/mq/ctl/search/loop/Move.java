@@ -94,6 +94,11 @@ public record Move(
     return (outage == Outage.KILL || outage == Outage.POWER_LOSS) && isAtCall();
   }
 
+  /** Returns true for an error of the disk that ends as soon as its step has come again. */
+  boolean runsOn() {
+    return aim.filter(it -> it.manner().runsOn()).isPresent();
+  }
+
   private boolean isAtCall() {
     return aim.flatMap(it -> Point.Kind.of(it.point()))
         .filter(kind -> kind != Point.Kind.MESSAGE)

@@ -56,12 +56,22 @@ public final class Oddities {
     return failure.wasAnswered() && failure.runs() == 1;
   }
 
+  /**
+   * Resets lose replies, so one of them may meet the very bug that a trial at a point looks for. If
+   * only one run has failed, its words must not excuse that trial.
+   */
+  private static boolean mayBeLuck(Attempt cell, TestFailure failure) {
+    return cell.moves().getFirst().outage() == Outage.RESET && failure.runs() == 1;
+  }
+
   /** Takes a trial after which the system came back. */
   void survived(Attempt attempt, Result result) {
     for (TestFailure failure : result.tests().failures()) {
       String cause = StableText.of(failure.quote());
       if (attempt.isCell() && !isLoneWrongAnswer(failure)) {
-        addUsual(failure);
+        if (!mayBeLuck(attempt, failure)) {
+          addUsual(failure);
+        }
       } else if (!usual.contains(cause) && odd.size() < MAX_ODD) {
         odd.putIfAbsent(
             cause, new Oddity(cause, result.outcome().doubted(reason(attempt, failure))));

@@ -15,7 +15,9 @@ public record Pace(long usualMillis, long atMillis, long forMillis) {
   private static final long LONGEST_MILLIS = 15_000;
   private static final long LATEST_MILLIS = 1_000;
   private static final long SLOW_SUITE_MILLIS = 2_000;
-  private static final long SETTLE_MILLIS = 500;
+
+  /** Built-in clients work for so long before the first fault. */
+  static final long SETTLE_MILLIS = 500;
 
   /**
    * Lets an outage begin while a test runs, and last until another one has met it.

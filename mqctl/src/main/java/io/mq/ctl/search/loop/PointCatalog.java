@@ -34,9 +34,6 @@ public final class PointCatalog {
   /** So many new kinds of files in a row that get the same call in a start are a loop over them. */
   private static final int MIN_LOOP = 6;
 
-  /** Built-in clients work for so long before the first fault. */
-  private static final long SETTLE_NANOS = 500_000_000;
-
   /** A little longer than the first run without faults. */
   private static final long YOUNG_NANOS = 5_000_000_000L;
 
@@ -110,7 +107,8 @@ public final class PointCatalog {
       }
       KnownPoint point = atWork(each, calmWaitMillis(each, run));
       KnownPoint old = points.get(point.key());
-      if (each.lastTime() <= run.sights().readyNanos() + (layout.hasTests() ? 0 : SETTLE_NANOS)) {
+      if (each.lastTime()
+          <= run.sights().readyNanos() + (layout.hasTests() ? 0 : Pace.SETTLE_MILLIS * 1_000_000)) {
         var _ = add(point.from(Origin.FIRST_USE));
         continue;
       }
@@ -275,7 +273,7 @@ public final class PointCatalog {
   }
 
   private static long lastsAtLeast(Move move) {
-    return move.aim().filter(aim -> aim.manner().runsOn()).isPresent() ? 0 : move.forMillis();
+    return move.runsOn() ? 0 : move.forMillis();
   }
 
   /** No fault can wait for what a node does while mqctl is waiting for it to stop. */

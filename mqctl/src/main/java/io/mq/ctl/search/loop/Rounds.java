@@ -119,11 +119,10 @@ final class Rounds {
   long millis(List<Move> moves) {
     long millis = 0;
     for (Move move : moves) {
-      // An error ends when its step has come again, which its time allows twice for.
-      boolean endsEarly = move.aim().filter(aim -> aim.manner().runsOn()).isPresent();
+      // The time of an error that runs on allows twice for its step to come again.
       millis +=
           move.delayMillis()
-              + move.forMillis() / (endsEarly ? 2 : 1)
+              + move.forMillis() / (move.runsOn() ? 2 : 1)
               + RESTART_MILLIS
               + known.pace().usualMillis();
       millis += move.aim().map(aim -> aim.withinMillis() / 4).orElse(0L);
@@ -169,13 +168,12 @@ final class Rounds {
       }
     }
     Attempt last = round.removeLast();
-    round.replaceAll(
-        it ->
-            it.nodes().equals(last.nodes()) && !unchecked(last).equals(last) ? unchecked(it) : it);
-    // The shared check must not depend on whether the last point has come.
     boolean isShared = !round.isEmpty() && !unchecked(last).equals(last);
+    round.replaceAll(it -> isShared && it.nodes().equals(last.nodes()) ? unchecked(it) : it);
     List<Move> moves = new ArrayList<>(last.moves());
     if (isShared) {
+      // The shared check must not depend on whether the last point has come.
+
       moves.add(moves.removeLast().on(known.selectors(last.nodes())));
     }
     round.add(last.with(List.copyOf(moves)));
