@@ -48,6 +48,7 @@ def add_segment(name: str) -> None:
             append("index", f" {name} ")
         except OSError:
             os.remove(name)
+            print("FATAL the index is not saved", flush=True)
 
 
 def log_later() -> None:

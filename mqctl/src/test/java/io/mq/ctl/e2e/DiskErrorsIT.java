@@ -156,6 +156,8 @@ class DiskErrorsIT {
                 + " sync index after write' --confirm 1 --jobs 1"
                 + TEST);
 
+    // The headline quotes why the new start failed, and not what the one before it complained of.
+    assertSays(4, "stayed down: \"ERROR ", search);
     assertSays(4, "has no header", search);
     assertSays(4, "sync index  <- failed", search);
     assertSays(

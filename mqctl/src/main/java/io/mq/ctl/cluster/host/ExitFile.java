@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
@@ -36,13 +37,15 @@ public final class ExitFile {
    * @param atMillis since the epoch. Without a code, it is the time of the start
    * @param code empty if no parent has seen it, as for mqnode
    * @param isRestarted whether the policy of its container has started it again
+   * @param logStart where the output of this start begins in the node's log, or less
    * @param logSize of the node's log by then, or more
    */
-  public record End(long atMillis, OptionalInt code, boolean isRestarted, long logSize) {
+  public record End(
+      long atMillis, OptionalInt code, boolean isRestarted, long logStart, long logSize) {
 
-    /** Returns what the program printed last. */
+    /** Returns what the program printed last. An error of an earlier start is not its cause. */
     public List<String> lastLines(NodeLog log) {
-      return log.tail(0, logSize, LAST_LINES + 1).stream()
+      return log.tail(logStart, logSize, LAST_LINES + 1).stream()
           .filter(line -> !line.isBlank() && !line.startsWith("mqctl: "))
           .toList();
     }
@@ -60,9 +63,26 @@ public final class ExitFile {
     return folder.nodeFolder(node).resolve(NodeStart.EXIT_FILE);
   }
 
+  private Path logStartFile() {
+    return folder.nodeFolder(node).resolve("log-start");
+  }
+
+  /** Returns the size of the log at the last start; 0 if an earlier release has made that start. */
+  private long logStart() throws IOException {
+    String text = Files.exists(logStartFile()) ? Files.readString(logStartFile()) : "";
+    long start = text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
+    // The user may have emptied the log.
+    return start <= logSize() ? start : 0;
+  }
+
+  private long logSize() {
+    return new NodeLog(folder.logFile(node)).size();
+  }
+
   /** Is called before a start. */
   void create() {
     ClusterFolder.writePrivately(path(), "");
+    ClusterFolder.writePrivately(logStartFile(), Long.toString(logSize()));
   }
 
   /** Is called before mqctl ends a node that runs. */
@@ -89,11 +109,12 @@ public final class ExitFile {
       long millis = Files.getLastModifiedTime(path()).toMillis();
       if (code.matches("[0-9]{1,3}")) {
         return List.of(
-            new End(millis, OptionalInt.of(Integer.parseInt(code)), false, Long.MAX_VALUE));
+            new End(
+                millis, OptionalInt.of(Integer.parseInt(code)), false, logStart(), Long.MAX_VALUE));
       }
       return state.kind().isMqnode()
               && LocalHost.stateOf(state.node(node).process()) == RunState.DOWN
-          ? List.of(new End(millis, OptionalInt.empty(), false, Long.MAX_VALUE))
+          ? List.of(new End(millis, OptionalInt.empty(), false, logStart(), Long.MAX_VALUE))
           : List.of();
     } catch (NoSuchFileException e) {
       return List.of();
@@ -102,18 +123,24 @@ public final class ExitFile {
     }
   }
 
-  private static List<End> ofContainer(Path file) {
-    return new NodeLog(file)
-        .tail(0, MAX_EXITS).stream()
-            .map(OF_CONTAINER::matcher)
-            .filter(Matcher::matches)
-            .map(
-                line ->
-                    new End(
-                        Long.parseLong(line.group(1) + line.group(2)),
-                        OptionalInt.of(Integer.parseInt(line.group(4))),
-                        line.group(5).equals("restarts"),
-                        Long.parseLong(line.group(3))))
-            .toList();
+  private List<End> ofContainer(Path file) throws IOException {
+    List<End> ends = new ArrayList<>();
+    long started = logStart();
+    for (String text : new NodeLog(file).tail(0, MAX_EXITS)) {
+      Matcher line = OF_CONTAINER.matcher(text);
+      if (line.matches()) {
+        long size = Long.parseLong(line.group(3));
+        // A restart by the container's own policy does not pass through mqctl.
+        long previous = ends.isEmpty() ? 0 : ends.getLast().logSize();
+        ends.add(
+            new End(
+                Long.parseLong(line.group(1) + line.group(2)),
+                OptionalInt.of(Integer.parseInt(line.group(4))),
+                line.group(5).equals("restarts"),
+                Math.max(previous < size ? previous : 0, started < size ? started : 0),
+                size));
+      }
+    }
+    return ends;
   }
 }
