@@ -74,7 +74,8 @@ record ReportData(String journal, String run) {
         new NodeNames(evidence.map(it -> it.all(Course.Name.class)).orElse(List.of()));
     List<ExitWatch.Exit> exits = evidence.map(it -> it.all(ExitWatch.Exit.class)).orElse(List.of());
     String journal =
-        RunJournal.write(withExits(events, exits), history.faults(), findings, messages, names);
+        RunJournal.write(
+            withExits(events, exits), exits, history.faults(), findings, messages, names);
     Map<String, Object> run = new LinkedHashMap<>();
     run.put("name", folder.path().toAbsolutePath().normalize().getFileName().toString());
     run.put("verdict", verdict.text("verdict", ""));

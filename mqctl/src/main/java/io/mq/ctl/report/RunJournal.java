@@ -1,5 +1,6 @@
 package io.mq.ctl.report;
 
+import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.files.SentMessage;
 import io.mq.ctl.chaos.files.SentMessages;
@@ -39,6 +40,7 @@ final class RunJournal {
   /** Returns the journal as JSON. */
   static String write(
       List<JsonObject> recorded,
+      List<ExitWatch.Exit> exits,
       List<FaultEvent> faults,
       List<Finding> findings,
       SentMessages messages,
@@ -46,6 +48,7 @@ final class RunJournal {
       throws IOException {
     RunJournal journal = new RunJournal();
     journal.addFaults(faults);
+    journal.addExits(exits);
     journal.addNodes(NodeReport.read(recorded, faults));
     for (JsonObject event : recorded) {
       if (event.text("type", "").equals("links")) {
@@ -99,6 +102,19 @@ final class RunJournal {
         String end = fault.action() + " of " + nodes + " ended.";
         add(beginning, fault.timeNanos(), NOBODY, end, new Detail.Nothing());
       }
+    }
+  }
+
+  /**
+   * Without these, a node that exits at each start would only seem to come back again and again.
+   */
+  private void addExits(List<ExitWatch.Exit> exits) {
+    for (ExitWatch.Exit exit : exits) {
+      String end =
+          exit.code() == ExitWatch.UNKNOWN
+              ? " ended by itself."
+              : " exited with " + exit.code() + ".";
+      add(0, exit.time(), NOBODY, exit.node() + end, new Detail.Nothing());
     }
   }
 

@@ -166,8 +166,9 @@ class DiskErrorsIT {
         (search.out() + search.err()).replaceFirst("(?s).*?start on its data: ([^\n]*).*", "$1");
     Path data = folder.resolve(command.substring(command.lastIndexOf(' ') + 1));
     String index = Files.readString(data.resolve("n1/index"));
-    assertTrue(
-        Files.readString(data.resolveSibling("report.html")).contains("the last calls of n1"));
+    String page = Files.readString(data.resolveSibling("report.html"));
+    assertTrue(page.contains("the last calls of n1"));
+    assertTrue(page.contains("n1 exited with 1."));
     assertFalse(Files.exists(data.resolveSibling("data-drafts")));
 
     assertSays(1, "has no header", shell(command));

@@ -585,6 +585,48 @@ class LoopTest {
   }
 
   @Test
+  void the_first_exit_is_repeated_at_once_even_if_other_trials_fill_the_machine() {
+    Model heavy = Models.named("crash while installing a snapshot").with(it -> it.processors = 1.4);
+    for (int seed = 1; seed <= 5; seed++) {
+      List<SimulatedSearch.Running> jobs =
+          new SimulatedSearch(heavy, seed, options("", "")).callUntilViolation(HOURS).jobs;
+
+      long seenMillis =
+          jobs.stream()
+              .filter(it -> it.result().flatMap(run -> run.outcome().symptom()).isPresent())
+              .findFirst()
+              .orElseThrow()
+              .endMillis();
+      SimulatedSearch.Running repeat =
+          jobs.stream()
+              .filter(it -> it.job().task() instanceof Task.Repeat)
+              .findFirst()
+              .orElseThrow();
+      assertEquals(seenMillis, repeat.endMillis() - repeat.millis(), "seed " + seed);
+    }
+  }
+
+  @Test
+  void the_surest_point_with_much_unsynced_data_gets_a_long_outage_for_each_fault() {
+    List<Task.Try> trials =
+        search(Models.named("catch-up without syncs"), "", "")
+            .callUntilViolation(HOURS)
+            .jobs
+            .stream()
+            .flatMap(
+                it -> it.job().task() instanceof Task.Try trial ? Stream.of(trial) : Stream.empty())
+            .filter(
+                trial ->
+                    trial.script().moves().stream()
+                        .flatMap(move -> move.aim().stream())
+                        .anyMatch(aim -> aim.unsyncedBytes() > 0))
+            .toList();
+
+    assertFalse(trials.isEmpty());
+    trials.forEach(trial -> assertEquals(1, trial.attempts().size()));
+  }
+
+  @Test
   void tests_that_pass_only_once_get_a_new_cluster_for_each_run() {
     SimulatedSearch search =
         search(Models.named("exits after a reset, tests pass once").fixed(), "", "").call(HOURS);

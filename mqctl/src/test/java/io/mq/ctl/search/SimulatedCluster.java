@@ -209,8 +209,11 @@ final class SimulatedCluster {
       long first = from + aim.withinMillis();
       Optional<Spot> winner = Optional.empty();
       String victim = "";
+      // A node that has begun to catch up before has fetched most of what it had missed.
+      boolean hasFetched =
+          move.nodes().equals(Move.SAME) && previous.filter(Hit::isCatchingUp).isPresent();
       for (Spot spot : model.spots) {
-        if (spot.point().unsyncedBytes() < aim.unsyncedBytes()
+        if ((hasFetched ? 0 : spot.point().unsyncedBytes()) < aim.unsyncedBytes()
             || !pattern.matches(spot.point().name())) {
           continue;
         }

@@ -67,7 +67,7 @@ class Report {
       `<tr>${cells.map((cell) => `<td>${escape(inSeconds(cell.toLocaleString('en')))}`).join('')}`).join('');
     byId('to-output').hidden = byId('tests').hidden = !run.output.length;
     byId('output').textContent = run.output.join('\n');
-    byId('aftermath').hidden = !run.story.length;
+    byId('to-aftermath').hidden = byId('aftermath').hidden = !run.story.length;
     byId('story').textContent = run.story.join('\n');
     byId('kept').hidden = !run.dataCommand;
     byId('data-command').textContent = run.dataCommand;

@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.verdict;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -78,7 +79,7 @@ record Cause(String phrase, String explanation, List<String> details) {
             operation -> operation.endNanos() >= ousted && operation.callNanos() <= old.toNanos());
   }
 
-  static List<FaultSpan> suspects(
+  private static List<FaultSpan> suspects(
       Scene scene, Timeline timeline, List<FaultSpan> earlier, DiskFindings disks) {
     List<FaultSpan> near =
         earlier.stream()
@@ -92,6 +93,18 @@ record Cause(String phrase, String explanation, List<String> details) {
             .filter(fault -> fault.toNanos() >= scene.fromNanos() - AFTERMATH_NANOS)
             .toList()
         : active;
+  }
+
+  /**
+   * Returns the suspects in the order in which to try them: by time, except that a single node
+   * hardly loses data unless it is restarted.
+   */
+  static List<FaultSpan> likeliestFirst(
+      Scene scene, Timeline timeline, List<FaultSpan> earlier, DiskFindings disks) {
+    boolean needsRestart = scene.isLoss() && timeline.nodes().size() == 1;
+    return suspects(scene, timeline, earlier, disks).stream()
+        .sorted(Comparator.comparing(fault -> needsRestart && !disks.hasRestarted(fault)))
+        .toList();
   }
 
   /** A fault concerns the nodes that answered, and a leader, which answers through the others. */

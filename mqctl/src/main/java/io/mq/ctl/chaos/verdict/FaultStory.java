@@ -37,7 +37,7 @@ public record FaultStory(String node, long fromNanos, List<String> lines) {
     List<FaultSpan> earlier =
         facts.spans().stream().filter(fault -> fault.fromNanos() <= nanos).toList();
     return scene
-        .map(it -> Cause.suspects(it, facts.timeline(), earlier, facts.disks()))
+        .map(it -> Cause.likeliestFirst(it, facts.timeline(), earlier, facts.disks()))
         .filter(found -> !found.isEmpty())
         .orElse(earlier.reversed().stream().limit(1).toList());
   }

@@ -64,6 +64,7 @@ public final class Lanes {
   private int most;
   private int limit;
   private boolean sharesClusters = true;
+  private boolean hasMemory = true;
 
   Lanes(Capacity capacity) {
     lanes = Stream.generate(Lane::new).limit(capacity.most()).toList();
@@ -114,6 +115,7 @@ public final class Lanes {
 
   /** Adds a cluster while the machine has room, and takes one away when it is full. */
   void sense(Machine machine) {
+    hasMemory = machine.hasMemory();
     int busy = busy();
     if (isFixed || busy == 0 || most == 1) {
       return;
@@ -141,7 +143,16 @@ public final class Lanes {
   }
 
   boolean hasRoom() {
-    return busy() < limit && count(lane -> lane.isBusy && lane.demandsQuiet) == 0;
+    return busy() < limit && !isQuietDemanded();
+  }
+
+  /** Returns true if one more job could work, although that may slow the others down. */
+  boolean hasSpare() {
+    return busy() < most && hasMemory && !isQuietDemanded();
+  }
+
+  private boolean isQuietDemanded() {
+    return count(lane -> lane.isBusy && lane.demandsQuiet) > 0;
   }
 
   /** Gives a job the idle cluster that suits it, or else a new one. */

@@ -79,8 +79,11 @@ public final class Loop {
    */
   public List<Job> next(long leftMillis) {
     List<Job> jobs = new ArrayList<>();
-    while (known.calm.obstacle().isEmpty() && (lanes.busy() == 0 || admitsMore())) {
-      List<Shares.Offer> chosen = choose(hasBegun ? leftMillis : Math.max(1, leftMillis));
+    while (known.calm.obstacle().isEmpty()) {
+      List<Shares.Offer> chosen =
+          lanes.busy() == 0 || admitsMore()
+              ? choose(hasBegun ? leftMillis : Math.max(1, leftMillis))
+              : beyondLimit();
       List<Lanes.Demand> demands = chosen.stream().map(offer -> offer.demand().get()).toList();
       if (chosen.isEmpty() || (demands.getFirst().isAlone() && lanes.busy() > 0)) {
         break;
@@ -94,6 +97,16 @@ public final class Loop {
 
   private boolean admitsMore() {
     return lanes.hasRoom() && known.company.isAllowed();
+  }
+
+  /** On a full machine, the first verdict would otherwise wait for a minute of other trials. */
+  private List<Shares.Offer> beyondLimit() {
+    boolean mayAdd =
+        known.options.uses(Heuristic.CONFIRM_FIRST)
+            && lanes.hasSpare()
+            && known.company.isAllowed()
+            && !known.calm.isUrgent();
+    return mayAdd ? inquiries.urgent().stream().toList() : List.of();
   }
 
   /** Returns one job, or several that must begin together, or none. */

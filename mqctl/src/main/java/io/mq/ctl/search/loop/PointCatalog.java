@@ -95,6 +95,20 @@ public final class PointCatalog {
   }
 
   /**
+   * Returns true for the point that comes most often while a node that catches up has much unsynced
+   * data. Then the place matters less than that the fault strikes at all, and rare points may not
+   * come.
+   */
+  boolean isSurestStake(KnownPoint point) {
+    return point.stakeBytes() > 0
+        && points.values().stream()
+            .filter(it -> it.stakeBytes() > 0)
+            .max(Comparator.comparingLong(KnownPoint::count))
+            .filter(point::equals)
+            .isPresent();
+  }
+
+  /**
    * Takes a run without faults.
    *
    * @param misjudged receives the keys of points that need another way, or a far longer wait
@@ -258,6 +272,8 @@ public final class PointCatalog {
       boolean isBehind = isSame && attempt.leavesNodeBehind();
       if (isBehind && !reached.isStarting()) {
         occasion = Occasion.CATCHING_UP;
+        // The others may have to elect a leader first, which takes longer in some runs.
+        waitMillis = Math.max(waitMillis, RARE_MILLIS);
       } else if (isOfStart(reached, round.result())) {
         occasion = stop.get() == Outage.RESTART ? Occasion.STARTING : Occasion.RECOVERING;
       }

@@ -205,6 +205,8 @@ final class Rounds {
             .catalog
             .get(attempt.point())
             .filter(it -> it.occasion() == KnownPoint.Occasion.CATCHING_UP)
+            // After the restarts before it, the node would have too little left to fetch.
+            .filter(it -> !known.catalog.isSurestStake(it))
             .isPresent()
         && attempt.moves().get(attempt.aimed()).hasThreads();
   }
@@ -271,7 +273,8 @@ final class Rounds {
             false);
     return new Lanes.Demand(
         new Task.Try(round, script),
-        needsNewCluster(first)
+        // On an older cluster, a node would fetch more than it does in the trials that follow.
+        needsNewCluster(first) || (isForRounds(first) && first.leavesNodeBehind())
             ? Lanes.Age.NEW
             : isForRounds(first) ? Lanes.Age.UNHARMED : Lanes.Age.ANY,
         isSupervised,

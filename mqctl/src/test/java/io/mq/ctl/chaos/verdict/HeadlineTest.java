@@ -41,13 +41,17 @@ class HeadlineTest {
     return headline("queue", timeline, story);
   }
 
-  private String headline(String workload, Timeline timeline, Story story) throws IOException {
+  private HistoryVerdict check(String workload, Story story) throws IOException {
     Path file = folder.resolve("history.jsonl");
     try (HistoryWriter writer =
         new HistoryWriter(Files.newOutputStream(file), History.Header.of(workload, 1))) {
       story.record(new HistoryRecorder(writer));
     }
-    HistoryVerdict verdict = HistoryVerdict.check(file, CheckSettings.DEFAULT);
+    return HistoryVerdict.check(file, CheckSettings.DEFAULT);
+  }
+
+  private String headline(String workload, Timeline timeline, Story story) throws IOException {
+    HistoryVerdict verdict = check(workload, story);
     Violation worst = verdict.worst().orElseThrow();
     List<FaultSpan> faults = FaultSpan.of(verdict.history().faults(), List.of());
     Cause cause = Cause.find(Scene.of(worst, verdict.history()), timeline, faults, disks);
@@ -152,6 +156,25 @@ class HeadlineTest {
             });
 
     assertEquals("After kill of n1: acknowledged values are gone (1 lost).", headline);
+  }
+
+  @Test
+  void on_one_node_a_later_kill_is_a_likelier_cause_of_a_loss_than_a_reset() throws IOException {
+    HistoryVerdict verdict =
+        check(
+            "g-set",
+            recorder -> {
+              add(recorder, 1, 7);
+              fault(recorder, 2, "reset", "n1");
+              fault(recorder, 3, "kill", "n1");
+              read(recorder, 9, "final-read", "n1");
+            });
+    Scene scene = Scene.of(verdict.worst().orElseThrow(), verdict.history());
+    List<FaultSpan> faults = FaultSpan.of(verdict.history().faults(), List.of());
+
+    assertEquals(faults.reversed(), Cause.likeliestFirst(scene, ONE_NODE, faults, disks));
+    // A replica may have been the only one to have the value.
+    assertEquals(faults, Cause.likeliestFirst(scene, TWO_NODES, faults, disks));
   }
 
   @Test
