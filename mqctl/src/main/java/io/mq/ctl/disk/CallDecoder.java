@@ -356,4 +356,14 @@ public final class CallDecoder {
     int page = Linux.call("getpagesize");
     return Math.ceilDiv(length, page) * page;
   }
+
+  /** Returns true if a call can change names but no contents, whatever its paths are. */
+  static boolean changesOnlyNames(Held held) {
+    return switch (held.call().orElse(null)) {
+      case null -> false;
+      case OPEN -> (held.argument(1) & Linux.O_TRUNC) == 0;
+      case OPENAT -> (held.argument(2) & Linux.O_TRUNC) == 0;
+      case Syscall call -> call.compareTo(Syscall.MKDIR) >= 0;
+    };
+  }
 }

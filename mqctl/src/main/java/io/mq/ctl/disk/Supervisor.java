@@ -29,8 +29,6 @@ import io.mq.shared.fault.FaultTable;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -316,7 +314,8 @@ public final class Supervisor implements AutoCloseable {
       return calls.isEmpty() ? RUN : follow(held.thread(), calls);
     } catch (IOException | RuntimeException e) {
       // A call with a bad pointer or path cannot be understood, but then it fails too.
-      boolean isOfNames = journal.mode() == Journal.Mode.USUAL && changesOnlyNames(held);
+      boolean isOfNames =
+          journal.mode() == Journal.Mode.USUAL && CallDecoder.changesOnlyNames(held);
       running
           .of(held.thread())
           .then(
@@ -353,15 +352,6 @@ public final class Supervisor implements AutoCloseable {
       faults.failThisSync(Optional.empty());
       return answer;
     }
-  }
-
-  private static boolean changesOnlyNames(Held held) {
-    return switch (held.call().orElse(null)) {
-      case null -> false;
-      case OPEN -> (held.argument(1) & Linux.O_TRUNC) == 0;
-      case OPENAT -> (held.argument(2) & Linux.O_TRUNC) == 0;
-      case Syscall call -> call.compareTo(Syscall.MKDIR) >= 0;
-    };
   }
 
   private Answer shorten(Held held, List<FileCall> calls, long bytes) throws IOException {
@@ -546,14 +536,9 @@ public final class Supervisor implements AutoCloseable {
         });
   }
 
-  private interface LastWrite {
-    List<PowerLoss.File> apply(Set<Loss> kinds) throws IOException;
-  }
-
-  private PowerLoss cut(String cause, Optional<RandomGenerator> part, LastWrite lastWrite) {
-    List<PowerLoss.File> files = new ArrayList<>();
-    List<String> undone = List.of();
-    Set<Loss> kinds = EnumSet.noneOf(Loss.class);
+  private PowerLoss cut(
+      String cause, Optional<RandomGenerator> part, PowerCut.LastWrite lastWrite) {
+    PowerCut cut = new PowerCut(cache, journal, has(Job.POSIX));
     outside.powerLost(processes());
     try {
       for (Tracer launch : launches) {
@@ -561,26 +546,7 @@ public final class Supervisor implements AutoCloseable {
       }
       running.cutOff();
       if (!isBlind) {
-        files.addAll(lastWrite.apply(kinds));
-        boolean isAll = journal.cut(part) || part.isEmpty();
-        PageCache.Drop partial =
-            isAll
-                ? file -> file.dropAll(part.get(), kinds::add)
-                : file -> file.dropSome(part.get(), has(Job.POSIX), kinds::add);
-        PageCache.Drop drop =
-            file -> {
-              long unsynced = part.isEmpty() ? file.dropAll() : partial.apply(file);
-              long unwritten = file.dropUnwritten();
-              if (unwritten > 0) {
-                kinds.add(Loss.FAILED_SYNC);
-              }
-              return unsynced + unwritten;
-            };
-        if (files.addAll(cache.loseAll(drop)) && isAll) {
-          kinds.add(Loss.UNSYNCED_DATA);
-        }
-        cache.loseDeleted(journal.keys(), drop);
-        undone = journal.undo(kinds::add);
+        cut.restoreFiles(part, lastWrite);
       }
     } catch (IOException e) {
       seen.note("its files could not be restored: " + e.getMessage());
@@ -590,7 +556,7 @@ public final class Supervisor implements AutoCloseable {
     isBlind = false;
     faults.powerLost();
     points.ifPresent(CallPoints::synced);
-    return seen.add(PowerLoss.of(cause, files, undone, kinds));
+    return seen.add(cut.loss(cause));
   }
 
   private void goBlind(Exception cause) {
