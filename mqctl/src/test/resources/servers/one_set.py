@@ -1,4 +1,4 @@
-"""A client of careless.py, which has only one set and so ignores the key of each request."""
+"""A client of a server with only one set. It ignores the key of each request."""
 
 import json
 import sys
@@ -9,7 +9,8 @@ for message in map(json.loads, sys.stdin):
     reply = {"type": body["type"] + "_ok", "role": "leader"}
     try:
         if body["type"] != "init":
-            with urlopen(f"http://n1:7000/{body.get('element', '')}", timeout=5) as answer:
+            url = f"http://{message['dest']}:7000/{body.get('element', '')}"
+            with urlopen(url, timeout=5) as answer:
                 reply["value"] = [int(word) for word in answer.read().split()]
     except Exception as error:
         reply = {"type": "error", "code": 0, "text": repr(error)}

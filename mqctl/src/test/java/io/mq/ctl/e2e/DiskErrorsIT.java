@@ -34,7 +34,7 @@ class DiskErrorsIT {
   @BeforeEach
   void open() throws IOException {
     RequiredProgram.find("python3");
-    for (String name : List.of("careless.py", "add_one.py", "one_set.py")) {
+    for (String name : List.of("careless.py", "add_one.py", "one_set.py", "starts_once.py")) {
       Files.copy(
           Tool.root().resolve("mqctl/src/test/resources/servers").resolve(name),
           folder.resolve(name));
@@ -132,6 +132,36 @@ class DiskErrorsIT {
                 + " --rate 40");
 
     assertSays(0, "The client ignores its keys", search);
+  }
+
+  @Test
+  @Timeout(300)
+  void neither_a_point_nor_the_final_reads_wait_for_a_node_that_stays_down() throws Exception {
+    Files.writeString(
+        folder.resolve("cluster.yaml"),
+        """
+        nodes: 2
+        sandbox: true
+        command: [python3, "{folder}/starts_once.py"]
+        port: 7000
+        client: [python3, one_set.py]
+        workload: g-set
+        keeps_data: true
+        """);
+    Files.writeString(
+        folder.resolve("s.yaml"),
+        """
+        duration: 1h
+        linger: 0s
+        faults:
+          - {after: 1s, kind: power-loss, nodes: n2, for: 100ms}
+          - {during: 0s, kind: kill, nodes: n2, before: unlink x, within: 50m}
+        """);
+
+    Ended run = shell("mqctl chaos run -f cluster.yaml --schedule s.yaml --topics 1 --converge 1h");
+
+    assertSays(5, "FATAL it has run before", run);
+    assertSays(5, "never struck, because the point did not come", run);
   }
 
   @Test

@@ -21,6 +21,7 @@ import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
+import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -164,13 +165,13 @@ public final class WorkloadDriver implements Driver {
   public void finish(Recovery recovery) throws InterruptedException {
     if (recovery.isServing()) {
       run.log().accept("reading what is left");
-      Drained drained = drain();
+      Drained drained = drain(recovery);
       run.evidence().add(new Course.Drain(clock.nanos(), drained.messages(), drained.problem()));
     }
     earlierClients += system.nodes().size();
   }
 
-  private Drained drain() throws InterruptedException {
+  private Drained drain(Recovery recovery) throws InterruptedException {
     Map<Integer, RecordedClient> clients = new HashMap<>();
     IntFunction<RecordedClient> reader =
         node -> clients.computeIfAbsent(node, _ -> client("drain", node));
@@ -181,9 +182,15 @@ public final class WorkloadDriver implements Driver {
       // date, and the messages during the wait count in the figures.
       TimeUnit.MILLISECONDS.sleep(millis);
     } else if (state.isPresent()) {
-      List<RecordedClient> all =
-          IntStream.range(0, system.nodes().size()).mapToObj(reader).toList();
-      if (Convergence.await(state.get(), all, clock, millis)) {
+      // A node that has not come back can never agree with the others.
+      List<NodeId> nodes = system.nodes();
+      List<NodeId> down = recovery.succeeded() ? List.of() : system.stopped();
+      List<RecordedClient> running =
+          IntStream.range(0, nodes.size())
+              .filter(i -> !down.contains(nodes.get(i)))
+              .mapToObj(reader)
+              .toList();
+      if (!running.isEmpty() && Convergence.await(state.get(), running, clock, millis)) {
         return Drained.COMPLETE;
       }
     }

@@ -27,13 +27,15 @@ public final class AimedFault {
 
   private final PlannedFault plan;
   private final Target target;
+  private final List<NodeId> nodes;
   private final NodePoints.Armed trap;
   private boolean wasExact = true;
   private Optional<AimedError> error = Optional.empty();
 
-  private AimedFault(PlannedFault plan, Target target, NodePoints.Armed trap) {
+  private AimedFault(PlannedFault plan, Target target, List<NodeId> nodes, NodePoints.Armed trap) {
     this.plan = plan;
     this.target = target;
+    this.nodes = nodes;
     this.trap = trap;
   }
 
@@ -83,11 +85,10 @@ public final class AimedFault {
    */
   public static AimedFault arm(PlannedFault plan, Target target) {
     Cue.Aim aim = plan.cue().aim().orElseThrow();
-    List<String> nodes =
-        target.select(plan.nodes().split("[|]", 2)[0]).stream().map(NodeId::toString).toList();
+    List<NodeId> nodes = target.select(plan.nodes().split("[|]", 2)[0]);
     Trap.Spec spec =
         new Trap.Spec(
-            nodes,
+            nodes.stream().map(NodeId::toString).toList(),
             aim.point().text(),
             aim.times(),
             aim.unsyncedBytes(),
@@ -98,7 +99,12 @@ public final class AimedFault {
             .system()
             .points()
             .orElseThrow(() -> ClusterException.failed("no sidecar sees the points of the nodes."));
-    return new AimedFault(plan, target, points.arm(spec));
+    return new AimedFault(plan, target, nodes, points.arm(spec));
+  }
+
+  /** Returns the nodes on which it waits. */
+  public List<NodeId> nodes() {
+    return nodes;
   }
 
   /** Returns where a node is held, if one is. Quick. */

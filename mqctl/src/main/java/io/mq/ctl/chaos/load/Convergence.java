@@ -49,7 +49,7 @@ public final class Convergence {
    * Returns true once the final reads are recorded, or false after the limit, when they remain to
    * be made. Nothing else may be recorded meanwhile.
    *
-   * @param clients one for each node
+   * @param clients one for each node that runs
    */
   public static boolean await(
       FinalState state, List<RecordedClient> clients, RunClock clock, long limitMillis)

@@ -335,7 +335,8 @@ public final class Nemesis {
       long waitedMillis = clock.millis() - Math.max(each.sinceMillis(), disturbedMillis);
       if (each.fault().strike().isEmpty()
           && !isLastCall
-          && waitedMillis < within.orElse(Long.MAX_VALUE)) {
+          && waitedMillis < within.orElse(Long.MAX_VALUE)
+          && !(within.isPresent() && stayDown(each.fault().nodes()))) {
         continue;
       }
       armed.remove(each);
@@ -354,6 +355,14 @@ public final class Nemesis {
         miss(each.item(), false, "never struck: " + e.getMessage());
       }
     }
+  }
+
+  /** Returns true if all these nodes have ended by themselves, and no fault will start them. */
+  private boolean stayDown(List<NodeId> nodes) {
+    return exits.down().containsAll(nodes)
+        && active.isEmpty()
+        && agenda.waiting().stream().allMatch(Item::isCued)
+        && target.system().stopped().containsAll(nodes);
   }
 
   private void miss(Item item, boolean wasArmed, String why) {
