@@ -25,7 +25,14 @@ final class Models {
 
   /** Returns new models, each with one bug. */
   static List<Model> all() {
-    return Stream.of(smallPrograms(), applications(), realOutages(), servers(), hardships())
+    return Stream.of(
+            smallPrograms(),
+            applications(),
+            realOutages(),
+            servers(),
+            catchUps(),
+            diskErrors(),
+            hardships())
         .flatMap(List::stream)
         .toList();
   }
@@ -299,6 +306,42 @@ final class Models {
                     hit.crashesAt("write wal")
                         && hit.is(Manner.USUAL, "write wal")
                         && random.nextDouble() < 0.9),
+        server("crash in recovery, after a scan of many files", 1, 3_000)
+            .at("n1", Occasion.RESTART, 0, 1, numbered("unlink first/%s after start", 26))
+            .at("n1", Occasion.RESTART, 0, 1, numbered("create second/%s after start", 26))
+            .at("n1", Occasion.RESTART, 0, 1, List.of("write wal/#.wal after sync"))
+            .bug(
+                Effect.EXITS,
+                (hit, _, _) ->
+                    hit.crashesAt("write wal")
+                        && hit.spot().orElseThrow().occasion() == Occasion.RESTART),
+        server("empty newest log", 1, 12_000)
+            .with(it -> it.restartMillis = 3_000)
+            .with(Models::phantoms)
+            .at("n1", 12_000, "write log.# after create")
+            .bug(Effect.EXITS, (hit, _, _) -> hit.crashesAt("write log.#")),
+        server("old snapshot deleted early, in rounds", 1, 3_000)
+            .bug(Effect.EXITS, (hit, _, _) -> hit.crashesAt("rename snap") && hit.occurrence() > 2),
+        server("segment removed before its copy is synced", 1, 6_000)
+            .with(it -> it.lostAgeMillis = 12_000)
+            .bug(Effect.DAMAGE, (hit, _, _) -> hit.is(Outage.POWER_LOSS, "unlink #.seg")),
+        server("trusts a log that it never synced", 1, 3_000)
+            .bug(
+                Effect.DAMAGE,
+                (hit, earlier, _) ->
+                    hit.move().outage() == Outage.POWER_LOSS
+                        && !earlier.isEmpty()
+                        && earlier.getLast().is(Outage.KILL, "sync wal")),
+        server("stale leader after a long cut", 3, 3_000)
+            .bug(
+                Effect.DAMAGE,
+                (hit, _, _) ->
+                    hit.move().outage() == Outage.CUT_OFF && hit.move().forMillis() > 10_000));
+  }
+
+  /** Clusters whose bug is in the code with which a node catches up. */
+  private static List<Model> catchUps() {
+    return List.of(
         server("crash while installing a snapshot", 3, 3_000)
             .at(
                 THREE,
@@ -321,6 +364,18 @@ final class Models {
             .bug(
                 Effect.EXITS,
                 (hit, _, _) -> hit.crashesAt("create snap.tmp") && hit.isCatchingUp()),
+        server("catch-up without syncs", 3, 3_000)
+            .at(THREE, Occasion.CATCH_UP, 0, 4 << 20, List.of("write wal/#.wal after sync"))
+            .bug(
+                Effect.DAMAGE,
+                (hit, _, _) ->
+                    hit.is(Outage.POWER_LOSS, "write wal")
+                        && hit.spot().orElseThrow().occasion() == Occasion.CATCH_UP));
+  }
+
+  /** Servers that handle a failed sync or a full disk wrongly. */
+  private static List<Model> diskErrors() {
+    return List.of(
         server("deletes what a failed sync has left readable", 1, 3_000)
             .bug(
                 Effect.EXITS, (hit, _, _) -> hit.hasError(DiskError.SYNC_KEEPS_BYTES, "sync snap")),
@@ -332,32 +387,6 @@ final class Models {
                         || hit.is(Manner.DROPS_BYTES, "sync snap")),
         server("empty snapshot on a disk that stays full", 1, 3_000)
             .bug(Effect.EXITS, (hit, _, _) -> hit.hasError(DiskError.STAYS_FULL, "write snap")),
-        server("crash in recovery, after a scan of many files", 1, 3_000)
-            .at("n1", Occasion.RESTART, 0, 1, numbered("unlink first/%s after start", 26))
-            .at("n1", Occasion.RESTART, 0, 1, numbered("create second/%s after start", 26))
-            .at("n1", Occasion.RESTART, 0, 1, List.of("write wal/#.wal after sync"))
-            .bug(
-                Effect.EXITS,
-                (hit, _, _) ->
-                    hit.crashesAt("write wal")
-                        && hit.spot().orElseThrow().occasion() == Occasion.RESTART),
-        server("empty newest log", 1, 12_000)
-            .with(it -> it.restartMillis = 3_000)
-            .with(Models::phantoms)
-            .at("n1", 12_000, "write log.# after create")
-            .bug(Effect.EXITS, (hit, _, _) -> hit.crashesAt("write log.#")),
-        server("old snapshot deleted early, in rounds", 1, 3_000)
-            .bug(Effect.EXITS, (hit, _, _) -> hit.crashesAt("rename snap") && hit.occurrence() > 2),
-        server("segment removed before its copy is synced", 1, 6_000)
-            .with(it -> it.lostAgeMillis = 12_000)
-            .bug(Effect.DAMAGE, (hit, _, _) -> hit.is(Outage.POWER_LOSS, "unlink #.seg")),
-        server("catch-up without syncs", 3, 3_000)
-            .at(THREE, Occasion.CATCH_UP, 0, 4 << 20, List.of("write wal/#.wal after sync"))
-            .bug(
-                Effect.DAMAGE,
-                (hit, _, _) ->
-                    hit.is(Outage.POWER_LOSS, "write wal")
-                        && hit.spot().orElseThrow().occasion() == Occasion.CATCH_UP),
         server("checkpoint retried once a minute", 1, 3_000)
             .at("n1", 60_000, "sync table after write", "rename control after sync")
             .bug(
@@ -365,13 +394,6 @@ final class Models {
         server("full disk in a compaction every 12 s", 1, 3_000)
             .at("n1", 12_000, "create table.tmp after sync", "write table.tmp after create")
             .bug(Effect.EXITS, (hit, _, _) -> hit.is(Outage.DISK_FULL, "write table.tmp")),
-        server("trusts a log that it never synced", 1, 3_000)
-            .bug(
-                Effect.DAMAGE,
-                (hit, earlier, _) ->
-                    hit.move().outage() == Outage.POWER_LOSS
-                        && !earlier.isEmpty()
-                        && earlier.getLast().is(Outage.KILL, "sync wal")),
         server("damage that shows at the next start", 3, 3_000)
             .bug(
                 Effect.EXITS,
@@ -394,12 +416,8 @@ final class Models {
                             Occasion.WORK,
                             4_000)))
             .bug(
-                Effect.DAMAGE, (hit, _, _) -> hit.is(Manner.DROPS_BYTES_AND_RUNS_ON, "sync table")),
-        server("stale leader after a long cut", 3, 3_000)
-            .bug(
                 Effect.DAMAGE,
-                (hit, _, _) ->
-                    hit.move().outage() == Outage.CUT_OFF && hit.move().forMillis() > 10_000));
+                (hit, _, _) -> hit.is(Manner.DROPS_BYTES_AND_RUNS_ON, "sync table")));
   }
 
   /** What makes a correct system look broken. Their fixed twins are the test of false alarms. */

@@ -37,7 +37,12 @@ final class SimulatedSearch {
   private static final long LOOK_MILLIS = 2_000;
   private static final double PROCESSORS = 2;
 
-  record Running(Job job, Optional<Result> result, long millis, long endMillis) {}
+  record Running(Job job, Optional<Result> result, long millis, long endMillis) {
+
+    long startMillis() {
+      return endMillis - millis;
+    }
+  }
 
   /** The jobs that have ended, in that order. */
   final List<Running> jobs = new ArrayList<>();

@@ -94,9 +94,10 @@ final class AtPoints implements Source {
     if (known.options.uses(Heuristic.LARGEST_SYNC_FIRST)) {
       slots.sort(Comparator.comparingInt(Slot::riskedPages).reversed());
     }
-    List<KnownPoint> surest =
-        known.catalog.all().stream().filter(known.catalog::isSurestStake).toList();
-    slots.sort(Comparator.comparing(it -> !surest.contains(it.point())));
+    known
+        .catalog
+        .surestStake()
+        .ifPresent(surest -> slots.sort(Comparator.comparing(it -> !surest.equals(it.point()))));
     List<Slot> ordered = known.options.uses(Heuristic.FAULTS_IN_TURN) ? inTurn(slots) : slots;
     return Stream.concat(
             ordered.stream().map(slot -> attempt(known, slot, false)),

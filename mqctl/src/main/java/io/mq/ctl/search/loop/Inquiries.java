@@ -1,5 +1,6 @@
 package io.mq.ctl.search.loop;
 
+import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.search.loop.Attempt.Share;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -31,14 +32,26 @@ final class Inquiries {
   /** Returns the job that is closest to a first verdict: of a finding that has not missed yet. */
   Optional<Shares.Offer> urgent() {
     return free().stream()
-        .filter(_ -> !findings.hasViolation())
-        .filter(
-            it ->
-                it.cursor() <= it.first().hunches().size()
-                    && it.proof().tries() == it.proof().repeats())
+        .filter(this::isUrgent)
         .findFirst()
         .filter(_ -> running.isEmpty())
         .map(this::offer);
+  }
+
+  private boolean isUrgent(Finding finding) {
+    return !findings.hasViolation()
+        && finding.cursor() <= finding.first().hunches().size()
+        && finding.proof().tries() == finding.proof().repeats();
+  }
+
+  /**
+   * Returns true while such a job runs for an exit. That needs no quiet machine, but new trials
+   * beside it would slow down the starts of its clusters, and so the first verdict.
+   */
+  boolean isConfirmingFirstExit() {
+    return running.stream()
+        .flatMap(id -> findings.get(id).stream())
+        .anyMatch(it -> isUrgent(it) && it.outcome().shows(Symptom.Kind.EXIT::equals));
   }
 
   /**

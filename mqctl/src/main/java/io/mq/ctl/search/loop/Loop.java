@@ -96,7 +96,9 @@ public final class Loop {
   }
 
   private boolean admitsMore() {
-    return lanes.hasRoom() && known.company.isAllowed();
+    return lanes.hasRoom()
+        && known.company.isAllowed()
+        && !(known.options.uses(Heuristic.CONFIRM_FIRST) && inquiries.isConfirmingFirstExit());
   }
 
   /** On a full machine, the first verdict would otherwise wait for a minute of other trials. */

@@ -95,17 +95,13 @@ public final class PointCatalog {
   }
 
   /**
-   * Returns true for the point that comes most often while a node that catches up has much unsynced
-   * data. Then the place matters less than that the fault strikes at all, and rare points may not
-   * come.
+   * Returns the point that comes most often while a node that catches up has much unsynced data.
+   * Then the place matters less than that the fault strikes at all, and rare points may not come.
    */
-  boolean isSurestStake(KnownPoint point) {
-    return point.stakeBytes() > 0
-        && points.values().stream()
-            .filter(it -> it.stakeBytes() > 0)
-            .max(Comparator.comparingLong(KnownPoint::count))
-            .filter(point::equals)
-            .isPresent();
+  Optional<KnownPoint> surestStake() {
+    return points.values().stream()
+        .filter(it -> it.stakeBytes() > 0)
+        .max(Comparator.comparingLong(KnownPoint::count));
   }
 
   /**

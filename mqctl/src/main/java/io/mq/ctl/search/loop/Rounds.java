@@ -206,7 +206,7 @@ final class Rounds {
             .get(attempt.point())
             .filter(it -> it.occasion() == KnownPoint.Occasion.CATCHING_UP)
             // After the restarts before it, the node would have too little left to fetch.
-            .filter(it -> !known.catalog.isSurestStake(it))
+            .filter(it -> !known.catalog.surestStake().equals(Optional.of(it)))
             .isPresent()
         && attempt.moves().get(attempt.aimed()).hasThreads();
   }
