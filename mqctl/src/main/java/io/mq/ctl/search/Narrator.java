@@ -4,7 +4,6 @@ import io.mq.ctl.search.loop.Attempt;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Job;
 import io.mq.ctl.search.loop.Layout;
-import io.mq.ctl.search.loop.Ledger.State;
 import io.mq.ctl.search.loop.Ledger.Tally;
 import io.mq.ctl.search.loop.Outcome;
 import io.mq.ctl.search.loop.Progress;
@@ -79,12 +78,17 @@ record Narrator(Consumer<String> out) {
               .formatted(
                   progress.catalog().points().size(),
                   progress.open().stream().filter(it -> !it.isCell()).count());
-      tried.forEach(it -> out.accept(count + it.place() + ": " + text(it, outcome, progress)));
+      // What a chain of faults did not get to has no tally, and is simply tried later.
+      for (Attempt it : tried) {
+        progress
+            .tally(it.key())
+            .ifPresent(tally -> out.accept(count + it.place() + ": " + text(tally, outcome)));
+      }
     }
   }
 
-  private static String text(Attempt attempt, Outcome outcome, Progress progress) {
-    return switch (progress.tally(attempt.key()).map(Tally::state).orElse(State.MISSED)) {
+  private static String text(Tally tally, Outcome outcome) {
+    return switch (tally.state()) {
       case PASSED -> "ok";
       case MISSED -> "the point did not come";
       case FAILED, UNCLEAR, STARVED -> outcome.symptom().isPresent() ? outcome.text() : "unclear";

@@ -13,10 +13,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.disk.DiskError;
 import io.mq.ctl.search.Model.Effect;
+import io.mq.ctl.search.loop.Attempt;
 import io.mq.ctl.search.loop.Finding;
 import io.mq.ctl.search.loop.Move;
 import io.mq.ctl.search.loop.Outage;
 import io.mq.ctl.search.loop.Task;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -157,5 +159,30 @@ class AtPointsTest {
 
     assertFalse(trials.isEmpty());
     trials.forEach(trial -> assertEquals(1, trial.attempts().size()));
+  }
+
+  @Test
+  void trials_that_a_run_did_not_get_to_are_not_said_to_have_missed_their_points() {
+    SimulatedSearch search =
+        search(Models.named("crash while installing a snapshot").fixed(), "", "").call(120_000);
+    SimulatedSearch.Running passed =
+        search.jobs.stream()
+            .filter(it -> it.job().task() instanceof Task.Try task && task.attempts().size() > 1)
+            .findFirst()
+            .orElseThrow();
+    Attempt tried = ((Task.Try) passed.job().task()).attempts().getFirst();
+    Attempt untried = search.progress().open().getLast();
+    List<String> lines = new ArrayList<>();
+
+    new Narrator(lines::add)
+        .ended(
+            passed.job(),
+            passed.result().orElseThrow(),
+            List.of(tried, untried),
+            search.progress());
+
+    assertEquals(
+        List.of(tried.place() + ": ok"),
+        lines.stream().map(line -> line.replaceFirst("^\\[.*?] ", "")).toList());
   }
 }
