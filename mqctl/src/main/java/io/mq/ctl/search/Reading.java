@@ -355,13 +355,11 @@ final class Reading {
           .map(this::clause)
           .collect(Collectors.joining(", and then ", "After ", ""));
     }
-    List<FaultBegun> aimed = begun.stream().filter(fault -> !fault.point().isEmpty()).toList();
-    return "After %d faults, %d of them at points".formatted(begun.size(), aimed.size())
-        + aimed.reversed().stream()
-            .filter(
-                fault ->
-                    faults.suspects().isEmpty() || fault.index() <= faults.suspects().getFirst())
-            .findFirst()
+    long aimed = begun.stream().filter(fault -> !fault.point().isEmpty()).count();
+    return "After %d faults, %d of them at points".formatted(begun.size(), aimed)
+        + verdict
+            .likeliestNanos()
+            .flatMap(nanos -> begun.stream().filter(fault -> fault.time() == nanos).findFirst())
             .map(fault -> " (the likeliest cause: " + clause(fault) + ")")
             .orElse("");
   }

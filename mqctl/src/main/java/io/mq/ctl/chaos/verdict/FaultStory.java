@@ -42,17 +42,29 @@ public record FaultStory(String node, long fromNanos, List<String> lines) {
         .orElse(earlier.reversed().stream().limit(1).toList());
   }
 
+  /**
+   * Returns the fault to name for a suspect. A plain restart that follows a crash or a disk error
+   * at a point usually only brings its damage to light. A reset or a pause leaves none in the
+   * files.
+   */
+  static FaultSpan origin(FaultSpan suspect, List<FaultSpan> all, DiskFindings disks) {
+    FaultSpan before = all.get(Math.max(0, all.indexOf(suspect) - 1));
+    boolean isCheck =
+        suspect.point().isEmpty()
+            && !before.point().isEmpty()
+            && disks.hasRestarted(before)
+            && suspect.victims().containsAll(before.victims());
+    return isCheck ? before : suspect;
+  }
+
   /** Returns the story of a violation; empty if no supervisor has seen its fault. */
   static Optional<FaultStory> of(Facts facts, Symptom symptom) {
-    List<FaultSpan> all = facts.spans();
+
     return suspects(facts, symptom).stream()
         .findFirst()
         .flatMap(
             suspect -> {
-              // A restart that follows a fault at a point usually only brings its damage to light.
-              FaultSpan before = all.get(Math.max(0, all.indexOf(suspect) - 1));
-              FaultSpan fault =
-                  suspect.point().isEmpty() && !before.point().isEmpty() ? before : suspect;
+              FaultSpan fault = origin(suspect, facts.spans(), facts.disks());
               return trail(facts, fault)
                   .map(calls -> tell(facts, Stream.of(fault, suspect).distinct().toList(), calls));
             });

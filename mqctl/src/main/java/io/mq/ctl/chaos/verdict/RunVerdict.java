@@ -165,7 +165,14 @@ public record RunVerdict(
         .toList();
   }
 
-  /** Returns what a supervisor has seen of the first of those faults. */
+  /** Returns when the one fault began that is named as the likeliest cause of a violation. */
+  public Optional<Long> likeliestNanos() {
+    return symptom
+        .flatMap(it -> FaultStory.suspects(facts, it).stream().findFirst())
+        .map(suspect -> FaultStory.origin(suspect, facts.spans(), facts.disks()).fromNanos());
+  }
+
+  /** Returns what a supervisor has seen of that fault. */
   public Optional<FaultStory> story() {
     return symptom.flatMap(it -> FaultStory.of(facts, it));
   }

@@ -178,6 +178,18 @@ class HeadlineTest {
   }
 
   @Test
+  void a_plain_restart_passes_the_blame_only_to_a_crash_of_its_node_at_a_point() {
+    FaultSpan check = new FaultSpan("power-loss", List.of("n1"), 3 * SECOND, 4 * SECOND);
+    FaultSpan crash = new FaultSpan("kill", List.of("n1"), SECOND, 2 * SECOND, "write log");
+    FaultSpan reset = new FaultSpan("reset", List.of("n1"), SECOND, 2 * SECOND, "reply put");
+    FaultSpan elsewhere = new FaultSpan("kill", List.of("n2"), SECOND, 2 * SECOND, "write log");
+
+    assertEquals(crash, FaultStory.origin(check, List.of(crash, check), disks));
+    assertEquals(check, FaultStory.origin(check, List.of(reset, check), disks));
+    assertEquals(check, FaultStory.origin(check, List.of(elsewhere, check), disks));
+  }
+
+  @Test
   void every_fault_that_restarts_nodes_counts_as_a_restart() throws IOException {
     String restarted =
         "All nodes had been restarted in between: acknowledged values are gone (1 lost).";
