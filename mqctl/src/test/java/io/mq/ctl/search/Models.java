@@ -149,8 +149,11 @@ final class Models {
             .at("n3", 40, "reply LOCK on 7000 to n1", "reply WRITE on 7000 to n1")
             .bug(
                 Effect.DAMAGE,
-                (hit, _, _) ->
-                    hit.is(Outage.PAUSE, "request WRITE") && hit.move().forMillis() > 4_500),
+                (hit, _, random) ->
+                    (hit.is(Outage.PAUSE, "request WRITE") && hit.move().forMillis() > 4_500)
+                        || (hit.move().outage() == Outage.SLOW
+                            && hit.node().equals("n3")
+                            && random.nextDouble() < 0.3)),
         snapshots(small("old snapshot deleted early", 1), "n1", 4_000)
             .bug(
                 Effect.EXITS, (hit, _, _) -> hit.crashesAt("rename snap") && hit.occurrence() > 2));

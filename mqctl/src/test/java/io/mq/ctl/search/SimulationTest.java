@@ -148,6 +148,7 @@ class SimulationTest {
       case MINUTE_OF_CALM -> "checkpoint retried once a minute";
       case WEIGHTED_SHARES, SHARED_CELLS -> "five replicas, exits when it is slow itself";
       case EXIT_WITHOUT_TESTS -> "exits when its database restarts, slow suite";
+      case FILL_GAPS -> "often takes no task after a restart";
       case SIDE_BY_SIDE -> "paused lease holder";
     };
   }

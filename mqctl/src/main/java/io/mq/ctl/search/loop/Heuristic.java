@@ -35,6 +35,8 @@ public enum Heuristic {
   EXIT_WITHOUT_TESTS,
   /** The first finding is confirmed before anything else is tried. */
   CONFIRM_FIRST,
+  /** Short trials go on while a finding waits for a long one to end. */
+  FILL_GAPS,
   /** Tests that have ridden out all outages so far are not waited for until the limit. */
   SHORT_FIRST_LIMIT,
   /** A case that has failed once under a plain outage may have been unlucky, and gets more runs. */

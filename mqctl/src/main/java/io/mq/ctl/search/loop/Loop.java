@@ -84,12 +84,15 @@ public final class Loop {
           lanes.busy() == 0 || admitsMore()
               ? choose(hasBegun ? leftMillis : Math.max(1, leftMillis))
               : beyondLimit();
-      List<Lanes.Demand> demands = chosen.stream().map(offer -> offer.demand().get()).toList();
-      if (chosen.isEmpty() || (demands.getFirst().isAlone() && lanes.busy() > 0)) {
+      if (!chosen.isEmpty() && lanes.busy() > 0 && chosen.getFirst().demand().get().isAlone()) {
+        chosen = chosen.getFirst().share() == Share.FINDINGS ? meanwhile(leftMillis) : List.of();
+      }
+      if (chosen.isEmpty()) {
         break;
       }
+      List<Lanes.Demand> demands = chosen.stream().map(offer -> offer.demand().get()).toList();
       for (int i = 0; i < chosen.size(); i++) {
-        jobs.add(begin(chosen.get(i), demands.get(i)));
+        jobs.add(begin(chosen.get(i), demands.get(i), leftMillis));
       }
     }
     return jobs;
@@ -109,6 +112,22 @@ public final class Loop {
             && known.company.isAllowed()
             && !known.calm.isUrgent();
     return mayAdd ? inquiries.urgent().stream().toList() : List.of();
+  }
+
+  /**
+   * Returns a trial for the time in which a finding waits for the machine to itself. That can be a
+   * minute, if a long outage has just begun. The trial must be likely to end well before that one.
+   */
+  private List<Shares.Offer> meanwhile(long leftMillis) {
+    if (!admitsMore() || !known.options.uses(Heuristic.FILL_GAPS)) {
+      return List.of();
+    }
+    long millis = Math.min(leftMillis, shares.longestRest(leftMillis) / 2);
+    List<Shares.Offer> fitting =
+        rounds.offers(millis).stream()
+            .filter(it -> it.millis() <= millis && !it.demand().get().isAlone())
+            .toList();
+    return shares.choose(fitting).stream().toList();
   }
 
   /** Returns one job, or several that must begin together, or none. */
@@ -188,10 +207,13 @@ public final class Loop {
         missing > 0 ? missing : 2, new Shares.Offer(Share.CALM, 0, () -> demand));
   }
 
-  private Job begin(Shares.Offer offer, Lanes.Demand demand) {
+  private Job begin(Shares.Offer offer, Lanes.Demand demand, long leftMillis) {
     Job job = lanes.begin(demand, known.calm.prefersSupervisors());
     shares.begin(
-        job, offer, job.task() instanceof Task.Try task ? rounds.millis(task.script().moves()) : 0);
+        job,
+        offer,
+        job.task() instanceof Task.Try task ? rounds.millis(task.script().moves()) : 0,
+        leftMillis);
     inquiries.begin(job.task());
     if (job.task() instanceof Task.Try task) {
       rounds.begin(task);

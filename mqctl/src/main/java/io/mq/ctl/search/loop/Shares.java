@@ -21,12 +21,20 @@ final class Shares {
    */
   record Offer(Share share, long millis, Supplier<Lanes.Demand> demand) {}
 
+  /**
+   * A job that runs.
+   *
+   * @param millis how long it is likely to take
+   * @param leftMillis of the call, when it began
+   */
+  private record Running(Share share, long millis, long leftMillis) {}
+
   private final Layout layout;
   private final Options options;
   private final Map<String, Long> spentMillis;
 
   /** The jobs that run, by their lanes. */
-  private final Map<Integer, Offer> running = new HashMap<>();
+  private final Map<Integer, Running> running = new HashMap<>();
 
   Shares(Map<String, Long> saved, Layout layout, Options options) {
     this.layout = layout;
@@ -56,16 +64,24 @@ final class Shares {
 
   private long due(Offer offer) {
     long millis = spentMillis(offer.share()) + offer.millis();
-    for (Offer other : running.values()) {
+    for (Running other : running.values()) {
       millis += other.share() == offer.share() ? other.millis() : 0;
     }
     return millis / (options.uses(Heuristic.WEIGHTED_SHARES) ? offer.share().weight(layout) : 1);
   }
 
   /** Takes a job, and how long it is likely to take now that its round is packed. */
-  void begin(Job job, Offer offer, long millis) {
+  void begin(Job job, Offer offer, long millis, long leftMillis) {
     running.put(
-        job.lane(), new Offer(offer.share(), Math.max(offer.millis(), millis), offer.demand()));
+        job.lane(), new Running(offer.share(), Math.max(offer.millis(), millis), leftMillis));
+  }
+
+  /** Returns how long it is likely to take until all jobs that run have ended. */
+  long longestRest(long leftMillis) {
+    return running.values().stream()
+        .mapToLong(job -> job.millis() - (job.leftMillis() - leftMillis))
+        .max()
+        .orElse(0);
   }
 
   void end(Job job, long millis) {
