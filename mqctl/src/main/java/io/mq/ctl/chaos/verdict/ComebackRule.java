@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.NodeWitness.MissingNode;
+import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.verdict.RunVerdict.Summary;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import java.util.List;
@@ -27,14 +28,18 @@ final class ComebackRule {
     return facts
         .recovery()
         .filter(recovery -> isFair && !recovery.succeeded() && !recovery.isExcused())
-        .map(
-            recovery ->
-                Answer.violation(
-                    "The system " + recovery.describe(),
-                    new Summary("The system did not come back.", recovery.problem()),
-                    List.of(),
-                    List.of(),
-                    symptom(facts, recovery.problem())));
+        .map(recovery -> violation(recovery, symptom(facts, recovery.problem())));
+  }
+
+  /** The last line of a node that has exited is often the end of a stack trace, not its error. */
+  private static Answer violation(Recovery recovery, Symptom symptom) {
+    String problem = symptom.kind() == Symptom.Kind.EXIT ? symptom.clause() : recovery.problem();
+    return Answer.violation(
+        "The system " + new Recovery(recovery.millis(), recovery.isServing(), problem).describe(),
+        new Summary("The system did not come back.", problem),
+        List.of(),
+        List.of(),
+        symptom);
   }
 
   /** Returns the symptom of a system that has not come back: an exit, if that is the reason. */

@@ -59,7 +59,6 @@ public record FaultStory(String node, long fromNanos, List<String> lines) {
 
   /** Returns the story of a violation; empty if no supervisor has seen its fault. */
   static Optional<FaultStory> of(Facts facts, Symptom symptom) {
-
     return suspects(facts, symptom).stream()
         .findFirst()
         .flatMap(

@@ -9,6 +9,7 @@ import io.mq.ctl.chaos.evidence.ClockWitness.MovedClock;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
+import io.mq.ctl.chaos.evidence.ExitWatch;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.Observation;
 import io.mq.ctl.chaos.files.RunFolder;
@@ -299,6 +300,29 @@ class RunVerdictTest {
 
       assertTrue(message.startsWith(folder.evidence().toString()), message);
     }
+  }
+
+  @Test
+  void a_node_that_is_not_back_is_quoted_with_its_error_and_not_with_its_last_line()
+      throws IOException {
+    Files.writeString(
+        folder.history(),
+        Files.readString(folder.history())
+            .replace("\"seed\":1,", "\"seed\":1,\"options\":{\"back-within\":\"60s\"},"));
+    finished(
+        1,
+        outcome("power-loss", Optional.empty(), List.of()),
+        new Recovery(7, true, "n1 does not answer; its last log line: main.go:28"));
+    add(
+        new ExitWatch.Exit(
+            60, "n1", 2, false, false, List.of("main.go:28"), Optional.of("panic: no snapshot")));
+    // It was started once more, and is down again.
+    add(new Course.Retry(70, 1));
+
+    assertEquals(
+        "The system did not recover within 7 ms after all faults were cleared: n1 exited with 2 and"
+            + " stayed down: \"panic: no snapshot\"",
+        judge().reason());
   }
 
   /** The names of the records are the format, so renaming one must fail here. */
