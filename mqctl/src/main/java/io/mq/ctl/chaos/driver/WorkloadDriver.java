@@ -18,7 +18,6 @@ import io.mq.ctl.chaos.workload.FinalState;
 import io.mq.ctl.chaos.workload.Generator;
 import io.mq.ctl.chaos.workload.Generator.Drained;
 import io.mq.ctl.chaos.workload.Workload;
-import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
