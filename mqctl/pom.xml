@@ -106,7 +106,7 @@
         <includes>
           <include>client.py</include>
         </includes>
-        <targetPath>io/mq/ctl/systems</targetPath>
+        <targetPath>io/mq/ctl/chaos/systems</targetPath>
       </resource>
     </resources>
     <plugins>

@@ -20,12 +20,12 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.NodeRunner;
-import io.mq.ctl.disk.DiskError;
-import io.mq.ctl.point.Point;
-import io.mq.ctl.point.PointPattern;
-import io.mq.ctl.point.Points;
-import io.mq.ctl.point.StableText;
-import io.mq.ctl.point.Trap;
+import io.mq.ctl.os.disk.DiskError;
+import io.mq.ctl.os.point.Point;
+import io.mq.ctl.os.point.PointPattern;
+import io.mq.ctl.os.point.Points;
+import io.mq.ctl.os.point.StableText;
+import io.mq.ctl.os.point.Trap;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.Timer;
@@ -42,10 +42,10 @@ class ImportRulesTest {
   @Test
   void libraries_stay_in_the_packages_that_wrap_them() {
     neverUses("io.mq.ctl..", resideInAPackage("com.fasterxml.."));
-    neverUses("io.mq.ctl.[cli|shell]..", resideInAPackage("okhttp3.."));
+    neverUses("io.mq.ctl.cli..", resideInAPackage("okhttp3.."));
     noClasses()
         .that()
-        .resideOutsideOfPackage("io.mq.ctl.ui")
+        .resideOutsideOfPackage("io.mq.ctl.cli.ui")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("io.javalin..")
@@ -76,49 +76,63 @@ class ImportRulesTest {
   @Test
   void services_know_nothing_of_the_command_line() {
     neverUses(
-        "io.mq.ctl.[cluster|fault|trigger|sidecar|proxy|sandbox|disk|trace|clock|linux|doctor|chaos|crash|compose|config|support|systems|launch|search|jepsen|report|ui]..",
+        "io.mq.ctl.[chaos|crash|cluster|os|support]..",
         resideInAnyPackage("picocli..", "org.jline..", "io.mq.ctl.cli.."));
+    usesOnly(
+        "io.mq.ctl.cli.ui",
+        not(resideInAnyPackage("picocli..", "org.jline..", "io.mq.ctl.cli.."))
+            .or(resideInAPackage("io.mq.ctl.cli.watch")));
   }
 
   @Test
   void the_sidecar_and_the_supervisor_know_nothing_of_the_rest() {
     DescribedPredicate<JavaClass> others = not(resideInAPackage("io.mq.ctl.."));
-    usesOnly("io.mq.ctl.linux", others);
-    usesOnly("io.mq.ctl.point", others);
-    usesOnly("io.mq.ctl.clock", others.or(resideInAPackage("io.mq.ctl.linux")));
-    usesOnly("io.mq.ctl.trace", others.or(resideInAPackage("io.mq.ctl.[clock|linux]")));
-    usesOnly("io.mq.ctl.disk", others.or(resideInAPackage("io.mq.ctl.[clock|linux|point|trace]")));
+    usesOnly("io.mq.ctl.os.linux", others);
+    usesOnly("io.mq.ctl.os.point", others);
+    usesOnly("io.mq.ctl.os.clock", others.or(resideInAPackage("io.mq.ctl.os.linux")));
+    usesOnly("io.mq.ctl.os.trace", others.or(resideInAPackage("io.mq.ctl.os.[clock|linux]")));
+    usesOnly("io.mq.ctl.os.disk", others.or(resideInAPackage("io.mq.ctl.os.[clock|linux|point|trace]")));
     usesOnly(
         "io.mq.ctl.crash.record",
-        others.or(resideInAnyPackage("io.mq.ctl.crash.model", "io.mq.ctl.[disk|linux|trace]")));
-    usesOnly("io.mq.ctl.sandbox..", others.or(resideInAPackage("io.mq.ctl.[linux|point|sidecar]")));
-    usesOnly("io.mq.ctl.sandbox.view", others.or(resideInAPackage("io.mq.ctl.linux")));
-    usesOnly("io.mq.ctl.sidecar", others.or(resideInAPackage("io.mq.ctl.[clock|disk|point]")));
-    usesOnly("io.mq.ctl.proxy", others.or(resideInAPackage("io.mq.ctl.sidecar")));
+        others.or(resideInAnyPackage("io.mq.ctl.crash.model", "io.mq.ctl.os.[disk|linux|trace]")));
+    usesOnly("io.mq.ctl.os.sandbox..", others.or(resideInAPackage("io.mq.ctl.os.[linux|point|sidecar]")));
+    usesOnly("io.mq.ctl.os.sandbox.view", others.or(resideInAPackage("io.mq.ctl.os.linux")));
+    usesOnly("io.mq.ctl.os.sidecar", others.or(resideInAPackage("io.mq.ctl.os.[clock|disk|point]")));
+    usesOnly("io.mq.ctl.os.proxy", others.or(resideInAPackage("io.mq.ctl.os.sidecar")));
   }
 
   @Test
   void the_doctor_asks_only_the_cluster_and_the_machine() {
     usesOnly(
-        "io.mq.ctl.doctor",
+        "io.mq.ctl.cluster.doctor",
         resideInAnyPackage(
             "java..",
             "com.sun.management",
             "io.mq.shared..",
-            "io.mq.ctl.[cluster|compose|config|fault|sandbox|support].."));
+            "io.mq.ctl.[cluster|support]",
+            "io.mq.ctl.cluster.[admin|compose|config|fault|host|kube|state]",
+            "io.mq.ctl.os.sandbox.."));
   }
 
   @Test
   void only_the_launcher_of_a_chaos_run_knows_what_system_it_tests() {
-    usesOnly("io.mq.ctl.launch", resideInAnyPackage("java..", "io.mq.."));
-    usesOnly(
-        "io.mq.ctl.chaos..",
+    usesOnly("io.mq.ctl.chaos.launch", resideInAnyPackage("java..", "io.mq.."));
+    DescribedPredicate<JavaClass> engine =
+        resideInAPackage("io.mq.ctl.chaos..")
+            .and(
+                not(
+                    resideInAPackage(
+                        "io.mq.ctl.chaos.[jepsen|launch|report|search|session|systems]..")));
+    DescribedPredicate<JavaClass> below =
         resideInAnyPackage(
                 "java..",
                 "javax.xml.stream",
                 "io.mq.shared..",
-                "io.mq.ctl.[chaos|clock|cluster|config|fault|disk|point|sidecar|support|trigger]..")
-            .and(not(belongToAnyOf(Cluster.class, AdminClient.class))));
+                "io.mq.ctl.[cluster|support]",
+                "io.mq.ctl.cluster.[admin|config|fault|host|state|trigger]",
+                "io.mq.ctl.os.[clock|disk|point|sidecar]")
+            .and(not(belongToAnyOf(Cluster.class, AdminClient.class)));
+    classes().that(engine).should().onlyDependOnClassesThat(engine.or(below)).check(MAIN);
   }
 
   @Test
@@ -136,7 +150,7 @@ class ImportRulesTest {
   @Test
   void the_loop_of_a_search_is_pure() {
     usesOnly(
-        "io.mq.ctl.search.loop",
+        "io.mq.ctl.chaos.search.loop",
         resideInAnyPackage("java.lang..", "java.util", "java.util.[function|regex|stream]")
             .and(
                 not(

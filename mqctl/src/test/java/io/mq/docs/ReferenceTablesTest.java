@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cli.base.ExitCode;
-import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.cluster.config.ClusterFileReader;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;
 import io.mq.shared.wire.ErrorCode;

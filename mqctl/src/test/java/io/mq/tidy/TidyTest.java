@@ -41,14 +41,9 @@ class TidyTest {
   private static final Pattern LEFTOVER = Pattern.compile("\\b(FIXME|TODO|XXX)\\b");
   private static final Pattern PACKAGE_BOX = Pattern.compile("  ([a-z.]+)\\[.*](?: --> (.*))?");
 
-  private static final List<String> SHORT_LIVED =
-      List.of(
-          "io.mq.shared.client",
-          "io.mq.ctl.cli",
-          "io.mq.ctl.cluster",
-          "io.mq.ctl.events",
-          "io.mq.ctl.fault",
-          "io.mq.ctl.support");
+  private static final Pattern SHORT_LIVED =
+      Pattern.compile(
+          "io\\.mq\\.(shared\\.client|ctl\\.(cli|support|cluster(?!\\.(bench|script)))).*");
 
   private static List<Source> sources;
 
@@ -100,7 +95,7 @@ class TidyTest {
   void short_commands_start_no_virtual_threads_which_would_hold_up_their_end() {
     List<String> wrong = new ArrayList<>();
     for (Source source : sources) {
-      if (source.isMain() && SHORT_LIVED.stream().anyMatch(source.packageName()::startsWith)) {
+      if (source.isMain() && SHORT_LIVED.matcher(source.packageName()).matches()) {
         collect(source, VIRTUAL, "use CallThreads, which says why", wrong);
       }
     }
@@ -115,7 +110,7 @@ class TidyTest {
       if (source.isMain()
           && !source
               .packageName()
-              .matches("io\\.mq\\.ctl\\.(cluster\\.host|sidecar|proxy|sandbox|trace|disk)")) {
+              .matches("io\\.mq\\.ctl\\.(cluster\\.host|os\\.(sidecar|proxy|sandbox|trace|disk))")) {
         collect(source, asks, "ask the Host, or use a ChildProcess", wrong);
       }
     }

@@ -24,7 +24,7 @@ import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.trial.Trial.Patience;
 import io.mq.ctl.chaos.verdict.DiskFindings;
 import io.mq.ctl.chaos.workload.Availability;
-import io.mq.ctl.fault.Disks;
+import io.mq.ctl.cluster.fault.Disks;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;

@@ -5,7 +5,7 @@ import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
-import io.mq.ctl.config.ClusterSource;
+import io.mq.ctl.cluster.config.ClusterSource;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;

@@ -2,7 +2,7 @@
  * Job: injects faults into a system while clients use it, and judges the recorded history.
  *
  * <p>Import rule: the JDK, {@code shared} and the services of {@code ctl}; never picocli, JLine or
- * OkHttp. It knows neither clusters nor particular systems; {@code ctl.launch} does.
+ * OkHttp. It knows neither clusters nor particular systems; {@code ctl.chaos.launch} does.
  *
  * <p>{@link io.mq.ctl.chaos.ChaosRun} carries out a {@link io.mq.ctl.chaos.trial.Trial}: {@link
  * io.mq.ctl.chaos.nemesis.Nemesis} injects its faults, a {@link io.mq.ctl.chaos.trial.Driver} keeps
@@ -13,7 +13,7 @@
  * <h2>Plugging in</h2>
  *
  * <p><b>A system.</b> Implement {@link io.mq.ctl.chaos.system.SystemUnderTest}, and choose it in
- * {@code ctl.systems.Systems}:
+ * {@code ctl.chaos.systems.Systems}:
  *
  * <ol>
  *   <li>{@link io.mq.ctl.chaos.system.SystemUnderTest#traits} says what it offers to faults.
@@ -23,7 +23,7 @@
  *       operation at a time and answers {@code OK}, {@code FAIL} (it certainly had no effect) or
  *       {@code UNKNOWN}.
  *   <li>{@code start}, {@code stop}, {@code pause}, {@code resume}, {@code inject} and {@code heal}
- *       carry out the faults. A system of processes extends {@code ctl.systems.base.ClusterSystem},
+ *       carry out the faults. A system of processes extends {@code ctl.chaos.systems.base.ClusterSystem},
  *       which has all of them.
  * </ol>
  *

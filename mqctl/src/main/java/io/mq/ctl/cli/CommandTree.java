@@ -60,7 +60,7 @@ import io.mq.ctl.cli.script.RunCommand;
 import io.mq.ctl.cli.script.WaitCommand;
 import io.mq.ctl.cli.script.WhenCommand;
 import io.mq.ctl.cli.user.UserCommand;
-import io.mq.ctl.script.CommandRunner;
+import io.mq.ctl.cluster.script.CommandRunner;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;

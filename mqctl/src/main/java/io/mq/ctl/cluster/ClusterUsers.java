@@ -1,11 +1,11 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.UsersFile;

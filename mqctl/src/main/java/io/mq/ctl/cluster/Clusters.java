@@ -1,5 +1,8 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.Description;
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Needs;
@@ -15,9 +18,6 @@ import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.Description;
-import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.FolderProcesses;
 import io.mq.ctl.cluster.host.Host;
@@ -11,8 +12,7 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.config.OtherProgram;
-import io.mq.ctl.sidecar.SidecarConfig;
+import io.mq.ctl.os.sidecar.SidecarConfig;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;

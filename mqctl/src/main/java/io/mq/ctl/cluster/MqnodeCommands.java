@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.host.NodeProgram;
-import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.wire.Formats;

@@ -1,5 +1,10 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.config.OtherProgram;
+import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
 import io.mq.ctl.cluster.host.FreePorts;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.state.ClusterAccess;
@@ -9,12 +14,7 @@ import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.cluster.state.ProgramState;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterFile.NodeOverrides;
-import io.mq.ctl.config.Fields;
-import io.mq.ctl.config.OtherProgram;
-import io.mq.ctl.config.OtherProgram.PeerPort;
-import io.mq.ctl.sandbox.net.Addresses;
+import io.mq.ctl.os.sandbox.net.Addresses;
 import io.mq.shared.id.NodeId;
 import java.security.SecureRandom;
 import java.util.ArrayList;

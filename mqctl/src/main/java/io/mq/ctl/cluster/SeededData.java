@@ -1,10 +1,10 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.host.FileCopy;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
-import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.NodeProgram;
@@ -9,7 +10,6 @@ import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
-import io.mq.ctl.config.ClusterFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.InitialState;
 import io.mq.shared.config.NodeTiming;

@@ -9,7 +9,7 @@ import io.mq.ctl.chaos.workload.Request;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
-import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.history.Operation;

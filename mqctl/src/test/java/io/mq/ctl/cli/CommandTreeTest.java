@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.output.Terminals;
-import io.mq.ctl.script.Words;
+import io.mq.ctl.cluster.script.Words;
 import io.mq.shared.fault.Effect;
 import java.io.InputStream;
 import java.io.PrintWriter;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.complete.Completions;
+import io.mq.ctl.cli.complete.Completions.Completion;
+import io.mq.ctl.cli.complete.Completions.Meaning;
+import io.mq.ctl.cli.complete.Completions.Names;
 import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.cluster.host.Host.RunState;
-import io.mq.ctl.complete.Completions;
-import io.mq.ctl.complete.Completions.Completion;
-import io.mq.ctl.complete.Completions.Meaning;
-import io.mq.ctl.complete.Completions.Names;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.Writer;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Cases;
 import io.mq.ctl.chaos.schedule.ScheduleFile;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterFileReader;
-import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.ClusterFileReader;
+import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.shared.backup.BackupDamagedException;
 import io.mq.shared.backup.BackupReader;
 import io.mq.shared.config.ConfigException;

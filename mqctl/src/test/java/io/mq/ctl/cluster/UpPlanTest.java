@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cluster.UpPlan.Condition;
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.ClusterFileReader;
 import io.mq.ctl.cluster.host.ChildProcess;
 import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterFileReader;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.config.NodeTiming;

@@ -161,8 +161,8 @@ final class DeclaredInterface implements AutoCloseable {
 
   /** Lists the fields of the files and requests that users write. */
   void addInputFields() throws ReflectiveOperationException {
-    names("cluster file", "ctl.config.ClusterFileReader", "FIELDS");
-    names("cluster file nodes", "ctl.config.ClusterFileReader", "FIELDS_OF_NODE");
+    names("cluster file", "ctl.cluster.config.ClusterFileReader", "FIELDS");
+    names("cluster file nodes", "ctl.cluster.config.ClusterFileReader", "FIELDS_OF_NODE");
     for (String part : List.of("Timing", "Snapshots", "Limits")) {
       for (RecordComponent field : type("shared.config.Node" + part).getRecordComponents()) {
         entries.add("input " + part.toLowerCase(Locale.ROOT) + ": " + field.getName());

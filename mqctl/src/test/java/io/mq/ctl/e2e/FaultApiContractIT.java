@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.fault.Faults;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.Effect.Delay;
 import io.mq.shared.fault.FaultJson.Renewal;

@@ -2,7 +2,7 @@ package io.mq.ctl.chaos.evidence;
 
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.system.SystemUnderTest;
-import io.mq.ctl.clock.ClockRecord;
+import io.mq.ctl.os.clock.ClockRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.mq.ctl.chaos.evidence;
 
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.system.SystemUnderTest;
-import io.mq.ctl.point.Point;
-import io.mq.ctl.point.Points;
+import io.mq.ctl.os.point.Point;
+import io.mq.ctl.os.point.Points;
 import java.time.Instant;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package io.mq.ctl.chaos.evidence;
 
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.system.SystemUnderTest;
-import io.mq.ctl.disk.DiskRecord;
-import io.mq.ctl.disk.PowerLoss;
+import io.mq.ctl.os.disk.DiskRecord;
+import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.ctl.support.ClusterException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -2,8 +2,8 @@ package io.mq.ctl.chaos.evidence;
 
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.system.SystemUnderTest;
-import io.mq.ctl.fault.Machines;
-import io.mq.ctl.sidecar.Conversation;
+import io.mq.ctl.cluster.fault.Machines;
+import io.mq.ctl.os.sidecar.Conversation;
 import java.util.List;
 import java.util.function.Predicate;
 

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.faults;
 
-import io.mq.ctl.fault.NodePoints;
-import io.mq.ctl.point.Trap;
+import io.mq.ctl.cluster.fault.NodePoints;
+import io.mq.ctl.os.point.Trap;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Optional;

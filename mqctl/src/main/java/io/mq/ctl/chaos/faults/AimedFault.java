@@ -2,9 +2,9 @@ package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.system.Need;
-import io.mq.ctl.fault.NodePoints;
-import io.mq.ctl.point.Point;
-import io.mq.ctl.point.Trap;
+import io.mq.ctl.cluster.fault.NodePoints;
+import io.mq.ctl.os.point.Point;
+import io.mq.ctl.os.point.Trap;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;

@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.system.Need;
-import io.mq.ctl.point.Point;
-import io.mq.ctl.point.PointPattern;
-import io.mq.ctl.point.Trap;
+import io.mq.ctl.os.point.Point;
+import io.mq.ctl.os.point.PointPattern;
+import io.mq.ctl.os.point.Trap;
 import java.util.Optional;
 import java.util.OptionalLong;
 

@@ -4,7 +4,7 @@ import io.mq.ctl.chaos.faults.FaultKind.Evidence;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.system.SystemUnderTest.Admin;
-import io.mq.ctl.fault.FaultPlan;
+import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.Block;

@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.system.Need;
-import io.mq.ctl.disk.FileDamage;
+import io.mq.ctl.os.disk.FileDamage;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.FaultSpec;

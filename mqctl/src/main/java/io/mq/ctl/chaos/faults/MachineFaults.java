@@ -2,9 +2,9 @@ package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.system.Need;
-import io.mq.ctl.fault.Machines;
-import io.mq.ctl.fault.Tells;
-import io.mq.ctl.sidecar.Conversation;
+import io.mq.ctl.cluster.fault.Machines;
+import io.mq.ctl.cluster.fault.Tells;
+import io.mq.ctl.os.sidecar.Conversation;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;

@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.cluster.trigger.Condition;
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.trigger.Condition;
 import io.mq.shared.config.ConfigException;
 import java.util.Optional;
 

@@ -1,12 +1,12 @@
 package io.mq.ctl.chaos.system;
 
 import io.mq.ctl.chaos.load.Connector;
-import io.mq.ctl.clock.ClockRecord;
 import io.mq.ctl.cluster.admin.SystemStatus;
-import io.mq.ctl.fault.Disks;
-import io.mq.ctl.fault.FaultPlan;
-import io.mq.ctl.fault.Machines;
-import io.mq.ctl.fault.NodePoints;
+import io.mq.ctl.cluster.fault.Disks;
+import io.mq.ctl.cluster.fault.FaultPlan;
+import io.mq.ctl.cluster.fault.Machines;
+import io.mq.ctl.cluster.fault.NodePoints;
+import io.mq.ctl.os.clock.ClockRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.MessageType;

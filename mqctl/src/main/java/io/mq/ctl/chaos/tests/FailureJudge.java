@@ -4,7 +4,7 @@ import io.mq.ctl.chaos.tests.TestCase.Status;
 import io.mq.ctl.chaos.tests.TestCase.Window;
 import io.mq.ctl.chaos.tests.Traffic.View;
 import io.mq.ctl.chaos.workload.TestEnd;
-import io.mq.ctl.sidecar.Contact;
+import io.mq.ctl.os.sidecar.Contact;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.chaos.tests.TestCase.Window;
-import io.mq.ctl.sidecar.Contact;
-import io.mq.ctl.sidecar.Contact.Exchange;
+import io.mq.ctl.os.sidecar.Contact;
+import io.mq.ctl.os.sidecar.Contact.Exchange;
 import java.net.HttpURLConnection;
 import java.util.Comparator;
 import java.util.HashMap;

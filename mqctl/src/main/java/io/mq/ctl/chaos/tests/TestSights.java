@@ -2,8 +2,8 @@ package io.mq.ctl.chaos.tests;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
-import io.mq.ctl.point.StableText;
-import io.mq.ctl.sidecar.Contact;
+import io.mq.ctl.os.point.StableText;
+import io.mq.ctl.os.sidecar.Contact;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

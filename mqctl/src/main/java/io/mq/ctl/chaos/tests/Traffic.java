@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.tests;
 
-import io.mq.ctl.sidecar.Contact;
+import io.mq.ctl.os.sidecar.Contact;
 import java.util.List;
 
 /**

@@ -9,7 +9,7 @@ import io.mq.ctl.chaos.nemesis.Nemesis;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.schedule.Schedule;
 import io.mq.ctl.chaos.tests.TestPlan;
-import io.mq.ctl.config.Durations;
+import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.history.HistoryRecorder;

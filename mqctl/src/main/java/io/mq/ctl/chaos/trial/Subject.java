@@ -1,7 +1,7 @@
 package io.mq.ctl.chaos.trial;
 
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterSource;
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.ClusterSource;
 import java.nio.file.Path;
 import java.util.Optional;
 

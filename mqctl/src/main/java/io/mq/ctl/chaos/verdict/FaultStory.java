@@ -2,11 +2,11 @@ package io.mq.ctl.chaos.verdict;
 
 import io.mq.ctl.chaos.evidence.DiskWitness;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.disk.DiskError;
-import io.mq.ctl.disk.DiskRecord;
-import io.mq.ctl.disk.FileSystemKind;
-import io.mq.ctl.disk.PowerLoss;
-import io.mq.ctl.point.Point;
+import io.mq.ctl.os.disk.DiskError;
+import io.mq.ctl.os.disk.DiskRecord;
+import io.mq.ctl.os.disk.FileSystemKind;
+import io.mq.ctl.os.disk.PowerLoss;
+import io.mq.ctl.os.point.Point;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

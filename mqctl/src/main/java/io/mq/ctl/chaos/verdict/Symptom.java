@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.verdict;
 
-import io.mq.ctl.point.StableText;
+import io.mq.ctl.os.point.StableText;
 import java.util.Optional;
 
 /**

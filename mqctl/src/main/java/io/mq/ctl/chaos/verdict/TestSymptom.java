@@ -4,7 +4,7 @@ import io.mq.ctl.chaos.verdict.Symptom.Kind;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
-import io.mq.ctl.point.StableText;
+import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.support.ErrorLine;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.Operation;

@@ -1,20 +1,20 @@
 package io.mq.ctl.cli.base;
 
+import io.mq.ctl.cli.complete.Suggestions;
 import io.mq.ctl.cli.output.Printer;
 import io.mq.ctl.cli.output.ReaderWatch;
 import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeSelector;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.compose.ComposeFile;
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.ClusterSource;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
-import io.mq.ctl.complete.Suggestions;
-import io.mq.ctl.compose.ComposeFile;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterSource;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.config.ConfigException;

@@ -1,6 +1,6 @@
 package io.mq.ctl.cli.base;
 
-import io.mq.ctl.script.CommandRunner;
+import io.mq.ctl.cluster.script.CommandRunner;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 

@@ -2,14 +2,14 @@ package io.mq.ctl.cli.base;
 
 import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cli.output.Terminals;
+import io.mq.ctl.cli.shell.Tty;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.script.Interpreter.CapturedOutput;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.script.Interpreter.CapturedOutput;
-import io.mq.ctl.shell.Tty;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;

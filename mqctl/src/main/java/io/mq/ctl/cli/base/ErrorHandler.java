@@ -1,8 +1,8 @@
 package io.mq.ctl.cli.base;
 
 import io.mq.ctl.cli.output.Style;
-import io.mq.ctl.script.ScriptException;
-import io.mq.ctl.script.Utf8Lines;
+import io.mq.ctl.cluster.script.ScriptException;
+import io.mq.ctl.cluster.script.Utf8Lines;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.history.HistoryFormatException;

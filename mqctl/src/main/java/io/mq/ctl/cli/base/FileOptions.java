@@ -1,6 +1,6 @@
 package io.mq.ctl.cli.base;
 
-import io.mq.ctl.config.ClusterSource;
+import io.mq.ctl.cluster.config.ClusterSource;
 import io.mq.ctl.support.ClusterException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.mq.ctl.cli.base;
 
-import io.mq.ctl.config.Durations;
+import io.mq.ctl.cluster.config.Durations;
 import io.mq.shared.config.ConfigException;
 import picocli.CommandLine.TypeConversionException;
 

@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.base;
 
-import io.mq.ctl.complete.Suggestions;
-import io.mq.ctl.script.Keywords;
+import io.mq.ctl.cli.complete.Suggestions;
+import io.mq.ctl.cluster.script.Keywords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,13 +1,13 @@
 package io.mq.ctl.cli.chaos;
 
+import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.CommandGroup;
 import io.mq.ctl.cli.base.ExitCode;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterSource;
-import io.mq.ctl.launch.ChaosLauncher;
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.ClusterSource;
 import io.mq.shared.config.ConfigException;
 import java.util.Optional;
 import picocli.CommandLine;

@@ -1,5 +1,9 @@
 package io.mq.ctl.cli.chaos;
 
+import io.mq.ctl.chaos.launch.ChaosLauncher;
+import io.mq.ctl.chaos.launch.Choices;
+import io.mq.ctl.chaos.search.PointList;
+import io.mq.ctl.chaos.search.loop.Outage;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.cli.base.BaseCommand;
@@ -8,11 +12,7 @@ import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cli.output.Table;
-import io.mq.ctl.launch.ChaosLauncher;
-import io.mq.ctl.launch.Choices;
-import io.mq.ctl.point.Points;
-import io.mq.ctl.search.PointList;
-import io.mq.ctl.search.loop.Outage;
+import io.mq.ctl.os.point.Points;
 import io.mq.ctl.support.ClusterException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

@@ -1,9 +1,9 @@
 package io.mq.ctl.cli.chaos;
 
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.report.Report;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
-import io.mq.ctl.report.Report;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.chaos;
 
+import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.workload.Availability;
@@ -8,8 +9,7 @@ import io.mq.ctl.chaos.workload.Workload;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.TimeSpan;
-import io.mq.ctl.config.OtherSystem;
-import io.mq.ctl.launch.Choices;
+import io.mq.ctl.cluster.config.OtherSystem;
 import io.mq.ctl.support.ClusterException;
 import java.util.ArrayList;
 import java.util.Optional;

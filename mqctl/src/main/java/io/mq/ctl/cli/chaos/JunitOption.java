@@ -1,9 +1,9 @@
 package io.mq.ctl.cli.chaos;
 
+import io.mq.ctl.chaos.report.JunitFile;
+import io.mq.ctl.chaos.report.JunitFile.Case;
 import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
-import io.mq.ctl.report.JunitFile;
-import io.mq.ctl.report.JunitFile.Case;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;

@@ -2,13 +2,13 @@ package io.mq.ctl.cli.chaos;
 
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.systems.maelstrom.Latency;
 import io.mq.ctl.chaos.txn.Level;
 import io.mq.ctl.chaos.workload.Topology;
 import io.mq.ctl.chaos.workload.Workloads;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.systems.maelstrom.Latency;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;

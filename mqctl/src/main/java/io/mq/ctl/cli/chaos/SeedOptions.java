@@ -1,12 +1,12 @@
 package io.mq.ctl.cli.chaos;
 
+import io.mq.ctl.chaos.launch.SeedRunner;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.TimeSpan;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.Fields;
-import io.mq.ctl.config.OtherProgram;
-import io.mq.ctl.launch.SeedRunner;
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.support.ClusterException;
 import java.nio.file.Path;
 import java.time.Duration;

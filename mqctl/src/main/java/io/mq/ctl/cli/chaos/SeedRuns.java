@@ -2,15 +2,15 @@ package io.mq.ctl.cli.chaos;
 
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.launch.SeedRunner.Results;
+import io.mq.ctl.chaos.report.JunitFile.Case;
+import io.mq.ctl.chaos.report.JunitFile.Outcome;
 import io.mq.ctl.chaos.verdict.RunVerdict;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
-import io.mq.ctl.launch.SeedRunner.Results;
-import io.mq.ctl.report.JunitFile.Case;
-import io.mq.ctl.report.JunitFile.Outcome;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.time.Duration;

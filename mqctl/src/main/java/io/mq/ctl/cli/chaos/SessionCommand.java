@@ -2,6 +2,7 @@ package io.mq.ctl.cli.chaos;
 
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.load.Connector;
+import io.mq.ctl.chaos.session.TestSession;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ErrorHandler;
@@ -10,8 +11,7 @@ import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.session.TestSession;
+import io.mq.ctl.cluster.config.ClusterFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -5,7 +5,7 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.Membership;
-import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.cluster.config.ClusterFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -3,8 +3,8 @@ package io.mq.ctl.cli.fault;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.cluster.host.Host.RunState;
-import io.mq.ctl.fault.Faults;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 

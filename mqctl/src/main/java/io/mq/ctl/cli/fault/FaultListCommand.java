@@ -3,7 +3,7 @@ package io.mq.ctl.cli.fault;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Table;
-import io.mq.ctl.fault.Faults;
+import io.mq.ctl.cluster.fault.Faults;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.fault.PacketCount;

@@ -2,7 +2,7 @@ package io.mq.ctl.cli.fault;
 
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.fault.Partition;
+import io.mq.ctl.cluster.fault.Partition;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -2,10 +2,10 @@ package io.mq.ctl.cli.help;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cli.complete.Completions;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterFolder;
-import io.mq.ctl.complete.Completions;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;

@@ -2,7 +2,7 @@ package io.mq.ctl.cli.help;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
-import io.mq.ctl.complete.Completions;
+import io.mq.ctl.cli.complete.Completions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

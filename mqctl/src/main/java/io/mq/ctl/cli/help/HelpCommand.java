@@ -3,7 +3,7 @@ package io.mq.ctl.cli.help;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.UnknownCommand;
-import io.mq.ctl.script.Keywords;
+import io.mq.ctl.cluster.script.Keywords;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

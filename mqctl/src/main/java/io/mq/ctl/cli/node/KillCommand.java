@@ -2,9 +2,9 @@ package io.mq.ctl.cli.node;
 
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
+import io.mq.ctl.cli.complete.Completions.ActsOn;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Host.RunState;
-import io.mq.ctl.complete.Completions.ActsOn;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Command;

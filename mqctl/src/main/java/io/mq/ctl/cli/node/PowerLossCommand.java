@@ -2,12 +2,12 @@ package io.mq.ctl.cli.node;
 
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
+import io.mq.ctl.cli.complete.Completions.ActsOn;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.fault.ProgramDisks;
+import io.mq.ctl.cluster.fault.Tells;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.NodeKind;
-import io.mq.ctl.complete.Completions.ActsOn;
-import io.mq.ctl.fault.ProgramDisks;
-import io.mq.ctl.fault.Tells;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.List;

@@ -4,8 +4,8 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
-import io.mq.ctl.explain.Diagnosis;
-import io.mq.ctl.fault.Faults;
+import io.mq.ctl.cluster.explain.Diagnosis;
+import io.mq.ctl.cluster.fault.Faults;
 import io.mq.shared.json.Json;
 import picocli.CommandLine.Command;
 

@@ -1,7 +1,7 @@
 package io.mq.ctl.cli.queue;
 
-import io.mq.ctl.bench.BenchPlan;
 import io.mq.ctl.cli.base.RequestException;
+import io.mq.ctl.cluster.bench.BenchPlan;
 import io.mq.shared.client.MqSession;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.mq.ctl.cli.queue;
 
-import io.mq.ctl.bench.BenchPlan;
+import io.mq.ctl.cluster.bench.BenchPlan;
 import io.mq.shared.client.MqSession;
 import picocli.CommandLine.Command;
 

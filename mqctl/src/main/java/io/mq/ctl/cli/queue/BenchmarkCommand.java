@@ -1,16 +1,16 @@
 package io.mq.ctl.cli.queue;
 
-import io.mq.ctl.bench.BenchClient;
-import io.mq.ctl.bench.BenchPlan;
-import io.mq.ctl.bench.BenchResult;
-import io.mq.ctl.bench.BenchRun;
-import io.mq.ctl.bench.Trend;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.RequestException;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cluster.bench.BenchClient;
+import io.mq.ctl.cluster.bench.BenchPlan;
+import io.mq.ctl.cluster.bench.BenchResult;
+import io.mq.ctl.cluster.bench.BenchRun;
+import io.mq.ctl.cluster.bench.Trend;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.ClusterException;

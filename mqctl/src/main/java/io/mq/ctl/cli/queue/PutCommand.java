@@ -3,7 +3,7 @@ package io.mq.ctl.cli.queue;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.RequestException;
 import io.mq.ctl.cli.base.TimeSpan;
-import io.mq.ctl.script.Utf8Lines;
+import io.mq.ctl.cluster.script.Utf8Lines;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;

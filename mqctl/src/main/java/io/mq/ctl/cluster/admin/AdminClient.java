@@ -4,7 +4,7 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.sidecar.ProgramStatus;
+import io.mq.ctl.os.sidecar.ProgramStatus;
 import io.mq.shared.backup.BackupWriter;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.client.Http;

@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster.admin;
 
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
-import io.mq.ctl.sidecar.ProgramStatus;
+import io.mq.ctl.os.sidecar.ProgramStatus;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import java.util.Optional;

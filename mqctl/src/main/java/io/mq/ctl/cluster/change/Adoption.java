@@ -1,6 +1,9 @@
 package io.mq.ctl.cluster.change;
 
 import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.cluster.config.Description;
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.RunningNode;
 import io.mq.ctl.cluster.host.ThisMachine;
@@ -10,9 +13,6 @@ import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.NodeSetup;
-import io.mq.ctl.config.ClusterFile.NodeOverrides;
-import io.mq.ctl.config.Description;
-import io.mq.ctl.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeAddress;

@@ -2,14 +2,14 @@ package io.mq.ctl.cluster.host;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.mq.ctl.cluster.config.Container;
+import io.mq.ctl.cluster.config.Container.Mount;
+import io.mq.ctl.cluster.config.Container.Program;
 import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.config.Container;
-import io.mq.ctl.config.Container.Mount;
-import io.mq.ctl.config.Container.Program;
-import io.mq.ctl.sandbox.SandboxConfig;
+import io.mq.ctl.os.sandbox.SandboxConfig;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.io.IOException;

@@ -1,15 +1,15 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cluster.config.Container;
+import io.mq.ctl.cluster.config.Container.Image;
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProgramState;
-import io.mq.ctl.config.Container;
-import io.mq.ctl.config.Container.Image;
-import io.mq.ctl.config.Fields;
-import io.mq.ctl.sandbox.UserNamespace;
+import io.mq.ctl.os.sandbox.UserNamespace;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.File;

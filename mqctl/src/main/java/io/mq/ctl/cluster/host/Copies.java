@@ -2,13 +2,13 @@ package io.mq.ctl.cluster.host;
 
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 
+import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.config.FileTree;
+import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.DataFolder;
 import io.mq.ctl.cluster.state.NodeUser;
-import io.mq.ctl.config.Fields;
-import io.mq.ctl.config.FileTree;
-import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;

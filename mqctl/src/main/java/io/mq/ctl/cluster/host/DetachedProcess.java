@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.state.ClusterFolder;
-import io.mq.ctl.sidecar.NodeStart;
+import io.mq.ctl.os.sidecar.NodeStart;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.io.InputStream;

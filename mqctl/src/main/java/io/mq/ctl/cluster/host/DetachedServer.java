@@ -4,7 +4,7 @@ import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.sidecar.Sockets;
+import io.mq.ctl.os.sidecar.Sockets;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;

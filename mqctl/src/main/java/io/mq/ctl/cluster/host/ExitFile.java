@@ -4,7 +4,7 @@ import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeLog;
-import io.mq.ctl.sidecar.NodeStart;
+import io.mq.ctl.os.sidecar.NodeStart;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;

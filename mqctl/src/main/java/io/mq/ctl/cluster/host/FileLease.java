@@ -1,6 +1,6 @@
 package io.mq.ctl.cluster.host;
 
-import io.mq.ctl.linux.Linux;
+import io.mq.ctl.os.linux.Linux;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
-import io.mq.ctl.config.OtherProgram;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.host.Host.Signal;
 import io.mq.ctl.cluster.state.ProcessIdentity;
-import io.mq.ctl.disk.Supervisor;
-import io.mq.ctl.sidecar.Sockets;
+import io.mq.ctl.os.disk.Supervisor;
+import io.mq.ctl.os.sidecar.Sockets;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.config.OtherProgram;
+import io.mq.ctl.cluster.config.OtherSystem;
 import io.mq.ctl.cluster.state.NodeUser;
-import io.mq.ctl.config.Fields;
-import io.mq.ctl.config.OtherProgram;
-import io.mq.ctl.config.OtherSystem;
-import io.mq.ctl.disk.Supervisor;
-import io.mq.ctl.disk.Supervisor.Job;
-import io.mq.ctl.sandbox.Obstacle;
-import io.mq.ctl.sandbox.UserNamespace;
+import io.mq.ctl.os.disk.Supervisor;
+import io.mq.ctl.os.disk.Supervisor.Job;
+import io.mq.ctl.os.sandbox.Obstacle;
+import io.mq.ctl.os.sandbox.UserNamespace;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.nio.file.Files;

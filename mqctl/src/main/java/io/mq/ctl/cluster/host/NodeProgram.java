@@ -1,5 +1,7 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cluster.config.OtherProgram;
+import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
 import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -9,10 +11,8 @@ import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
-import io.mq.ctl.config.OtherProgram;
-import io.mq.ctl.config.OtherProgram.PeerPort;
-import io.mq.ctl.disk.Supervisor.Job;
-import io.mq.ctl.sidecar.SidecarConfig;
+import io.mq.ctl.os.disk.Supervisor.Job;
+import io.mq.ctl.os.sidecar.SidecarConfig;
 import io.mq.ctl.support.ClusterException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.mq.ctl.cluster.host;
 
-import io.mq.ctl.sidecar.Sockets;
+import io.mq.ctl.os.sidecar.Sockets;
 import java.util.List;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package io.mq.ctl.cluster.host;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.ctl.sandbox.Entrance;
+import io.mq.ctl.os.sandbox.Entrance;
 import io.mq.shared.client.Dialer;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.cluster.state.ProgramState;
-import io.mq.ctl.config.OtherProgram;
-import io.mq.ctl.sandbox.UserNamespace;
+import io.mq.ctl.os.sandbox.UserNamespace;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;

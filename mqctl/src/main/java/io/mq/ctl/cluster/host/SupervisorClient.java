@@ -1,16 +1,16 @@
 package io.mq.ctl.cluster.host;
 
-import io.mq.ctl.clock.ClockRecord;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
-import io.mq.ctl.disk.DiskRecord;
-import io.mq.ctl.disk.PowerLoss;
-import io.mq.ctl.sidecar.ContactLog;
-import io.mq.ctl.sidecar.Conversation;
-import io.mq.ctl.sidecar.NodeStart;
+import io.mq.ctl.os.clock.ClockRecord;
+import io.mq.ctl.os.disk.DiskRecord;
+import io.mq.ctl.os.disk.PowerLoss;
+import io.mq.ctl.os.sidecar.ContactLog;
+import io.mq.ctl.os.sidecar.Conversation;
+import io.mq.ctl.os.sidecar.NodeStart;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;

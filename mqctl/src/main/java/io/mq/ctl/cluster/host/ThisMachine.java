@@ -1,12 +1,12 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProcessIdentity;
 import io.mq.ctl.cluster.state.ProgramState;
-import io.mq.ctl.config.ClusterFile.NodeOverrides;
-import io.mq.ctl.sandbox.Entrance;
+import io.mq.ctl.os.sandbox.Entrance;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;

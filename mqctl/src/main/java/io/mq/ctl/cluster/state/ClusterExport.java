@@ -1,9 +1,9 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.Description;
-import io.mq.ctl.config.Field;
-import io.mq.ctl.config.Fields;
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.Description;
+import io.mq.ctl.cluster.config.Field;
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.shared.json.Json;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.ClusterFile;
+import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.files.AtomicFile;

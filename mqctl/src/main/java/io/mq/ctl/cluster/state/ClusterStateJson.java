@@ -1,8 +1,8 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.ClusterFile.NodeOverrides;
-import io.mq.ctl.config.OtherProgram;
-import io.mq.ctl.config.OtherProgram.PeerPort;
+import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.cluster.config.OtherProgram;
+import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;

@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.Fields;
-import io.mq.ctl.config.OtherProgram.PeerPort;
+import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
 import io.mq.shared.config.NodeTiming;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;

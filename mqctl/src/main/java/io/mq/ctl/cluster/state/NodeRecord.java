@@ -1,6 +1,6 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
 import io.mq.shared.id.NodeId;
 import java.util.Optional;
 

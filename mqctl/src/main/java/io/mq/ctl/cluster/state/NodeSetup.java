@@ -1,10 +1,10 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.Description;
-import io.mq.ctl.config.Field;
-import io.mq.ctl.config.Fields;
-import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.Description;
+import io.mq.ctl.cluster.config.Field;
+import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.config.OtherProgram;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.OtherProgram;
-import io.mq.ctl.config.OtherSystem;
+import io.mq.ctl.cluster.config.OtherProgram;
+import io.mq.ctl.cluster.config.OtherSystem;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.nio.file.FileSystems;

@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.OtherProgram;
-import io.mq.ctl.config.OtherProgram.PeerPort;
+import io.mq.ctl.cluster.config.OtherProgram;
+import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.Description;
-import io.mq.ctl.config.Field;
-import io.mq.ctl.config.Fields;
+import io.mq.ctl.cluster.config.Description;
+import io.mq.ctl.cluster.config.Field;
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import io.mq.shared.config.NodeSnapshots;

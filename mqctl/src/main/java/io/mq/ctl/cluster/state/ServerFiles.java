@@ -1,9 +1,9 @@
 package io.mq.ctl.cluster.state;
 
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.config.ServersFile;
 import io.mq.ctl.cluster.state.ClusterAccess.Tls;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.Fields;
-import io.mq.ctl.config.ServersFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.config.ConfigException;

@@ -1,6 +1,6 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.config.ServersFile.Server;
+import io.mq.ctl.cluster.config.ServersFile.Server;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Path;
 import java.util.ArrayList;

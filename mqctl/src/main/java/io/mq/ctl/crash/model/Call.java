@@ -1,6 +1,6 @@
 package io.mq.ctl.crash.model;
 
-import static io.mq.ctl.disk.Loss.PAGE;
+import static io.mq.ctl.os.disk.Loss.PAGE;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.mq.ctl.crash.model;
 
-import io.mq.ctl.disk.Loss;
+import io.mq.ctl.os.disk.Loss;
 import java.util.List;
 
 /** The keys by which failing states are grouped. They hold no numbers of calls or files. */

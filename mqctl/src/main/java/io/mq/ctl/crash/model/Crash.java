@@ -1,7 +1,7 @@
 package io.mq.ctl.crash.model;
 
-import io.mq.ctl.disk.FileSystemKind;
-import io.mq.ctl.disk.Loss;
+import io.mq.ctl.os.disk.FileSystemKind;
+import io.mq.ctl.os.disk.Loss;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

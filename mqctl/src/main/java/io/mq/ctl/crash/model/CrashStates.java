@@ -1,8 +1,8 @@
 package io.mq.ctl.crash.model;
 
 import io.mq.ctl.crash.model.Crash.Data;
-import io.mq.ctl.disk.FileSystemKind;
-import io.mq.ctl.disk.Loss;
+import io.mq.ctl.os.disk.FileSystemKind;
+import io.mq.ctl.os.disk.Loss;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

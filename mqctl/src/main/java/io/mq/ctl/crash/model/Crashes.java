@@ -1,15 +1,15 @@
 package io.mq.ctl.crash.model;
 
-import static io.mq.ctl.disk.FileSystemKind.BTRFS;
-import static io.mq.ctl.disk.FileSystemKind.EXT4;
-import static io.mq.ctl.disk.FileSystemKind.XFS;
-import static io.mq.ctl.disk.Loss.PAGE;
-import static io.mq.ctl.disk.Loss.SECTOR;
+import static io.mq.ctl.os.disk.FileSystemKind.BTRFS;
+import static io.mq.ctl.os.disk.FileSystemKind.EXT4;
+import static io.mq.ctl.os.disk.FileSystemKind.XFS;
+import static io.mq.ctl.os.disk.Loss.PAGE;
+import static io.mq.ctl.os.disk.Loss.SECTOR;
 
 import io.mq.ctl.crash.model.Crash.Data;
 import io.mq.ctl.crash.model.Crash.Version;
-import io.mq.ctl.disk.FileSystemKind;
-import io.mq.ctl.disk.Loss;
+import io.mq.ctl.os.disk.FileSystemKind;
+import io.mq.ctl.os.disk.Loss;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.mq.ctl.crash.model;
 
-import static io.mq.ctl.disk.Loss.PAGE;
+import static io.mq.ctl.os.disk.Loss.PAGE;
 
-import io.mq.ctl.disk.DiskError;
+import io.mq.ctl.os.disk.DiskError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.mq.ctl.crash.model;
 
-import io.mq.ctl.disk.FileSystemKind;
+import io.mq.ctl.os.disk.FileSystemKind;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;

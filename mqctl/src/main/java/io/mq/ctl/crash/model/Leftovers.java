@@ -1,6 +1,6 @@
 package io.mq.ctl.crash.model;
 
-import io.mq.ctl.disk.Loss;
+import io.mq.ctl.os.disk.Loss;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

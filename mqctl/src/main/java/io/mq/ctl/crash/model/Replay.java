@@ -1,10 +1,10 @@
 package io.mq.ctl.crash.model;
 
-import static io.mq.ctl.disk.Loss.PAGE;
+import static io.mq.ctl.os.disk.Loss.PAGE;
 
 import io.mq.ctl.crash.model.Crash.Data;
 import io.mq.ctl.crash.model.Crash.Version;
-import io.mq.ctl.disk.FileSystemKind;
+import io.mq.ctl.os.disk.FileSystemKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;

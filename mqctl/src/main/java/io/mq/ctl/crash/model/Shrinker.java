@@ -2,7 +2,7 @@ package io.mq.ctl.crash.model;
 
 import io.mq.ctl.crash.model.Crash.Data;
 import io.mq.ctl.crash.model.Crash.Version;
-import io.mq.ctl.disk.Loss;
+import io.mq.ctl.os.disk.Loss;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.mq.ctl.crash.model;
 
 import io.mq.ctl.crash.model.Crash.Version;
 import io.mq.ctl.crash.model.Finding.Line;
-import io.mq.ctl.disk.FileSystemKind;
-import io.mq.ctl.disk.Loss;
+import io.mq.ctl.os.disk.FileSystemKind;
+import io.mq.ctl.os.disk.Loss;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -2,10 +2,10 @@ package io.mq.ctl.crash.record;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
-import io.mq.ctl.linux.Linux;
-import io.mq.ctl.trace.Caller;
-import io.mq.ctl.trace.Caller.Target;
-import io.mq.ctl.trace.Tracer.Held;
+import io.mq.ctl.os.linux.Linux;
+import io.mq.ctl.os.trace.Caller;
+import io.mq.ctl.os.trace.Caller.Target;
+import io.mq.ctl.os.trace.Tracer.Held;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -1,6 +1,6 @@
 package io.mq.ctl.crash.record;
 
-import static io.mq.ctl.disk.Loss.PAGE;
+import static io.mq.ctl.os.disk.Loss.PAGE;
 
 import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.model.Call;
@@ -9,10 +9,10 @@ import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.model.Times;
-import io.mq.ctl.disk.PinnedFile;
-import io.mq.ctl.trace.Caller;
-import io.mq.ctl.trace.Caller.Mapping;
-import io.mq.ctl.trace.Caller.Target;
+import io.mq.ctl.os.disk.PinnedFile;
+import io.mq.ctl.os.trace.Caller;
+import io.mq.ctl.os.trace.Caller.Mapping;
+import io.mq.ctl.os.trace.Caller.Target;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;

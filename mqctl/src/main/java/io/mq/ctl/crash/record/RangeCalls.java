@@ -1,16 +1,16 @@
 package io.mq.ctl.crash.record;
 
-import static io.mq.ctl.disk.Loss.PAGE;
+import static io.mq.ctl.os.disk.Loss.PAGE;
 
 import io.mq.ctl.crash.model.Bytes;
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.record.LiveFolder.Node;
-import io.mq.ctl.disk.PinnedFile;
-import io.mq.ctl.linux.Linux;
-import io.mq.ctl.trace.Caller;
-import io.mq.ctl.trace.Caller.Target;
-import io.mq.ctl.trace.Syscall;
-import io.mq.ctl.trace.Tracer.Held;
+import io.mq.ctl.os.disk.PinnedFile;
+import io.mq.ctl.os.linux.Linux;
+import io.mq.ctl.os.trace.Caller;
+import io.mq.ctl.os.trace.Caller.Target;
+import io.mq.ctl.os.trace.Syscall;
+import io.mq.ctl.os.trace.Tracer.Held;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

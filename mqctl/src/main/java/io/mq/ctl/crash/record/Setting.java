@@ -1,6 +1,6 @@
 package io.mq.ctl.crash.record;
 
-import io.mq.ctl.linux.MountTable;
+import io.mq.ctl.os.linux.MountTable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

@@ -1,19 +1,19 @@
 package io.mq.ctl.crash.record;
 
-import static io.mq.ctl.linux.Linux.EBUSY;
-import static io.mq.ctl.linux.Linux.EOVERFLOW;
-import static io.mq.ctl.linux.Linux.EROFS;
-import static io.mq.ctl.linux.Linux.EXDEV;
+import static io.mq.ctl.os.linux.Linux.EBUSY;
+import static io.mq.ctl.os.linux.Linux.EOVERFLOW;
+import static io.mq.ctl.os.linux.Linux.EROFS;
+import static io.mq.ctl.os.linux.Linux.EXDEV;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.mq.ctl.crash.record.Outside.Obstacle;
-import io.mq.ctl.disk.PinnedFile;
-import io.mq.ctl.linux.Linux;
-import io.mq.ctl.linux.MountTable;
-import io.mq.ctl.linux.MountTable.Mount;
-import io.mq.ctl.trace.Caller;
-import io.mq.ctl.trace.Syscall;
-import io.mq.ctl.trace.Tracer.Held;
+import io.mq.ctl.os.disk.PinnedFile;
+import io.mq.ctl.os.linux.Linux;
+import io.mq.ctl.os.linux.MountTable;
+import io.mq.ctl.os.linux.MountTable.Mount;
+import io.mq.ctl.os.trace.Caller;
+import io.mq.ctl.os.trace.Syscall;
+import io.mq.ctl.os.trace.Tracer.Held;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

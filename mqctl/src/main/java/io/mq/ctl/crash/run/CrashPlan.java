@@ -1,6 +1,6 @@
 package io.mq.ctl.crash.run;
 
-import io.mq.ctl.disk.FileSystemKind;
+import io.mq.ctl.os.disk.FileSystemKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.mq.ctl.crash.run.CrashResult.Found;
 import io.mq.ctl.crash.run.CrashResult.RealKill;
 import io.mq.ctl.crash.run.CrashResult.Tally;
 import io.mq.ctl.crash.run.CrashResult.Verdict;
-import io.mq.ctl.disk.FileSystemKind;
+import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.shared.json.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.mq.ctl.crash.run;
 
-import io.mq.ctl.linux.Linux;
-import io.mq.ctl.linux.RawPaths;
+import io.mq.ctl.os.linux.Linux;
+import io.mq.ctl.os.linux.RawPaths;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -2,8 +2,8 @@ package io.mq.ctl.crash.run;
 
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.record.Roots;
-import io.mq.ctl.sandbox.view.View;
-import io.mq.ctl.sandbox.view.ViewSpec;
+import io.mq.ctl.os.sandbox.view.View;
+import io.mq.ctl.os.sandbox.view.ViewSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.mq.ctl.crash.run;
 
-import static io.mq.ctl.disk.Loss.PAGE;
+import static io.mq.ctl.os.disk.Loss.PAGE;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.mq.ctl.crash.model.Bytes;

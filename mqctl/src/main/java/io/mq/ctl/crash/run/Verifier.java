@@ -6,7 +6,7 @@ import io.mq.ctl.crash.record.Intervention;
 import io.mq.ctl.crash.record.Recording;
 import io.mq.ctl.crash.run.CrashResult.Found;
 import io.mq.ctl.crash.run.CrashResult.RealKill;
-import io.mq.ctl.disk.Loss;
+import io.mq.ctl.os.disk.Loss;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

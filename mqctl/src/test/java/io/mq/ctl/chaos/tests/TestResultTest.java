@@ -7,7 +7,7 @@ import io.mq.ctl.chaos.tests.TestCase.Status;
 import io.mq.ctl.chaos.tests.TestCase.Window;
 import io.mq.ctl.chaos.tests.Traffic.View;
 import io.mq.ctl.chaos.workload.TestEnd;
-import io.mq.ctl.sidecar.Contact;
+import io.mq.ctl.os.sidecar.Contact;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package io.mq.ctl.chaos.txn;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.mq.ctl.chaos.jepsen.HistoryFile;
 import io.mq.ctl.chaos.txn.SimulatedDatabase.Bug;
 import io.mq.ctl.chaos.txn.SimulatedDatabase.Load;
 import io.mq.ctl.chaos.txn.Transactions.Model;
 import io.mq.ctl.chaos.verdict.HistoryVerdict;
-import io.mq.ctl.jepsen.HistoryFile;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryExport;

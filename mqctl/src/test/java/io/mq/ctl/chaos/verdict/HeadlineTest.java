@@ -3,8 +3,8 @@ package io.mq.ctl.chaos.verdict;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.chaos.verdict.Timeline.Leader;
-import io.mq.ctl.disk.DiskRecord;
-import io.mq.ctl.disk.PowerLoss;
+import io.mq.ctl.os.disk.DiskRecord;
+import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;

@@ -2,12 +2,12 @@ package io.mq.ctl.cli.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.load.WorkloadPlan;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
-import io.mq.ctl.config.ClusterFileReader;
-import io.mq.ctl.config.ClusterSource;
-import io.mq.ctl.launch.Choices;
+import io.mq.ctl.cluster.config.ClusterFileReader;
+import io.mq.ctl.cluster.config.ClusterSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -3,12 +3,12 @@ package io.mq.ctl.cli.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.report.JunitXml;
 import io.mq.ctl.chaos.verdict.HistoryFiles;
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Terminals;
-import io.mq.ctl.report.JunitXml;
 import io.mq.shared.json.Json;
 import java.io.InputStream;
 import java.io.PrintWriter;

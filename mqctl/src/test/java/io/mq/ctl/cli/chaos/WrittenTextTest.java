@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.load.WorkloadPlan;
+import io.mq.ctl.chaos.report.Report;
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.output.Terminals;
-import io.mq.ctl.config.ClusterSource;
-import io.mq.ctl.report.Report;
+import io.mq.ctl.cluster.config.ClusterSource;
 import io.mq.shared.json.Yaml;
 import java.io.IOException;
 import java.io.InputStream;

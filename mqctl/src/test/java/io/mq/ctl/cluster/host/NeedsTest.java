@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.config.ClusterFileReader;
-import io.mq.ctl.config.OtherProgram;
+import io.mq.ctl.cluster.config.ClusterFileReader;
+import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.support.ClusterException;
 import java.nio.file.Files;
 import java.nio.file.Path;

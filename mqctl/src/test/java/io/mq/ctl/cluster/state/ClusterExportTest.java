@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cluster.NewCluster;
 import io.mq.ctl.cluster.StateHome;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterFile.NodeOverrides;
-import io.mq.ctl.config.ClusterFileReader;
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.cluster.config.ClusterFileReader;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;

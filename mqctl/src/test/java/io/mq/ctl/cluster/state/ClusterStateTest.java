@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cluster.NewCluster;
 import io.mq.ctl.cluster.StateHome;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterFile.NodeOverrides;
-import io.mq.ctl.config.Description;
-import io.mq.ctl.config.Fields;
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.cluster.config.Description;
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.config.NodeTiming;

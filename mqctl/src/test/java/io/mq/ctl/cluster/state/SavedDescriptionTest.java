@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.mq.ctl.cluster.NewCluster;
 import io.mq.ctl.cluster.StateHome;
-import io.mq.ctl.config.ClusterFile;
-import io.mq.ctl.config.ClusterFileReader;
-import io.mq.ctl.config.Description;
-import io.mq.ctl.config.Fields;
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.ClusterFileReader;
+import io.mq.ctl.cluster.config.Description;
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.json.Json;
 import java.nio.file.FileSystem;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.cluster.config.ServersFile;
 import io.mq.ctl.cluster.state.ServerFiles.Rotation;
-import io.mq.ctl.config.ServersFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.NodeAddress;

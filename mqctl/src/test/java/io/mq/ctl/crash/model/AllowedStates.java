@@ -1,11 +1,11 @@
 package io.mq.ctl.crash.model;
 
-import static io.mq.ctl.disk.FileSystemKind.BTRFS;
-import static io.mq.ctl.disk.Loss.PAGE;
+import static io.mq.ctl.os.disk.FileSystemKind.BTRFS;
+import static io.mq.ctl.os.disk.Loss.PAGE;
 
 import io.mq.ctl.crash.model.Crash.Data;
-import io.mq.ctl.disk.FileSystemKind;
-import io.mq.ctl.disk.Loss;
+import io.mq.ctl.os.disk.FileSystemKind;
+import io.mq.ctl.os.disk.Loss;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;

@@ -1,15 +1,15 @@
 package io.mq.ctl.crash.model;
 
-import static io.mq.ctl.disk.FileSystemKind.BTRFS;
-import static io.mq.ctl.disk.FileSystemKind.EXT4;
-import static io.mq.ctl.disk.FileSystemKind.XFS;
+import static io.mq.ctl.os.disk.FileSystemKind.BTRFS;
+import static io.mq.ctl.os.disk.FileSystemKind.EXT4;
+import static io.mq.ctl.os.disk.FileSystemKind.XFS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.crash.model.Failure.Errno;
-import io.mq.ctl.disk.FileSystemKind;
-import io.mq.ctl.disk.Loss;
+import io.mq.ctl.os.disk.FileSystemKind;
+import io.mq.ctl.os.disk.Loss;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.ctl.Waits;
 import io.mq.ctl.crash.model.RealDisk.Run;
-import io.mq.ctl.disk.FileSystemKind;
-import io.mq.ctl.disk.Loss;
-import io.mq.ctl.trace.Syscall;
+import io.mq.ctl.os.disk.FileSystemKind;
+import io.mq.ctl.os.disk.Loss;
+import io.mq.ctl.os.trace.Syscall;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Failure.Errno;
 import io.mq.ctl.crash.model.Folder;
-import io.mq.ctl.linux.MountTable;
+import io.mq.ctl.os.linux.MountTable;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;

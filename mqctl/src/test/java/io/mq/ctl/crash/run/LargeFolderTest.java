@@ -14,7 +14,7 @@ import io.mq.ctl.crash.model.Trees;
 import io.mq.ctl.crash.record.FolderReader;
 import io.mq.ctl.crash.record.Originals;
 import io.mq.ctl.crash.record.Roots;
-import io.mq.ctl.disk.FileSystemKind;
+import io.mq.ctl.os.disk.FileSystemKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.mq.ctl.crash.model.CrashStates;
 import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Findings.Answer;
 import io.mq.ctl.crash.model.Program;
-import io.mq.ctl.disk.FileSystemKind;
+import io.mq.ctl.os.disk.FileSystemKind;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -1,0 +1,191 @@
+package io.mq.ctl.chaos.launch;
+
+import io.mq.ctl.chaos.ChaosRun;
+import io.mq.ctl.chaos.KeptData;
+import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.RunSpec;
+import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.evidence.Witness;
+import io.mq.ctl.chaos.faults.SupportedFaults;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.report.Report;
+import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.system.SystemUnderTest;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.tests.TestHost;
+import io.mq.ctl.chaos.trial.Site;
+import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.fault.NodePoints;
+import io.mq.ctl.cluster.host.Containers;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A running system on which trials run, one after the other. Closing it removes a temporary one.
+ */
+public final class Testbed implements AutoCloseable {
+
+  private final SystemUnderTest system;
+  private final Optional<Cluster> cluster;
+  private final Optional<ClusterTests> tests;
+  private final List<String> texts;
+  private final Runnable remove;
+  private boolean wasUsed;
+  private boolean hasJustPassed;
+  private boolean awaitsTests = true;
+  private boolean keepsData;
+  private long startMillis;
+
+  /**
+   * Takes over a system.
+   *
+   * @param cluster is absent for nodes that are no cluster
+   * @param texts in which its nodes and clients may use environment variables
+   * @param remove is called after the system has been closed
+   */
+  Testbed(SystemUnderTest system, Optional<Cluster> cluster, List<String> texts, Runnable remove) {
+    this.system = system;
+    this.cluster = cluster;
+    this.tests = cluster.map(ClusterTests::new);
+    this.texts = texts;
+    this.remove = remove;
+  }
+
+  /**
+   * Runs a trial, and leaves its verdict and report in its folder.
+   *
+   * @param log receives progress messages from several threads
+   */
+  public RunResult run(Trial trial, Consumer<String> log) throws IOException {
+    return run(trial, Witness.ALL, log);
+  }
+
+  /** Does the same, and adds the points that the nodes have reached to the evidence. */
+  public RunResult runCountingPoints(Trial trial, Consumer<String> log) throws IOException {
+    system.points().ifPresent(NodePoints::count);
+    List<Witness> witnesses = new ArrayList<>(Witness.ALL);
+    witnesses.add(Cued::report);
+    return run(trial, witnesses, log);
+  }
+
+  private RunResult run(Trial trial, List<Witness> witnesses, Consumer<String> log)
+      throws IOException {
+    Schedule schedule = draw(trial, system.traits());
+    Optional<TestHost> testHost = tests.map(TestHost.class::cast);
+    testHost.ifPresent(
+        host -> trial.driver().tests().ifPresent(plan -> host.requireFolder(plan.directory())));
+    Site site =
+        new Site(
+            system,
+            testHost,
+            wasUsed || !trial.system().isTemporary(),
+            hasJustPassed,
+            startMillis,
+            awaitsTests,
+            keepsData);
+    hasJustPassed = false;
+    wasUsed = true;
+    RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);
+    RunSpec spec = RunSpec.of(trial, usedVariables(trial, texts));
+    Map<String, Object> arguments = spec.asMap(folder.schedule().toString());
+    RunResult result = RunResult.judge(folder);
+    if (keepsData) {
+      KeptData.Kept kept = new KeptData(folder).keep(result.verdict().story());
+      kept.folder()
+          .flatMap(spec::commandOn)
+          .ifPresent(command -> arguments.put("data_command", command));
+      kept.problem().ifPresent(problem -> arguments.put("data_problem", problem));
+    }
+    return conclude(result, arguments);
+  }
+
+  static List<RunSpec.Variable> usedVariables(Trial trial, List<String> textsOfNodes) {
+    List<String> all = new ArrayList<>(textsOfNodes);
+    trial.driver().tests().ifPresent(tests -> all.addAll(tests.texts()));
+    if (trial.system() instanceof Subject.FromFile from
+        && !from.file().description().get(Fields.CONTAINERS).isEmpty()) {
+      // Compose has filled in the variables that these files mention.
+      from.source().files().forEach(file -> all.add(file.toAbsolutePath().toString()));
+    }
+    return UsedVariables.find(all, System.getenv());
+  }
+
+  /** Says whether the next trial begins with its faults, because the last has ended with a pass. */
+  public void keepLastPass(boolean isKept) {
+    hasJustPassed = isKept;
+  }
+
+  /** Says whether the next trials wait for the tests, or only watch for exits while those run. */
+  public void awaitTests(boolean awaits) {
+    awaitsTests = awaits;
+  }
+
+  /** Says whether the next violations keep a data folder as their fault has left it. */
+  public void keepData(boolean keeps) {
+    keepsData = keeps;
+  }
+
+  /** Gives the first pass of the tests at least so long, whatever the limit of its trial is. */
+  public void allowForStart(long millis) {
+    startMillis = millis;
+  }
+
+  /** Returns true if a trial has run here. */
+  public boolean wasUsed() {
+    return wasUsed;
+  }
+
+  /** Returns true if a node is a container that has done its job and ended. */
+  public boolean isCompleted(NodeId node) {
+    return cluster.filter(it -> Containers.isCompleted(it.folder(), it.state(), node)).isPresent();
+  }
+
+  /** Returns true if a node is a container that has not written a byte to its volumes so far. */
+  public boolean hasUnusedVolumes(NodeId node) {
+    return cluster
+        .filter(it -> Containers.hasUnusedVolumes(it.folder(), it.state(), node))
+        .isPresent();
+  }
+
+  /** Judges a folder, and writes the verdict and the report into it. */
+  static RunResult conclude(RunFolder folder, Map<String, Object> arguments) throws IOException {
+    return conclude(RunResult.judge(folder), arguments);
+  }
+
+  private static RunResult conclude(RunResult result, Map<String, Object> arguments)
+      throws IOException {
+    result.save(arguments);
+    Report.write(result.folder());
+    return result;
+  }
+
+  /**
+   * Returns the schedule of a trial.
+   *
+   * @throws ClusterException if the system or the driver does not support it
+   */
+  static Schedule draw(Trial trial, Traits system) {
+    Schedule schedule = trial.schedule().draw(system);
+    new SupportedFaults(system).require(schedule.faults());
+    trial.driver().require(schedule);
+    return schedule;
+  }
+
+  @Override
+  public void close() {
+    try {
+      tests.ifPresent(ClusterTests::close);
+      system.close();
+    } finally {
+      remove.run();
+    }
+  }
+}

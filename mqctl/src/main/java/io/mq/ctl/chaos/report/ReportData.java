@@ -1,0 +1,275 @@
+package io.mq.ctl.chaos.report;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.evidence.ExitWatch;
+import io.mq.ctl.chaos.evidence.NodeNames;
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.files.SentMessages;
+import io.mq.ctl.chaos.txn.Transactions;
+import io.mq.ctl.chaos.workload.TestsWorkload;
+import io.mq.ctl.chaos.workload.Workloads;
+import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.support.ErrorLine;
+import io.mq.ctl.support.Excerpt;
+import io.mq.shared.fault.FaultEvidence;
+import io.mq.shared.fault.PacketCount;
+import io.mq.shared.history.History;
+import io.mq.shared.history.HistoryEvent.FaultEvent;
+import io.mq.shared.history.HistoryReader;
+import io.mq.shared.history.Operation;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The data of a report, as JSON.
+ *
+ * @param journal what happened; see {@link RunJournal}
+ * @param run everything else, as {@code report.js} expects it; times are in milliseconds
+ */
+record ReportData(String journal, String run) {
+
+  /** The page cannot draw more at once. */
+  private static final int MAX_OPERATIONS = 40_000;
+
+  private static final int SEARCHED_LINES = 1_000;
+  private static final int LOG_LINES = 15;
+
+  /** The page knows outcomes by their place here. */
+  private static final List<Operation.Outcome> OUTCOMES = List.of(Operation.Outcome.values());
+
+  /** The clients of the load; others only prepare and drain the topics. */
+  private static final Pattern LOAD = Pattern.compile("[crx][0-9]+");
+
+  /** Distinguishes the topics of a run from those of earlier ones; see {@code QueueWorkload}. */
+  private static final Pattern TOPIC_PREFIX = Pattern.compile("\\b[0-9a-z]{8}-(?=q[0-9])");
+
+  private static final Pattern TIMES =
+      Pattern.compile(": [0-9.]+ ms(?: to [0-9.]+ ms)?, (?=ok|got|topic|refused|outcome)");
+
+  static ReportData read(RunFolder folder) throws IOException {
+    History history = HistoryReader.read(folder.history());
+    JsonObject verdict =
+        Files.exists(folder.verdict())
+            ? Json.parse(Files.readString(folder.verdict()))
+            : new JsonObject(Map.of());
+    List<JsonObject> events = folder.readEvents();
+    List<Finding> findings = Finding.read(verdict, history);
+    SentMessages messages =
+        SentMessages.read(
+            folder, SentMessages.started(events), moments(findings, history.faults()));
+    // Earlier releases wrote no evidence.
+    Optional<Evidence> evidence =
+        Files.exists(folder.evidence()) ? Optional.of(Evidence.read(folder)) : Optional.empty();
+    NodeNames names =
+        new NodeNames(evidence.map(it -> it.all(Course.Name.class)).orElse(List.of()));
+    List<ExitWatch.Exit> exits = evidence.map(it -> it.all(ExitWatch.Exit.class)).orElse(List.of());
+    String journal =
+        RunJournal.write(
+            withExits(events, exits), exits, history.faults(), findings, messages, names);
+    Map<String, Object> run = new LinkedHashMap<>();
+    run.put("name", folder.path().toAbsolutePath().normalize().getFileName().toString());
+    run.put("verdict", verdict.text("verdict", ""));
+    // Earlier releases wrote only the reason.
+    run.put(
+        "headline",
+        verdict.has("headline")
+            ? verdict.object("headline").fields()
+            : Json.object(
+                "title",
+                verdict.text("verdict", "The run did not finish."),
+                "detail",
+                verdict.text("reason", "")));
+    run.put("command", verdict.has("run") ? verdict.object("run").text("command", "") : "");
+    run.put(
+        "dataCommand", verdict.has("run") ? verdict.object("run").text("data_command", "") : "");
+    run.put("story", story(folder, verdict, names));
+    run.put("version", verdict.text("system_version", ""));
+    run.put("schedule", Files.exists(folder.schedule()) ? Files.readString(folder.schedule()) : "");
+    run.put("names", names.byNode());
+    run.put("counts", counts(verdict));
+    run.put("packets", packets(verdict, names));
+    run.put("output", verdict.texts(TestsWorkload.OUTPUT));
+    run.put("untested", verdict.texts(TestsWorkload.NOT_TESTED));
+    run.put("findings", findings.stream().map(ReportData::asMap).toList());
+    run.put("messages", List.of(messages.sorted().size(), messages.total()));
+    run.put(
+        "syncs",
+        Files.exists(folder.syncs())
+            ? Json.parse(Files.readString(folder.syncs())).fields()
+            : Map.of());
+    addOperations(run, history, findings.stream().mapToLong(Finding::atNanos).max().orElse(0));
+    String rest = Json.write(run).replace("<", "\\u003c");
+    return TestsWorkload.wrote(history) // What tests print stays as it is.
+        ? new ReportData(journal, rest)
+        : new ReportData(readable(journal), readable(rest));
+  }
+
+  /** Returns the story of the fault, with the log of its node around the error. */
+  private static List<String> story(RunFolder folder, JsonObject verdict, NodeNames names)
+      throws IOException {
+    if (!verdict.has("fault_story")) {
+      return List.of();
+    }
+    JsonObject story = verdict.object("fault_story");
+    List<String> lines = new ArrayList<>(story.texts("lines"));
+    for (NodeId node : NodeId.parse(story.text("node")).stream().toList()) {
+      List<String> log = new NodeLog(folder.logs().resolve(node + ".log")).tail(0, SEARCHED_LINES);
+      if (!log.isEmpty()) {
+        lines.add(names.in("the log of " + node + ":"));
+        ErrorLine.around(log, LOG_LINES).forEach(line -> lines.add("  " + Excerpt.of(line)));
+      }
+    }
+    return lines;
+  }
+
+  /** A run ends so soon after an exit that no poll may have seen the node down by its last test. */
+  private static List<JsonObject> withExits(List<JsonObject> events, List<ExitWatch.Exit> exits) {
+    List<JsonObject> all = new ArrayList<>(events);
+    exits.stream()
+        .filter(exit -> !exit.isRestarted())
+        .forEach(
+            exit ->
+                all.add(
+                    new JsonObject(
+                        Json.object(
+                            "time", exit.time(), "node", exit.node(), "condition", "down"))));
+    return all;
+  }
+
+  /** Returns when something went wrong, or else when faults began. */
+  private static List<Long> moments(List<Finding> findings, List<FaultEvent> faults) {
+    List<Long> moments = new ArrayList<>();
+    for (Finding finding : findings) {
+      moments.add(finding.atNanos());
+      finding.operations().forEach(operation -> moments.add(operation.callNanos()));
+    }
+    if (moments.isEmpty()) {
+      faults.forEach(fault -> moments.add(fault.timeNanos()));
+    }
+    return moments;
+  }
+
+  private static String readable(String text) {
+    return TOPIC_PREFIX.matcher(text).replaceAll("");
+  }
+
+  private static Map<String, Object> asMap(Finding finding) {
+    Map<String, Object> map = new LinkedHashMap<>();
+    map.put("kind", finding.kind());
+    map.put("topic", finding.topic());
+    map.put("says", finding.explanation());
+    map.put("cycle", finding.cycle());
+    Map<String, String> members = new LinkedHashMap<>();
+    for (Operation each : finding.cycle().isEmpty() ? List.<Operation>of() : finding.operations()) {
+      String name = Transactions.name(each);
+      members.put(name, finding.sentences().get(each.op()).replace(" " + name, ""));
+    }
+    map.put("members", members);
+    map.put("operations", finding.operations().stream().map(Operation::op).toList());
+    return map;
+  }
+
+  /** Returns the rows of the table of packets, which is empty outside a sandbox. */
+  private static List<List<Object>> packets(JsonObject verdict, NodeNames names)
+      throws IOException {
+    List<List<Object>> rows = new ArrayList<>();
+    for (JsonObject fault : verdict.objects("network_faults")) {
+      FaultEvidence evidence = fault.as(FaultEvidence.class);
+      String name =
+          "%s of %s at %s"
+              .formatted(
+                  fault.text("kind"),
+                  names.in(fault.text("nodes")),
+                  Operation.millis(fault.number("time")));
+      for (PacketCount link : evidence.links()) {
+        rows.add(
+            List.of(name, names.in(link.link()), link.seen(), link.affected(), link.overflowed()));
+      }
+      if (evidence.missed() > 0) {
+        rows.add(List.of(name, "any, because the switch was too slow", "", "", evidence.missed()));
+      }
+    }
+    return rows;
+  }
+
+  private static Map<String, Object> counts(JsonObject verdict) throws IOException {
+    Map<String, Object> counts = new LinkedHashMap<>();
+    if (verdict.has(TestsWorkload.COUNTS)) {
+      verdict
+          .object(TestsWorkload.COUNTS)
+          .fields()
+          .forEach((name, count) -> count(counts, "tests " + name, count));
+    }
+    if (verdict.has("accounting")) {
+      verdict.object("accounting").fields().forEach((name, count) -> count(counts, name, count));
+    }
+    if (verdict.has("faults")) {
+      verdict.object("faults").fields().forEach((name, count) -> count(counts, name, count));
+    }
+    return counts;
+  }
+
+  private static void count(Map<String, Object> counts, String name, Object count) {
+    if (count instanceof Long) {
+      counts.put(name.replace('_', ' '), count);
+    }
+  }
+
+  private static void addOperations(
+      Map<String, Object> run, History history, long lastFindingNanos) {
+    List<Operation> all = history.operations();
+    int step = Math.max(1, (all.size() + MAX_OPERATIONS - 1) / MAX_OPERATIONS);
+    List<Object> operations = new ArrayList<>();
+    for (int i = 0; i < all.size(); i += step) {
+      Operation operation = all.get(i);
+      double from = millis(operation.callNanos());
+      operations.add(
+          List.of(
+              from,
+              millis(operation.endNanos()) - from,
+              OUTCOMES.indexOf(operation.outcome()),
+              sentence(history, operation)));
+    }
+    run.put("operations", operations);
+    run.put("sampled", step);
+    // One microsecond more, so that rounding never puts the last answer after the end.
+    run.put(
+        "end",
+        millis(
+            Math.max(lastFindingNanos, all.stream().mapToLong(Operation::endNanos).max().orElse(0))
+                + 1_000));
+    run.put(
+        "workload",
+        millis(
+            all.stream()
+                .filter(operation -> LOAD.matcher(client(operation)).matches())
+                .mapToLong(Operation::endNanos)
+                .max()
+                .orElse(0)));
+  }
+
+  /** Maps {@code c3.1} to {@code c3}: a client continues under a new name after a timeout. */
+  static String client(Operation operation) {
+    return operation.process().replaceFirst("\\.[0-9]+$", "");
+  }
+
+  /** Returns a text such as {@code c3 put m7 to orders on n1: ok}. */
+  static String sentence(History history, Operation operation) {
+    String text = TIMES.matcher(Workloads.describe(history, operation)).replaceFirst(": ");
+    return client(operation) + text.substring(operation.process().length());
+  }
+
+  private static double millis(long nanos) {
+    return Math.round(nanos / 1e3) / 1e3;
+  }
+}

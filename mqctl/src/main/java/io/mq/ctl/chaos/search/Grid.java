@@ -1,0 +1,225 @@
+package io.mq.ctl.chaos.search;
+
+import io.mq.ctl.chaos.faults.Cue;
+import io.mq.ctl.chaos.faults.FaultCatalog;
+import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.SupportedFaults;
+import io.mq.ctl.chaos.launch.ChaosLauncher;
+import io.mq.ctl.chaos.schedule.Schedule;
+import io.mq.ctl.chaos.search.loop.Layout;
+import io.mq.ctl.chaos.search.loop.Move;
+import io.mq.ctl.chaos.search.loop.Outage;
+import io.mq.ctl.chaos.search.loop.Selection;
+import io.mq.ctl.chaos.search.loop.Service;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.trial.Trial;
+import io.mq.ctl.os.point.PointPattern;
+import io.mq.ctl.support.ClusterException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The services of a system and the outages that fit them, and how moves become a schedule for it.
+ *
+ * @param traits of the system when it is equipped for all faults
+ */
+record Grid(Layout layout, Traits traits) {
+
+  /**
+   * A schedule.
+   *
+   * @param moves for each of its faults, the position of the move that it comes from
+   */
+  record Plan(Schedule schedule, List<Integer> moves) {}
+
+  /** Returns the grid of a trial on a temporary cluster. */
+  static Grid of(Trial trial) {
+    Layout.Load load =
+        trial
+            .driver()
+            .tests()
+            .map(plan -> plan.template().isPresent() ? Layout.Load.TEMPLATE : Layout.Load.TESTS)
+            .orElse(Layout.Load.WORKLOAD);
+    return of(Nodes.of(trial.system()), ChaosLauncher.traitsForAimedFaults(trial), load);
+  }
+
+  static Grid of(Nodes nodes, Traits traits, Layout.Load load) {
+    List<Service> services = new ArrayList<>();
+    for (Nodes.Node node : nodes.all()) {
+      Set<Outage> fits = EnumSet.noneOf(Outage.class);
+      Stream.of(Outage.values())
+          .filter(
+              outage ->
+                  services.size() < traits.nodes()
+                      && fits(outage, node, traits, nodes.all().size()))
+          .forEach(fits::add);
+      services.add(
+          new Service(
+              node.id(), node.name(), node.group(), node.selector(), node.isContainer(), fits));
+    }
+    boolean hasPoints =
+        !traits.isMqnode()
+            && (traits.offers().refusal(List.of(Need.SANDBOX)).isEmpty()
+                || services.stream().anyMatch(each -> each.fits().contains(Outage.POWER_LOSS)));
+    return new Grid(
+        new Layout(
+            services, traits.nodes(), load, traits.keepsData(), hasPoints, nodes.hasOneProgram()),
+        traits);
+  }
+
+  private static boolean fits(Outage outage, Nodes.Node node, Traits system, int nodes) {
+    // Without data on disk, only a minority may stop, and one or two nodes have none.
+    boolean mayStop = system.keepsData() || system.nodes() >= 3;
+    return (mayStop || !outage.has(Outage.Trait.STOPS_NODE))
+        && (nodes > 1 || !outage.has(Outage.Trait.NEEDS_CALLERS))
+        && (node.hasVolumes() || !outage.has(Outage.Trait.NEEDS_DISK))
+        && !faults(outage.has(Outage.Trait.FAILS_CALL) ? Outage.POWER_LOSS : outage, system, nodes)
+            .isEmpty();
+  }
+
+  /**
+   * Returns those faults of an outage that can act in a system with so many nodes, spared or not.
+   */
+  private static List<Outage.Fault> faults(Outage outage, Traits system, int nodes) {
+    List<String> supported = new SupportedFaults(system).names();
+    return outage.faults().stream()
+        .filter(fault -> supported.contains(fault.kind()))
+        .filter(
+            fault -> {
+              FaultKind kind = kind(fault);
+              // A partition never cuts a spared node off, while other faults meet its traffic, too.
+              boolean hasPeers = (fault.kind().equals("isolate") ? system.nodes() : nodes) > 1;
+              return hasPeers || !kind.has(Impact.LINKS) || kind.has(Impact.CLIENT_LINKS);
+            })
+        .toList();
+  }
+
+  private static FaultKind kind(Outage.Fault fault) {
+    return FaultCatalog.find(fault.kind()).orElseThrow();
+  }
+
+  /**
+   * Returns the selection with the names of these services.
+   *
+   * @throws ClusterException if it names something else, or leaves nothing to try
+   */
+  Selection check(Selection typed) {
+    Selection selection = typed.among(layout.targets());
+    Optional<String> mistake = selection.mistake(layout.targets());
+    if (mistake.isPresent()) {
+      throw ClusterException.usage(mistake.get());
+    }
+    boolean hasCell =
+        layout.targets().stream()
+            .anyMatch(
+                each ->
+                    Outage.columns().stream()
+                        .anyMatch(it -> each.fits().contains(it) && selection.includes(each, it)));
+    if (!hasCell && !(selection.hasPoints() && layout.hasPoints())) {
+      throw ClusterException.usage(
+          "no fault that fits a service is left; change --only or --skip"
+              + (traits.keepsData() ? "." : ", or write keeps_data: true in the cluster file."));
+    }
+    return selection;
+  }
+
+  /**
+   * Returns faults for which a cluster gets supervisors, if that is wanted and a service has data.
+   */
+  Schedule equipment(boolean isSupervised) {
+    List<Move> losses =
+        layout.targets().stream()
+            .filter(each -> isSupervised && each.fits().contains(Outage.POWER_LOSS))
+            .map(each -> Move.after(0, Outage.POWER_LOSS, each.selector(), 0))
+            .toList();
+    return plan(losses, 0, 0).schedule();
+  }
+
+  /**
+   * Returns an ordinary schedule.
+   *
+   * @param comebackMillis how long the system may take to serve after each move
+   */
+  Plan plan(List<Move> moves, long comebackMillis, long lingerMillis) {
+    if (moves.isEmpty()) {
+      return new Plan(new Schedule(OptionalLong.of(1), lingerMillis, List.of()), List.of());
+    }
+    List<PlannedFault> faults = new ArrayList<>();
+    List<Integer> origins = new ArrayList<>();
+    for (int i = 0; i < moves.size(); i++) {
+      List<PlannedFault> own = planned(moves.get(i));
+      faults.addAll(own);
+      origins.addAll(Collections.nCopies(own.size(), i));
+    }
+    long millis = moves.stream().mapToLong(move -> move.millis() + comebackMillis).sum();
+    long durationMillis = Math.ceilDiv(millis + lingerMillis, 1_000) * 1_000;
+    return new Plan(
+        new Schedule(OptionalLong.of(1), durationMillis, faults, OptionalLong.of(lingerMillis)),
+        origins);
+  }
+
+  private List<PlannedFault> planned(Move move) {
+    if (move.aim().isPresent()) {
+      return List.of(
+          planned(
+              move,
+              new Outage.Fault(
+                  move.outage().faults().getFirst().kind(), move.aim().get().manner().settings()),
+              true));
+    }
+    List<Outage.Fault> fitting = faults(move.outage(), traits, layout.services().size());
+    return IntStream.range(0, move.form() == Move.Form.WHOLE ? fitting.size() : 1)
+        .mapToObj(i -> planned(move, fitting.get(i), i == 0))
+        .toList();
+  }
+
+  /** All faults of a move begin together and hit one node, even if the leader changes meanwhile. */
+  private PlannedFault planned(Move move, Outage.Fault fault, boolean isFirst) {
+    OptionalLong delay = OptionalLong.of(isFirst ? move.delayMillis() : 0);
+    boolean overlaps = move.overlaps() || !isFirst;
+    Cue cue =
+        new Cue(
+            overlaps ? OptionalLong.empty() : delay,
+            overlaps ? delay : OptionalLong.empty(),
+            move.aim()
+                .map(
+                    it ->
+                        new Cue.Aim(
+                            new PointPattern(it.point()),
+                            it.times(),
+                            it.unsyncedBytes(),
+                            OptionalLong.of(it.withinMillis()),
+                            it.manner().threads().filter(_ -> move.hasThreads()),
+                            it.manner().runsOn())));
+    boolean isNamed = layout.services().stream().anyMatch(it -> it.selector().equals(move.nodes()));
+    Map<String, String> settings = new TreeMap<>(fault.settings());
+    if (move.form() != Move.Form.WHOLE) {
+      settings.putAll(move.outage().settingsBeyondTable());
+    }
+    if (move.form() == Move.Form.PARTIAL) {
+      settings.put("drop", "some");
+    }
+    FaultKind kind = kind(fault);
+    return new PlannedFault(
+        0,
+        Optional.empty(),
+        kind,
+        fault.kind(),
+        isFirst || isNamed ? move.nodes() : Cue.SAME,
+        kind.read(settings),
+        move.forMillis(),
+        cue);
+  }
+}

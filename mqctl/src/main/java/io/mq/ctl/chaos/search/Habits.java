@@ -1,0 +1,18 @@
+package io.mq.ctl.chaos.search;
+
+import io.mq.ctl.chaos.search.loop.Pace;
+import io.mq.ctl.chaos.search.loop.Progress;
+import java.util.Optional;
+
+/**
+ * What a trial must know about the load.
+ *
+ * @param pace empty until the load has passed without faults
+ * @param passesOnce whether the tests can run only once on a cluster
+ */
+record Habits(Optional<Pace> pace, boolean passesOnce) {
+
+  static Habits of(Progress progress) {
+    return new Habits(progress.pace(), progress.passesOnce());
+  }
+}

@@ -1,0 +1,97 @@
+package io.mq.ctl.chaos.search;
+
+import io.mq.ctl.chaos.search.loop.Attempt;
+import io.mq.ctl.chaos.search.loop.Cell;
+import io.mq.ctl.chaos.search.loop.Job;
+import io.mq.ctl.chaos.search.loop.Layout;
+import io.mq.ctl.chaos.search.loop.Ledger.Tally;
+import io.mq.ctl.chaos.search.loop.Outcome;
+import io.mq.ctl.chaos.search.loop.Progress;
+import io.mq.ctl.chaos.search.loop.Result;
+import io.mq.ctl.chaos.search.loop.Task;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Says what a search is doing, in one line for each step. */
+record Narrator(Consumer<String> out) {
+
+  /** Returns the name of a job, for its folder. */
+  static String name(Task task) {
+    return switch (task) {
+      case Task.Start _, Task.Calm _ -> "learn";
+      case Task.Pair _ -> "pair";
+      case Task.Repeat _ -> "repeat";
+      case Task.Control _ -> "control";
+      case Task.Try it -> {
+        Attempt first = it.attempts().getFirst();
+        if (it.attempts().size() > 1) {
+          yield "round";
+        }
+        yield first.isCell() ? first.key().replace(':', '-') : first.outage().word();
+      }
+    };
+  }
+
+  void begins(Job job, Layout layout) {
+    String load = layout.hasTests() ? "the tests" : "the workload";
+    long seconds = Math.ceilDiv(job.task().run().map(Task.Script::lingerMillis).orElse(0L), 1_000);
+    switch (job.task()) {
+      case Task.Calm(Task.Script script) ->
+          out.accept(
+              "Running %s without faults%s."
+                  .formatted(
+                      load,
+                      script.countsPoints() ? " for " + seconds + " s, to learn the points" : ""));
+      case Task.Control _ ->
+          out.accept(
+              "Running %s for %d s without faults, for comparison.".formatted(load, seconds));
+      case Task.Start _ ->
+          out.accept("Starting another cluster, to see whether the tests can run twice at once.");
+      case Task.Pair _, Task.Try _, Task.Repeat _ -> {}
+    }
+  }
+
+  void ended(Job job, Result result, List<Attempt> tried, Progress progress) {
+    Outcome outcome = result.outcome();
+    if (job.task() instanceof Task.Calm && progress.tallies().isEmpty()) {
+      Notes.blindSpots(progress).forEach(out);
+    } else if (job.task() instanceof Task.Repeat) {
+      String what = tried.size() == 1 ? tried.getFirst().place() : tried.size() + " trials";
+      out.accept(
+          what
+              + " on a new cluster: "
+              + (outcome.symptom().isPresent() ? outcome.text() : "not repeated"));
+    } else if (tried.size() == 1 && tried.getFirst().isCell()) {
+      List<Cell> cells = progress.cells();
+      long done = cells.stream().filter(cell -> !cell.is(Outcome.Kind.UNTRIED)).count();
+      String count = cells.isEmpty() ? "" : "[%d/%d] ".formatted(done, cells.size());
+      String key = tried.getFirst().key();
+      boolean isUnseen =
+          outcome.kind() == Outcome.Kind.BACK
+              && tried.getFirst().nodes().stream().allMatch(progress.topology()::isUnseen);
+      out.accept(count + key + ": " + (isUnseen ? "no test" : outcome.text()));
+    } else if (tried.size() > 1 && outcome.symptom().isPresent()) {
+      out.accept("A round of " + tried.size() + " trials: " + outcome.text());
+    } else if (!tried.isEmpty()) {
+      String count =
+          "[%d points, %d trials left] "
+              .formatted(
+                  progress.catalog().points().size(),
+                  progress.open().stream().filter(it -> !it.isCell()).count());
+      // What a chain of faults did not get to has no tally, and is simply tried later.
+      for (Attempt it : tried) {
+        progress
+            .tally(it.key())
+            .ifPresent(tally -> out.accept(count + it.place() + ": " + text(tally, outcome)));
+      }
+    }
+  }
+
+  private static String text(Tally tally, Outcome outcome) {
+    return switch (tally.state()) {
+      case PASSED -> "ok";
+      case MISSED -> "the point did not come";
+      case FAILED, UNCLEAR, STARVED -> outcome.symptom().isPresent() ? outcome.text() : "unclear";
+    };
+  }
+}

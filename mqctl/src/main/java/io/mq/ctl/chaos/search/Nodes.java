@@ -1,0 +1,96 @@
+package io.mq.ctl.chaos.search;
+
+import io.mq.ctl.chaos.trial.Subject;
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.Container;
+import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.config.OtherProgram;
+import io.mq.shared.id.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The nodes of a temporary cluster under the names that its user knows.
+ *
+ * @param all those on which faults act come first
+ * @param hasOneProgram whether all are started with the same command
+ * @param areIsolated whether two such clusters cannot meet on a port or in a file
+ */
+record Nodes(List<Node> all, boolean hasOneProgram, boolean areIsolated) {
+
+  /**
+   * One of them; see {@code Service}.
+   *
+   * @param hasVolumes false for a container whose data a power loss cannot reach
+   */
+  record Node(
+      String id,
+      String name,
+      String group,
+      String selector,
+      boolean hasVolumes,
+      boolean isContainer) {
+
+    /** Tells nodes apart that share a host name. */
+    private Node numbered() {
+      return new Node(id, name + "." + id, group, selector, hasVolumes, isContainer);
+    }
+  }
+
+  static Nodes of(Subject system) {
+    if (system instanceof Subject.Mqnodes(int size)) {
+      return new Nodes(ids(size).map(id -> named(id, Optional.empty())).toList(), true, true);
+    }
+    ClusterFile file = ((Subject.FromFile) system).file();
+    List<Container> containers = file.description().get(Fields.CONTAINERS);
+    List<Node> all =
+        ids(file.nodes().size())
+            .map(
+                id ->
+                    containers.isEmpty()
+                        ? named(id, file.program().map(other -> other.names(id).getFirst()))
+                        : of(id, containers))
+            .toList();
+    boolean areDistinct = all.stream().map(Node::name).distinct().count() == all.size();
+    return new Nodes(
+        areDistinct ? all : all.stream().map(Node::numbered).toList(),
+        containers.isEmpty()
+            && file.description().get(Fields.PER_NODE).values().stream()
+                .allMatch(it -> it.command().isEmpty()),
+        file.program().filter(OtherProgram::isSandboxed).isPresent()
+            && file.description().get(Fields.WRITABLE).isEmpty());
+  }
+
+  private static Stream<NodeId> ids(int size) {
+    return IntStream.rangeClosed(1, size).mapToObj(NodeId::new);
+  }
+
+  private static Node named(NodeId id, Optional<String> hostName) {
+    String name = hostName.orElse(id.toString());
+    return new Node(id.toString(), name, name, id.toString(), true, false);
+  }
+
+  private static Node of(NodeId id, List<Container> all) {
+    Container container = all.get(id.number() - 1);
+    String service = container.service();
+    long earlier = replicas(all.subList(0, id.number()), service);
+    String name = replicas(all, service) == 1 ? service : service + "-" + earlier;
+    boolean isUnique =
+        container.names().contains(name)
+            && all.stream().filter(each -> each.names().contains(name)).count() == 1
+            && !name.matches("n[0-9]+");
+    return new Node(
+        id.toString(),
+        name,
+        service,
+        isUnique ? name : id.toString(),
+        container.data() == Container.Data.IN_OWN_VOLUMES,
+        true);
+  }
+
+  private static long replicas(List<Container> containers, String service) {
+    return containers.stream().filter(each -> each.service().equals(service)).count();
+  }
+}

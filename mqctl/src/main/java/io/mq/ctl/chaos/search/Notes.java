@@ -1,0 +1,68 @@
+package io.mq.ctl.chaos.search;
+
+import io.mq.ctl.chaos.search.loop.Outage;
+import io.mq.ctl.chaos.search.loop.Outcome;
+import io.mq.ctl.chaos.search.loop.Progress;
+import io.mq.ctl.chaos.search.loop.Service;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Sentences about the user's tests: what they miss, and how they were run and judged. */
+final class Notes {
+
+  private Notes() {}
+
+  /** Returns what the tests say nothing about, the services first. */
+  static List<String> blindSpots(Progress progress) {
+    List<String> unreached = progress.unreached().stream().map(Service::name).toList();
+    List<String> skipped = progress.topology().skipped();
+    List<String> notes = new ArrayList<>();
+    if (!unreached.isEmpty()) {
+      notes.add(
+          "No test reaches "
+              + SearchResult.some(unreached)
+              + ", so only an exit or a failed start would show there.");
+    }
+    if (!unreached.isEmpty() && progress.topology().startsContainers()) {
+      notes.add(
+          "The tests seem to start their own containers, which mqctl cannot break; point them at"
+              + " the services instead.");
+    }
+    if (!skipped.isEmpty()) {
+      notes.add("These tests skip themselves: " + SearchResult.some(skipped) + ".");
+    }
+    return notes;
+  }
+
+  static List<String> all(Progress progress) {
+    List<String> notes = new ArrayList<>(blindSpots(progress));
+    List<String> flaky =
+        progress.flaky().stream().map(it -> it.isEmpty() ? "the command" : it).toList();
+    if (!flaky.isEmpty()) {
+      notes.add(
+          "Flaky without any fault, so only lasting failures count: "
+              + SearchResult.some(flaky)
+              + ".");
+    }
+    if (progress.runsTestsAlone()) {
+      notes.add(
+          "One cluster worked at a time, because two runs of the tests get in each other's way.");
+    }
+    if (progress.passesOnce() && progress.pace().isPresent()) {
+      notes.add(
+          "The tests pass only once on a cluster, so each trial got a new one, and ran them only"
+              + " after its outage.");
+    }
+    progress.cells().stream()
+        .filter(
+            cell ->
+                cell.outage() == Outage.RECREATE
+                    && cell.is(Outcome.Kind.IDLE)
+                    && cell.outcome().failures() > 0)
+        .filter(cell -> !progress.unreached().contains(cell.service()))
+        .map(cell -> cell.outcome().reason())
+        .distinct()
+        .forEach(notes::add);
+    return notes;
+  }
+}

@@ -1,0 +1,66 @@
+package io.mq.ctl.chaos.search;
+
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.search.loop.Layout;
+import io.mq.ctl.chaos.search.loop.Service;
+import io.mq.ctl.chaos.search.loop.Topology;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds the dependencies of services in a run's traffic, and the services that tests reach. */
+final class Reach {
+
+  private Reach() {}
+
+  static Topology of(Evidence evidence, Layout layout) {
+    Optional<Course.Talks> talks = evidence.last(Course.Talks.class);
+    Optional<Course.TestReach> tests = evidence.last(Course.TestReach.class);
+    List<String> nodes = layout.targets().stream().map(Service::node).toList();
+    List<String> unreached = List.of();
+    List<String> unproven = List.of();
+    if (talks.isPresent() && tests.isPresent()) {
+      List<Course.Talk> data = talks.get().data();
+      // A worker fetches its jobs by itself, so its data flows against the direction of its
+      // connection.
+      Set<String> fed = reached(tests.get().nodes(), data);
+      Set<String> called =
+          reached(
+              tests.get().nodes(),
+              data.stream().filter(talks.get().connections()::contains).toList());
+      unreached = nodes.stream().filter(node -> !fed.contains(node)).toList();
+      unproven =
+          nodes.stream().filter(node -> fed.contains(node) && !called.contains(node)).toList();
+    }
+    return new Topology(
+        talks.map(it -> uncalled(nodes, it)).orElse(List.of()),
+        unreached,
+        unproven,
+        tests.map(Course.TestReach::skipped).orElse(List.of()),
+        tests.filter(Course.TestReach::startsContainers).isPresent());
+  }
+
+  private static List<String> uncalled(List<String> nodes, Course.Talks talks) {
+    return nodes.stream()
+        .filter(
+            node ->
+                talks.connections().stream()
+                    .noneMatch(it -> it.to().equals(node) && nodes.contains(it.from())))
+        .toList();
+  }
+
+  private static Set<String> reached(List<String> contacted, List<Course.Talk> flows) {
+    Set<String> reached = new HashSet<>(contacted);
+    for (boolean grows = true; grows; ) {
+      grows =
+          reached.addAll(
+              flows.stream()
+                  .filter(it -> reached.contains(it.from()))
+                  .map(Course.Talk::to)
+                  .toList());
+    }
+    return reached;
+  }
+}

@@ -1,0 +1,461 @@
+package io.mq.ctl.chaos.search;
+
+import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.report.JunitFile;
+import io.mq.ctl.chaos.report.SearchPage;
+import io.mq.ctl.chaos.search.loop.Attempt;
+import io.mq.ctl.chaos.search.loop.Cell;
+import io.mq.ctl.chaos.search.loop.Finding;
+import io.mq.ctl.chaos.search.loop.Options;
+import io.mq.ctl.chaos.search.loop.Outage;
+import io.mq.ctl.chaos.search.loop.Outcome;
+import io.mq.ctl.chaos.search.loop.Pace;
+import io.mq.ctl.chaos.search.loop.Progress;
+import io.mq.ctl.chaos.search.loop.Proof;
+import io.mq.ctl.chaos.search.loop.Service;
+import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.chaos.verdict.Symptom;
+import io.mq.ctl.cluster.config.Durations;
+import io.mq.shared.json.Json;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The verdict and the table of a search, for people, programs and CI servers. */
+public final class SearchResult {
+
+  static final String INTERRUPTED = "The search was interrupted";
+
+  private static final int MAX_NAMED = 6;
+
+  private final Path folder;
+  private final Progress progress;
+  private final Options options;
+  private final List<Cell> cells;
+  private final Optional<Coverage> coverage;
+  private final Optional<String> backWithin;
+  private final Optional<String> stop;
+
+  /**
+   * Creates the result of a call.
+   *
+   * @param backWithin the limit for coming back; a template has none
+   * @param stop why the call has ended, unless the time or the work has
+   */
+  SearchResult(
+      Path folder,
+      Progress progress,
+      Options options,
+      Optional<String> backWithin,
+      Optional<String> stop) {
+    this.folder = folder;
+    this.progress = progress;
+    this.options = options;
+    this.backWithin = backWithin;
+    this.stop = stop;
+    cells = progress.cells();
+    coverage =
+        Optional.of(progress)
+            .filter(it -> it.seeksPoints() && it.pace().isPresent())
+            .map(Coverage::new);
+  }
+
+  public boolean wasInterrupted() {
+    return stop.equals(Optional.of(INTERRUPTED));
+  }
+
+  public Path report() {
+    return new RunFolder(folder).report();
+  }
+
+  /** Returns the verdict of the search first, and then all else that is not well. */
+  public List<Entry> entries() {
+    List<Entry> entries = new ArrayList<>();
+    progress
+        .obstacle()
+        .map(
+            run ->
+                Entry.of(
+                    run.shows(Symptom.Kind::isWrongResult) ? Status.VIOLATION : Status.UNDECIDED,
+                    run))
+        .ifPresent(entries::add);
+    if (!progress.isFinished()) {
+      entries.add(
+          Entry.undecided(
+              stop.orElse("The time has ended")
+                  + "; the same command continues."
+                  + (left().isEmpty() ? "" : " Left: " + some(left()) + ".")
+                  + coverage.map(it -> " " + it.sentence()).orElse("")));
+    }
+    entries.addAll(byCause());
+    cells(cell -> cell.finding().isEmpty() && cell.is(Outcome.Kind.DOUBT))
+        .map(Entry::of)
+        .distinct()
+        .forEach(entries::add);
+    entries.addAll(doubts());
+    entries.sort(Comparator.comparing(entry -> entry.status() != Status.VIOLATION));
+    return entries.isEmpty() ? List.of(ofGoodTable()) : entries;
+  }
+
+  /**
+   * Returns one entry for each cause. A finding that only says that a limit has ended names none.
+   */
+  private List<Entry> byCause() {
+    List<List<Finding>> groups = new ArrayList<>();
+    Stream.concat(cells.stream().flatMap(cell -> cell.finding().stream()), otherFindings())
+        .distinct()
+        .sorted(Comparator.comparing(finding -> !finding.isProven()))
+        .forEach(
+            finding ->
+                groups.stream()
+                    .filter(_ -> !finding.outcome().shows(Symptom.Kind::dependsOnTime))
+                    .filter(group -> group.getFirst().isLike(finding.outcome()))
+                    .findFirst()
+                    .ifPresentOrElse(
+                        group -> group.add(finding),
+                        () -> groups.add(new ArrayList<>(List.of(finding)))));
+    return groups.stream().map(Entry::ofAlike).toList();
+  }
+
+  /** Returns the doubts that no cell shows. */
+  private List<Entry> doubts() {
+    List<Entry> entries = new ArrayList<>();
+    progress.oddities().stream()
+        .limit(MAX_NAMED)
+        .forEach(it -> entries.add(Entry.of(Status.UNDECIDED, it)));
+    List<Outcome> doubts =
+        progress.doubts().stream()
+            .filter(doubt -> cells(it -> it.outcome().equals(doubt)).findAny().isEmpty())
+            .toList();
+    if (!doubts.isEmpty()) {
+      entries.add(Entry.of(doubts));
+    }
+    coverage.stream()
+        .flatMap(it -> it.doubts().stream())
+        .map(Entry::undecided)
+        .forEach(entries::add);
+    return entries;
+  }
+
+  private Stream<Finding> otherFindings() {
+    return progress.findings().stream()
+        .filter(
+            finding -> cells(it -> it.finding().equals(Optional.of(finding))).findAny().isEmpty())
+        .sorted(Comparator.comparing(finding -> !finding.isAtPoint()));
+  }
+
+  private Entry ofGoodTable() {
+    List<Cell> back = cells(cell -> cell.is(Outcome.Kind.BACK) && cell.twin().isEmpty()).toList();
+    List<String> idle =
+        cells(cell -> cell.is(Outcome.Kind.IDLE) && !progress.unreached().contains(cell.service()))
+            .map(Cell::name)
+            .toList();
+    boolean lacksPoints = options.selection().hasPoints() && !progress.seeksPoints();
+    String points =
+        coverage
+            .map(Coverage::sentence)
+            .orElse(
+                lacksPoints
+                    ? "Points need sandbox: true in a cluster file, and were not tried."
+                    : "");
+    if (back.isEmpty() && !progress.unreached().isEmpty()) {
+      return Entry.undecided(blindSpots().getFirst());
+    }
+    if (back.isEmpty() && coverage.isPresent()) {
+      return new Entry(coverage.get().hasTried() ? Status.OK : Status.UNDECIDED, points, List.of());
+    }
+    if (back.isEmpty()) {
+      return Entry.undecided("No fault had anything to act on: " + some(idle) + ".");
+    }
+    long slowest = back.stream().mapToLong(cell -> cell.outcome().backMillis()).max().orElseThrow();
+    return new Entry(
+        Status.OK,
+        "The system came back from %s, within %d s.%s"
+                .formatted(
+                    back.size() == 1 ? "the fault" : "all " + back.size() + " faults",
+                    Math.max(1, Math.ceilDiv(slowest, 1_000)),
+                    idle.isEmpty() ? "" : " These had nothing to act on: " + some(idle) + ".")
+            + (progress.unreached().isEmpty() ? "" : " " + blindSpots().getFirst())
+            + (points.isEmpty() ? "" : " " + points),
+        List.of());
+  }
+
+  /** Returns the cells row by row. */
+  private Stream<Cell> cells(Predicate<Cell> test) {
+    return cells.stream().filter(test);
+  }
+
+  private List<String> left() {
+    Stream<String> untried =
+        progress.pace().isEmpty()
+            ? cells.stream().map(Cell::name)
+            : progress.open().stream().filter(Attempt::isCell).map(Attempt::key);
+    List<String> points =
+        coverage
+            .map(Coverage::left)
+            .orElse(progress.seeksPoints() ? List.of("all points") : List.of());
+    return Stream.of(
+            untried,
+            progress.unsettled().stream().map(it -> "confirming " + it.subject().place()),
+            points.stream())
+        .flatMap(names -> names)
+        .toList();
+  }
+
+  static String some(List<String> names) {
+    return String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())))
+        + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "");
+  }
+
+  private Map<String, List<String>> untried() {
+    Map<String, List<String>> untried = new LinkedHashMap<>();
+    untried.put("services", progress.untriedServices().stream().map(Service::name).toList());
+    untried.put("faults", progress.untriedOutages().stream().map(Outage::word).toList());
+    untried.put("points", coverage.map(Coverage::untried).orElse(List.of("all")));
+    return untried;
+  }
+
+  /** Returns a line with the services, faults and points that no trial has covered. */
+  public String notTried() {
+    Map<String, List<String>> untried = untried();
+    List<String> parts = new ArrayList<>();
+    for (String kind : List.of("service", "fault")) {
+      List<String> names = untried.get(kind + "s");
+      if (!names.isEmpty()) {
+        parts.add("the " + kind + (names.size() == 1 ? " " : "s ") + String.join(", ", names));
+      }
+    }
+    int points = untried.get("points").size();
+    if (coverage.isEmpty()) {
+      parts.add("all points");
+    } else if (points > 0) {
+      parts.add(
+          points == 1
+              ? "the point \"" + untried.get("points").getFirst() + '"'
+              : points + " points, which points.tsv lists");
+    }
+    return parts.isEmpty()
+        ? "Each service, each kind of fault and each point was tried."
+        : "Not tried: " + String.join("; ", parts) + ".";
+  }
+
+  /** Returns what the tests say nothing about, the services first. */
+  public List<String> blindSpots() {
+    return Notes.blindSpots(progress);
+  }
+
+  /** Returns what the user should know about how the tests were run and judged. */
+  public List<String> notes() {
+    return Notes.all(progress);
+  }
+
+  private static String text(Cell cell) {
+    boolean isUnconfirmed = cell.is(Outcome.Kind.FAILED) && !cell.isViolation();
+    return cell.outcome().text() + (isUnconfirmed ? "?" : "");
+  }
+
+  private List<Outage> outages() {
+    return cells.stream().map(Cell::outage).distinct().sorted().toList();
+  }
+
+  /** Returns true unless the search has ended before its first cell. */
+  public boolean hasTable() {
+    return cells(cell -> !cell.is(Outcome.Kind.UNTRIED)).findAny().isPresent();
+  }
+
+  /** Returns the headings of the table. */
+  public List<String> columns() {
+    return Stream.concat(
+            Stream.of("service"), outages().stream().map(outage -> outage.word().replace('-', ' ')))
+        .toList();
+  }
+
+  /** Returns the rows of the table. */
+  public List<List<SearchPage.Cell>> rows() {
+    List<List<SearchPage.Cell>> rows = new ArrayList<>();
+    for (Service service : cells.stream().map(Cell::service).distinct().toList()) {
+      List<SearchPage.Cell> row = new ArrayList<>(List.of(SearchPage.Cell.plain(service.name())));
+      for (Outage outage : outages()) {
+        row.add(
+            cells(cell -> cell.service().equals(service) && cell.outage() == outage)
+                .findFirst()
+                .map(SearchResult::shown)
+                .orElse(SearchPage.Cell.plain("-")));
+      }
+      rows.add(row);
+    }
+    return rows;
+  }
+
+  private static SearchPage.Cell shown(Cell cell) {
+
+    return new SearchPage.Cell(
+        cell.twin().map(twin -> "as " + twin.name()).orElse(text(cell)),
+        link(cell.outcome().run().folder()),
+        cell.finding().isPresent());
+  }
+
+  /** Returns the headings and rows of a table that counts the points; empty without any. */
+  public List<List<String>> coverage() {
+    return coverage.map(Coverage::summary).orElse(List.of());
+  }
+
+  /** Returns the headings and a row for each point; empty if none was looked for. */
+  List<List<String>> points() {
+    return coverage.map(Coverage::table).orElse(List.of());
+  }
+
+  /** Returns a line that explains the table. */
+  public String legend() {
+    boolean hasCounts =
+        cells(cell -> cell.is(Outcome.Kind.BACK) && cell.outcome().failures() > 0)
+            .findAny()
+            .isPresent();
+    return progress
+            .pace()
+            .map(pace -> "Each fault lasted " + Durations.format(pace.forMillis()))
+            .orElse("No fault was tried")
+        + (hasOutage(Outage.Trait.LONG)
+            ? ", a long one " + Durations.format(options.longMillis())
+            : "")
+        + backWithin.map(limit -> "; the limit for coming back was " + limit).orElse("")
+        + (hasOutage(Outage.Trait.SLOW_TO_END)
+                && options.patientMillis() > options.backWithinMillis()
+            ? ", or "
+                + Durations.format(options.patientMillis())
+                + " for clients that may be slow to notice"
+            : "")
+        + "."
+        + (hasCounts
+            ? " In brackets: failed " + (progress.layout().hasTests() ? "test runs." : "requests.")
+            : "");
+  }
+
+  private boolean hasOutage(Outage.Trait trait) {
+    return hasTable() && outages().stream().anyMatch(outage -> outage.has(trait));
+  }
+
+  private static String link(String run) {
+    return run.isEmpty() ? "" : run + "/report.html";
+  }
+
+  SearchPage page() {
+    return new SearchPage(
+        columns(),
+        rows(),
+        String.join(" ", legend(), notTried(), String.join(" ", notes())).strip(),
+        entries().stream()
+            .map(
+                each ->
+                    new SearchPage.Section(
+                        each.status() + " " + each.reason(), each.details(), link(each.folder())))
+            .toList(),
+        Stream.of(coverage(), points()).filter(table -> table.size() > 1).toList());
+  }
+
+  /** Returns everything for programs. The names are stable. */
+  public Map<String, Object> asMap() {
+    Entry verdict = entries().getFirst();
+    return Json.object(
+        "folder", folder.toString(),
+        "verdict", verdict.status().name(),
+        "reason", verdict.reason(),
+        "back_within", backWithin.orElse(null),
+        "fault_ms", progress.pace().map(Pace::forMillis).orElse(null),
+        "cells", cells.stream().map(this::asMap).toList(),
+        "points",
+            coverage.map(it -> it.asMap(otherFindings().map(this::asMap).toList())).orElse(null),
+        "left", left(),
+        "not_tried", untried(),
+        "notes", notes());
+  }
+
+  private Map<String, Object> asMap(Cell cell) {
+    Entry entry = Entry.of(cell);
+    Map<String, Object> map =
+        Json.object(
+            "service", cell.service().name(),
+            "fault", cell.outage().word(),
+            "verdict", cell.is(Outcome.Kind.IDLE) ? "SKIPPED" : entry.status().name(),
+            "result", text(cell),
+            "reason", entry.reason(),
+            "same_as", cell.twin().map(Service::name).orElse(null),
+            "back_ms", cell.is(Outcome.Kind.BACK) ? cell.outcome().backMillis() : null,
+            "failures", cell.outcome().failures());
+    map.putAll(evidence(cell.outcome().run(), cell.finding().map(Finding::proof)));
+    return map;
+  }
+
+  private Map<String, Object> asMap(Finding finding) {
+    Entry entry = Entry.of(finding);
+    Map<String, Object> map =
+        Json.object(
+            "verdict", entry.status().name(),
+            "result", finding.outcome().text(),
+            "reason", entry.reason(),
+            "shown_by",
+                finding.also().isEmpty() ? List.of(finding.subject().place()) : finding.also());
+    map.putAll(evidence(finding.outcome().run(), Optional.of(finding.proof())));
+    return map;
+  }
+
+  private Map<String, Object> evidence(Outcome.Run run, Optional<Proof> proof) {
+    Optional<RunFolder> files =
+        Optional.of(run.folder())
+            .filter(name -> !name.isEmpty())
+            .map(folder::resolve)
+            .map(RunFolder::new);
+    return Json.object(
+        "new_clusters", proof.map(Proof::tries).orElse(0),
+        "repeated", proof.map(Proof::repeats).orElse(0),
+        "log", run.details(),
+        "folder", files.map(each -> each.path().toString()).orElse(null),
+        "schedule", files.map(each -> each.schedule().toString()).orElse(null),
+        "command", files.map(_ -> run.command()).orElse(null));
+  }
+
+  /** Returns a test case for each cell, for the points, and one for a verdict that none has. */
+  public List<JunitFile.Case> cases() {
+    List<JunitFile.Case> cases = new ArrayList<>();
+    for (Cell cell : cells) {
+      Entry entry = Entry.of(cell);
+      cases.add(
+          new JunitFile.Case(
+              cell.name(),
+              cell.is(Outcome.Kind.IDLE) ? JunitFile.Outcome.SKIPPED : outcome(entry),
+              entry.reason(),
+              entry.details(),
+              Duration.ofMillis(cell.spentMillis())));
+    }
+    coverage
+        .map(
+            it ->
+                new Entry(it.isComplete() ? Status.OK : Status.UNDECIDED, it.sentence(), List.of()))
+        .ifPresent(entry -> cases.add(asCase("points", entry)));
+    List<Entry> others = Stream.concat(otherFindings().map(Entry::of), doubts().stream()).toList();
+    IntStream.range(0, others.size())
+        .forEach(i -> cases.add(asCase("points:" + (i + 1), others.get(i))));
+    Entry verdict = entries().getFirst();
+    if (progress.obstacle().isPresent()
+        || cases.stream().noneMatch(each -> each.outcome() == outcome(verdict))) {
+      cases.add(asCase("search", verdict));
+    }
+    return cases;
+  }
+
+  private static JunitFile.Case asCase(String name, Entry entry) {
+    return new JunitFile.Case(name, outcome(entry), entry.reason(), entry.details(), Duration.ZERO);
+  }
+
+  private static JunitFile.Outcome outcome(Entry entry) {
+    return JunitFile.Outcome.valueOf(entry.status().name());
+  }
+}

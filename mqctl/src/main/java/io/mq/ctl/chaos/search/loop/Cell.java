@@ -1,0 +1,45 @@
+package io.mq.ctl.chaos.search.loop;
+
+import java.util.Optional;
+
+/**
+ * One service with one outage, and what is known about it.
+ *
+ * @param finding present if that is where its outcome comes from
+ * @param twin the equal replica on which it was tried in the place of this one, if any
+ * @param spentMillis the time of its trials
+ */
+public record Cell(
+    Service service,
+    Outage outage,
+    Outcome outcome,
+    Optional<Finding> finding,
+    Optional<Service> twin,
+    long spentMillis) {
+
+  /** Returns its name as {@code --only} takes it. */
+  public String name() {
+    return service.cell(outage);
+  }
+
+  public boolean is(Outcome.Kind kind) {
+    return outcome.kind() == kind;
+  }
+
+  public boolean isViolation() {
+    return finding.filter(Finding::isProven).isPresent();
+  }
+
+  /** Of the trials that fill a cell, the one with the highest weight is shown. */
+  int weight() {
+    if (finding.isPresent()) {
+      return isViolation() ? 5 : 4;
+    }
+    return switch (outcome.kind()) {
+      case DOUBT, FAILED -> 3;
+      case UNTRIED -> 2;
+      case BACK -> 1;
+      case IDLE -> 0;
+    };
+  }
+}

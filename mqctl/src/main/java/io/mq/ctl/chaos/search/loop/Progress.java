@@ -1,0 +1,254 @@
+package io.mq.ctl.chaos.search.loop;
+
+import io.mq.ctl.chaos.search.loop.Ledger.Tally;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A view of what a search has shown, and of what it has left. */
+public final class Progress {
+
+  /**
+   * A point, and what has been tried there.
+   *
+   * @param tallies the attempts that have run, with the state that a finding gives them
+   * @param left how many more attempts it will get at most
+   */
+  public record Place(KnownPoint point, List<Tally> tallies, long left) {
+
+    /** Returns true if a fault has struck there, and a check has followed. */
+    public boolean wasTried() {
+      return tallies.stream().anyMatch(it -> it.state().hasStruck());
+    }
+  }
+
+  private final Knowledge known;
+
+  Progress(Knowledge known) {
+    this.known = known;
+  }
+
+  public Layout layout() {
+    return known.layout;
+  }
+
+  /** Returns the times of the trials; empty until the load has passed without faults. */
+  public Optional<Pace> pace() {
+    return known.calm.pace();
+  }
+
+  /** Returns the run without faults that has failed, and so has ended the search. */
+  public Optional<Outcome> obstacle() {
+    return known.calm.obstacle();
+  }
+
+  /** Returns true if nothing at all is left to try. Only then can a search be OK. */
+  public boolean isFinished() {
+    return obstacle().isPresent() || (!needsCalm() && open().isEmpty() && unsettled().isEmpty());
+  }
+
+  /** Returns true if a run without faults is left, which may show more points. */
+  public boolean needsCalm() {
+    return known.calm.next().isPresent();
+  }
+
+  /** Returns the attempts that are left, also those of the second pass. */
+  public List<Attempt> open() {
+    return known.plan().stream().filter(known::isOpen).toList();
+  }
+
+  public List<Finding> findings() {
+    return known.findings.all();
+  }
+
+  /** Returns the findings that need more runs. */
+  public List<Finding> unsettled() {
+    return findings().stream().filter(it -> known.findings.need(it).isPresent()).toList();
+  }
+
+  public boolean seeksPoints() {
+    return known.seeksPoints();
+  }
+
+  public PointCatalog.Saved catalog() {
+    return known.catalog.saved();
+  }
+
+  public Topology topology() {
+    return known.calm.topology();
+  }
+
+  /** Returns true if each run of the tests gets a new cluster, because they fail on a used one. */
+  public boolean passesOnce() {
+    return known.calm.passesOnce();
+  }
+
+  /** Returns the failures of the tests that convict no one, but are unlike those of an outage. */
+  public List<Outcome> oddities() {
+    return known.oddities.all();
+  }
+
+  /**
+   * Returns the services that faults can hit, and that no test has reached, or missed in an outage.
+   */
+  public List<Service> unreached() {
+    return known.layout.targets().stream()
+        .filter(it -> topology().isUnseen(it.node()) && !known.calm.hasEnded(it.node()))
+        .filter(
+            it ->
+                topology().unreached().contains(it.node())
+                    || Outage.columns().stream()
+                        .anyMatch(outage -> known.ledger.is(it.cell(outage), Ledger.State.PASSED)))
+        .toList();
+  }
+
+  /** Returns the test cases that have failed without any fault; an empty name is the command. */
+  public List<String> flaky() {
+    return known.trust.saved().flaky();
+  }
+
+  /** Returns true if the user's tests are not run side by side, because they may collide. */
+  public boolean runsTestsAlone() {
+    return known.layout.hasTests() && known.company.answer() == Company.Answer.NO;
+  }
+
+  /** Returns the tally of an attempt, which has failed if it has a finding to itself. */
+  public Optional<Tally> tally(String key) {
+    return known.ledger.tally(key).map(it -> known.findings.blames(key) ? it.failed() : it);
+  }
+
+  public List<Tally> tallies() {
+    return known.ledger.all().stream().flatMap(it -> tally(it.attempt()).stream()).toList();
+  }
+
+  /** Returns the outcomes that prove nothing, and will not be tried again. */
+  public List<Outcome> doubts() {
+    return Stream.concat(
+            tallies().stream()
+                .filter(it -> it.isDoubt() && !known.findings.suspects(it.attempt()))
+                .flatMap(it -> it.outcome().stream()),
+            known.calm.supervisorDoubt().stream())
+        .toList();
+  }
+
+  /** Returns the cells of the table, row by row. */
+  public List<Cell> cells() {
+    List<Cell> cells = new ArrayList<>();
+    for (Service service : known.layout.targets()) {
+      Outage.columns().stream()
+          .filter(outage -> known.hasCell(service, outage))
+          .forEach(outage -> cells.add(cell(service, outage)));
+    }
+    return cells;
+  }
+
+  private Cell cell(Service service, Outage outage) {
+    Optional<Outcome> idle = known.calm.idle(service, outage);
+    List<Cell> all =
+        pace().isEmpty()
+            ? List.of()
+            : WholeServices.covering(known, service, outage).stream()
+                .map(attempt -> cell(service, outage, attempt))
+                .filter(
+                    cell ->
+                        idle.isEmpty() || cell.finding().isPresent() || cell.is(Outcome.Kind.BACK))
+                .toList();
+    Comparator<Cell> byWeight = Comparator.comparingInt(Cell::weight);
+    return all.stream()
+        .filter(cell -> cell.twin().isEmpty() && !cell.is(Outcome.Kind.UNTRIED))
+        .max(byWeight)
+        .or(() -> all.stream().max(byWeight))
+        .orElse(
+            new Cell(
+                service,
+                outage,
+                idle.orElse(Outcome.UNTRIED),
+                Optional.empty(),
+                Optional.empty(),
+                0));
+  }
+
+  private Cell cell(Service service, Outage outage, Attempt attempt) {
+    Optional<Finding> finding = known.findings.of(attempt);
+    Optional<Tally> tally = known.ledger.tally(attempt.key());
+    Outcome outcome =
+        finding
+            .map(Finding::outcome)
+            .or(() -> tally.filter(Tally::isFinal).flatMap(Tally::outcome))
+            .orElse(Outcome.UNTRIED);
+    if (outcome.kind() == Outcome.Kind.BACK
+        && attempt.nodes().stream().allMatch(topology()::isUnseen)) {
+      outcome = outcome.unseen(service.name());
+    }
+    List<String> hit = attempt.nodes().size() == 1 ? attempt.nodes() : outcome.run().victims();
+    boolean wasTried = outcome.kind() != Outcome.Kind.UNTRIED;
+    Optional<Service> twin =
+        Optional.of(hit)
+            .filter(_ -> wasTried && !hit.isEmpty())
+            .map(nodes -> known.layout.service(nodes.getLast()))
+            .filter(other -> !other.equals(service));
+    long millis = twin.isPresent() ? 0 : tally.map(Tally::spentMillis).orElse(0L);
+    return new Cell(service, outage, outcome, finding, twin, millis);
+  }
+
+  /** Returns all points that have been seen. */
+  public List<Place> places() {
+    Map<String, List<Tally>> tallies =
+        tallies().stream().collect(Collectors.groupingBy(Tally::point));
+    Map<String, Long> left =
+        open().stream().collect(Collectors.groupingBy(Attempt::point, Collectors.counting()));
+    return known.catalog.all().stream()
+        .map(
+            it ->
+                new Place(
+                    it, tallies.getOrDefault(it.key(), List.of()), left.getOrDefault(it.key(), 0L)))
+        .toList();
+  }
+
+  /** Returns the outages that were wanted at some point, but that the system stands at no time. */
+  public List<Outage> pointless() {
+    Set<Outage> outages = EnumSet.noneOf(Outage.class);
+    for (KnownPoint point : known.catalog.all()) {
+      for (Outage outage : AtPoints.outages(known, point)) {
+        List<String> nodes = AtPoints.chosen(known, point, outage);
+        if (!nodes.isEmpty()
+            && nodes.stream()
+                .allMatch(node -> known.plain(node, outage).stream().anyMatch(known::isHopeless))) {
+          outages.add(outage);
+        }
+      }
+    }
+    return List.copyOf(outages);
+  }
+
+  /** Returns the services that no fault has struck, neither them nor an equal replica. */
+  public List<Service> untriedServices() {
+    Set<String> tried = new HashSet<>();
+    cells().stream().filter(Progress::hasStruck).forEach(cell -> tried.add(cell.service().node()));
+    places().stream().filter(Place::wasTried).forEach(it -> tried.addAll(it.point().nodes()));
+    return known.layout.services().stream().filter(it -> !tried.contains(it.node())).toList();
+  }
+
+  /** Returns the outages that have struck nowhere. */
+  public List<Outage> untriedOutages() {
+    Set<Outage> untried = EnumSet.allOf(Outage.class);
+    cells().stream().filter(Progress::hasStruck).map(Cell::outage).forEach(untried::remove);
+    places().stream()
+        .flatMap(place -> place.tallies().stream())
+        .filter(it -> it.state().hasStruck())
+        .map(Tally::outage)
+        .forEach(untried::remove);
+    return List.copyOf(untried);
+  }
+
+  private static boolean hasStruck(Cell cell) {
+    return cell.is(Outcome.Kind.BACK) || cell.finding().isPresent();
+  }
+}

@@ -1,0 +1,49 @@
+package io.mq.ctl.chaos.search.loop;
+
+import io.mq.ctl.chaos.search.loop.Ledger.Tally;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * All that a later call needs to continue a search. The jobs that were running are simply open.
+ *
+ * @param fruitful the long outages that have brought new points
+ * @param slowestMillis the longest time that the system has needed to come back
+ * @param spentMillis by the names of the shares
+ */
+public record Saved(
+    Calm.Saved calm,
+    Company.Answer company,
+    PointCatalog.Saved catalog,
+    List<Tally> tallies,
+    Trust.Saved trust,
+    Oddities.Saved oddities,
+    List<Finding> findings,
+    List<Attempt> fruitful,
+    long slowestMillis,
+    Map<String, Long> spentMillis) {
+
+  /** A search that has not begun. */
+  public static final Saved START =
+      new Saved(
+          new Calm.Saved(
+              Optional.empty(),
+              0,
+              false,
+              List.of(),
+              List.of(),
+              Topology.UNKNOWN,
+              false,
+              "",
+              Optional.empty()),
+          Company.Answer.UNKNOWN,
+          new PointCatalog.Saved(List.of(), List.of(), Map.of(), false),
+          List.of(),
+          new Trust.Saved(Map.of(), List.of(), false),
+          new Oddities.Saved(List.of(), List.of()),
+          List.of(),
+          List.of(),
+          0,
+          Map.of());
+}

@@ -1,0 +1,26 @@
+package io.mq.ctl.chaos.search.loop;
+
+import java.util.Set;
+
+/**
+ * A node under the name that its user knows.
+ *
+ * @param node its id, such as n2
+ * @param name of a service, of one of its replicas, or of a node of a cluster file
+ * @param group the name of the service, also for a replica
+ * @param selector stands for it alone in a schedule
+ * @param fits the outages that can act on it; none if it is spared
+ */
+public record Service(
+    String node,
+    String name,
+    String group,
+    String selector,
+    boolean isContainer,
+    Set<Outage> fits) {
+
+  /** Returns the name of one of its cells, as {@code --only} takes it. */
+  public String cell(Outage outage) {
+    return name + ":" + outage.word();
+  }
+}

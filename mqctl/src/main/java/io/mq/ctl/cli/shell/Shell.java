@@ -1,0 +1,155 @@
+package io.mq.ctl.cli.shell;
+
+import io.mq.ctl.cluster.script.Interpreter;
+import io.mq.ctl.cluster.script.Keywords;
+import io.mq.ctl.cluster.script.LineReader;
+import io.mq.ctl.cluster.script.LineReader.Line;
+import io.mq.ctl.cluster.script.Operators;
+import io.mq.ctl.cluster.script.ScriptException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs commands until the end of the input, {@code exit} or {@code quit}. */
+public final class Shell {
+
+  /** What only the shell understands, besides the commands and the keywords of scripts. */
+  static final List<String> COMMANDS = List.of("?", "history", "clear", "exit", "quit");
+
+  static final int HISTORY_LINES = 2_000;
+
+  private static final int HISTORY_LINE_LENGTH = 1_000;
+  private static final int FAILED = 1;
+
+  /** Fits a screen of 80 by 24, unlike the list of all commands. */
+  private static final String HELP =
+      """
+      Type any command of mqctl. To begin:
+        cluster up -n 5          start a cluster; cluster down stops it
+        status, watch            show its nodes, once or live
+        topic create orders      then: put orders hello, get orders
+        kill-leader              or kill n2; start all starts them again
+        pause n2                 resume all resumes them
+        partition leader         heal reconnects them
+        run FILE                 run a script of such commands
+
+      In this shell:
+        help                     list all commands
+        help COMMAND             describe one; help run has repeat, expect and let
+        history [N]              list the lines typed so far, or the last N
+        clear                    clear the screen
+        exit                     leave, like Ctrl-D; clusters keep running
+
+      Tab completes, Ctrl-R searches the history, and Ctrl-C cancels a command.
+      """;
+
+  private final Interpreter interpreter;
+  private final PrintWriter out;
+  private final PrintWriter err;
+  private final Deque<String> history = new ArrayDeque<>();
+
+  public Shell(Interpreter interpreter, PrintWriter out, PrintWriter err) {
+    this.interpreter = interpreter;
+    this.out = out;
+    this.err = err;
+  }
+
+  /** Like {@link Keywords#commandIndex}, for a line that may begin with one of the shell's own. */
+  static int commandIndex(List<String> words) {
+    boolean isOwn = !words.isEmpty() && COMMANDS.contains(words.getFirst());
+    return isOwn ? Integer.MAX_VALUE : Keywords.commandIndex(words);
+  }
+
+  /** Runs all lines. Returns the exit code of the last command that failed, or 0. */
+  public int run(LineReader lines) throws IOException {
+    lines.history().forEach(this::remember);
+    int lastFailure = 0;
+    for (Optional<Line> next = lines.next(); next.isPresent(); next = lines.next()) {
+      String text = next.get().text().strip();
+      // With the spellings of psql and k9s.
+      if (List.of("exit", "quit", "\\q", ":q").contains(text)) {
+        break;
+      }
+      if (interpreter.isUnread()) {
+        err.println("mqctl: stdout was closed; the remaining lines were not run.");
+        return FAILED;
+      }
+      remember(text);
+      int exitCode = run(next.get().text(), lines);
+      out.flush();
+      if (Thread.interrupted()) {
+        err.println("cancelled.");
+        err.flush();
+      }
+      lastFailure = exitCode != 0 ? exitCode : lastFailure;
+    }
+    return lastFailure;
+  }
+
+  private void remember(String line) {
+    if (!line.isEmpty()) {
+      boolean isLong = line.length() > HISTORY_LINE_LENGTH;
+      history.add(isLong ? line.substring(0, HISTORY_LINE_LENGTH) + "..." : line);
+    }
+    if (history.size() > HISTORY_LINES) {
+      history.remove();
+    }
+  }
+
+  private void printHistory(String count) {
+    if (!count.matches("[0-9]{0,9}")) {
+      throw new ScriptException("usage: history [N], such as: history 10");
+    }
+    int skipped = count.isEmpty() ? 0 : history.size() - Integer.parseInt(count);
+    int number = 0;
+    for (String line : history) {
+      if (++number > skipped) {
+        out.printf("%4d  %s%n", number, line);
+      }
+    }
+  }
+
+  private int run(String text, LineReader lines) {
+    try {
+      Operators.first(text)
+          .ifPresent(
+              word -> {
+                throw new ScriptException(
+                    "this shell has no pipes, redirections or lists, so nothing was done.\n"
+                        + "Run the line in your system's shell, or quote \"%s\" if it is text."
+                            .formatted(word));
+              });
+      String[] words = text.strip().split("\\s+", 2);
+      String rest = words.length == 1 ? "" : words[1];
+      switch (words[0]) {
+        case "?", "\\?" -> {
+          if (!rest.isEmpty()) {
+            return interpreter.run("help " + rest);
+          }
+          out.print(HELP);
+        }
+        case "history" -> printHistory(rest);
+        case "clear" -> {
+          if (!rest.isEmpty()) {
+            return interpreter.run(text); // Its error suggests fault clear.
+          }
+          lines.clearScreen();
+        }
+        case "exit", "quit" -> throw new ScriptException(words[0] + " takes no arguments.");
+        default -> {
+          return interpreter.run(text);
+        }
+      }
+      return 0;
+    } catch (ScriptException e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        err.println("mqctl: " + e.getMessage());
+        err.flush();
+      }
+      return FAILED;
+    }
+  }
+}

@@ -1,0 +1,211 @@
+package io.mq.ctl.cli.watch;
+
+import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.events.EventFeed;
+import io.mq.ctl.cluster.explain.Connections;
+import io.mq.ctl.cluster.fault.Faults;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.fault.FaultView;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.NodeEvent;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Polls a cluster in a thread of its own, so that silent nodes do not delay the screen.
+ * Thread-safe.
+ */
+public final class Probe implements AutoCloseable {
+
+  static final int MAX_EVENTS = 300;
+
+  private static final long PERIOD_MILLIS = 250;
+
+  /** Events often come together. */
+  private static final long SETTLING_MILLIS = 50;
+
+  private static final int PLAIN_WIDTH = 500;
+
+  /**
+   * What the nodes have answered.
+   *
+   * @param asked when the probe asked them
+   */
+  public record Observation(
+      Instant asked, ClusterHealth health, Map<NodeId, List<FaultView>> faults, Traffic traffic) {}
+
+  private final String name;
+  private final Cluster cluster;
+  private final RecentEvents events = new RecentEvents();
+  private final EventFeed feed;
+  private final Traffic.Meter meter = new Traffic.Meter();
+
+  /** Has permits if something has changed since the last poll. */
+  private final Semaphore news = new Semaphore(0);
+
+  private final Thread thread;
+  private final Consumer<Observation> observer;
+  private volatile Optional<Observation> found = Optional.empty();
+
+  /**
+   * Starts to poll.
+   *
+   * @param cluster not used by other threads
+   */
+  public Probe(Cluster cluster) {
+    this(cluster, _ -> {}, _ -> {});
+  }
+
+  /**
+   * Starts to poll, and passes on all that it finds.
+   *
+   * @param observer called by one thread at a time
+   * @param listener gets recent and new events; called by one thread at a time
+   */
+  public Probe(Cluster cluster, Consumer<Observation> observer, Consumer<NodeEvent> listener) {
+    this.cluster = cluster;
+    this.observer = observer;
+    this.name = cluster.folder().name();
+    this.feed = new EventFeed(cluster::state);
+    feed.follow(
+        event -> {
+          events.add(event);
+          listener.accept(event);
+          if (!event.type().equals("commit")) {
+            news.release();
+          }
+        });
+    poll();
+    this.thread = Thread.ofPlatform().daemon().name("watch-probe").start(this::run);
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        if (news.tryAcquire(PERIOD_MILLIS, TimeUnit.MILLISECONDS)) {
+          Thread.sleep(SETTLING_MILLIS);
+          news.drainPermits();
+        }
+        poll();
+      }
+    } catch (InterruptedException e) {
+      // Closed.
+      Thread.currentThread().interrupt();
+    } catch (ClusterException e) {
+      // The cluster has been removed.
+      found = Optional.empty();
+    }
+  }
+
+  private void poll() {
+    Instant now = Instant.now();
+    ClusterHealth health = cluster.health();
+    Map<NodeId, List<FaultView>> faults;
+    try (Faults known = new Faults(cluster.state())) {
+      faults = known.list().succeeded();
+    }
+    meter.measure(health, System.nanoTime());
+    Observation latest = new Observation(now, health, faults, meter.traffic());
+    found = Optional.of(latest);
+    observer.accept(latest);
+  }
+
+  /** Returns the current content of the screen; empty once the cluster is removed. */
+  Optional<Snapshot> snapshot(Optional<NodeId> selected, int scrolledBack, String message) {
+    String clock =
+        DateTimeFormatter.ISO_LOCAL_TIME.format(
+            LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS));
+    return found.map(
+        last ->
+            new Snapshot(
+                name,
+                clock,
+                last.health(),
+                new Connections(last.health().nodes(), last.faults()),
+                last.traffic(),
+                events.list(),
+                scrolledBack,
+                selected,
+                message));
+  }
+
+  /** Returns the nodes; empty once the cluster is removed. */
+  List<NodeId> nodes() {
+    return found
+        .map(last -> last.health().nodes().stream().map(NodeHealth::id).toList())
+        .orElse(List.of());
+  }
+
+  /** Returns true if the node was paused when the probe last asked. */
+  boolean isPaused(NodeId node) {
+    return found.stream()
+        .flatMap(last -> last.health().nodes().stream())
+        .anyMatch(each -> each.id().equals(node) && each.condition() == Condition.PAUSED);
+  }
+
+  /** Returns the current frame as plain text; empty once the cluster is removed. */
+  public Optional<List<String>> lines(int width, int height) {
+    return snapshot(Optional.empty(), 0, "")
+        .map(
+            snapshot ->
+                Frame.of(snapshot, Math.min(width, PLAIN_WIDTH), height).stream()
+                    .map(line -> line.toString().stripTrailing())
+                    .toList());
+  }
+
+  /** Returns the current figures of the whole cluster; empty once it is removed. */
+  public Optional<Map<String, Object>> properties() {
+    return found.map(
+        last -> {
+          Optional<NodeHealth> leader = last.health().leader();
+          Map<String, Object> properties = new LinkedHashMap<>();
+          properties.put("cluster", name);
+          properties.put("leader", leader.map(node -> node.id().toString()).orElse(null));
+          properties.put("term", leader.map(NodeHealth::term).orElse(null));
+          properties.put("puts_per_s", Traffic.last(last.traffic().puts()));
+          properties.put("gets_per_s", Traffic.last(last.traffic().gets()));
+          return properties;
+        });
+  }
+
+  /** The last events of all nodes, without changes of the commit index. Thread-safe. */
+  static final class RecentEvents {
+
+    private final ArrayDeque<NodeEvent> events = new ArrayDeque<>();
+
+    synchronized void add(NodeEvent event) {
+      if (!event.type().equals("commit")) {
+        events.add(event);
+        if (events.size() > MAX_EVENTS) {
+          events.remove();
+        }
+      }
+    }
+
+    /** Returns the events, sorted by time. */
+    synchronized List<NodeEvent> list() {
+      return events.stream().sorted(Comparator.comparing(NodeEvent::at)).toList();
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+    feed.close();
+  }
+}

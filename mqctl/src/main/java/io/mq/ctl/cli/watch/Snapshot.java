@@ -1,0 +1,27 @@
+package io.mq.ctl.cli.watch;
+
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.explain.Connections;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.NodeEvent;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The content of a frame.
+ *
+ * @param events oldest first
+ * @param scrolledBack how many of the newest events are hidden
+ * @param selected the node to which keys apply; empty if there are no keys
+ * @param message the result of the last key, or an empty string
+ */
+record Snapshot(
+    String cluster,
+    String clock,
+    ClusterHealth health,
+    Connections connections,
+    Traffic traffic,
+    List<NodeEvent> events,
+    int scrolledBack,
+    Optional<NodeId> selected,
+    String message) {}

@@ -1,0 +1,178 @@
+package io.mq.ctl.cluster.config;
+
+import io.mq.ctl.cluster.config.Field.Scope;
+import io.mq.ctl.cluster.config.Field.Trait;
+import io.mq.shared.config.ConfigException;
+import io.mq.shared.config.ConfigValue;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * What a cluster file says about the cluster as a whole: a value for each of the {@link Fields}.
+ * The saved state embeds it, and the export prints it. Immutable.
+ */
+public final class Description {
+
+  /** All fields have their defaults. */
+  public static final Description DEFAULT = new Description(Map.of());
+
+  /** Holds no default values, so that descriptions with the same meaning are equal. */
+  private final Map<Field<?>, Object> values;
+
+  private Description(Map<Field<?>, Object> values) {
+    this.values = values;
+  }
+
+  /** Reads the fields that apply, and ignores unknown ones. */
+  public static Description read(ConfigValue root, Consumer<String> warnings)
+      throws ConfigException {
+    boolean hasCommand = root.field(Fields.COMMAND.name()).isPresent();
+    boolean isReady = root.field(Fields.READY.name()).isPresent();
+    boolean isSystem = isReady || root.field(Fields.CLIENT.name()).isPresent();
+    boolean isSandboxed = Fields.SANDBOX.read(root, warnings).orElseThrow();
+    Description read = DEFAULT;
+    for (Field<?> field : Fields.all()) {
+      Optional<ConfigValue> found = root.field(field.name());
+      if (found.isEmpty() || (field.equals(Fields.SANDBOX) && !isSandboxed)) {
+        continue;
+      }
+      if (isSandboxed && !hasCommand) {
+        read = read.withValueIn(root, field, warnings);
+        read.requireFitsSandboxedMqnode(field, found.get());
+      } else if (field.scope() == Scope.SANDBOX && !isSandboxed) {
+        warnings.accept(found.get().place() + "requires sandbox: true, ignored.");
+      } else if (field.scope().needsCommand() && !hasCommand) {
+        throw new ConfigException(found.get().place() + "requires the field command");
+      } else if (field.scope() == Scope.MQNODE && hasCommand) {
+        warnings.accept(found.get().place() + "applies to mqnode only, ignored.");
+      } else if (field.equals(Fields.LEADER) && !isReady) {
+        warnings.accept(found.get().place() + "requires the field ready, ignored.");
+      } else if (field.scope() == Scope.CLIENT && !isSystem) {
+        warnings.accept(found.get().place() + "requires the field client or ready, ignored.");
+      } else {
+        read = read.withValueIn(root, field, warnings);
+      }
+    }
+    return read;
+  }
+
+  private void requireFitsSandboxedMqnode(Field<?> field, ConfigValue value)
+      throws ConfigException {
+    if (field.scope() == Scope.MQNODE && values.containsKey(field)) {
+      throw new ConfigException(
+          value.place() + "does not work in a sandbox; remove either this field or sandbox: true");
+    }
+    if (field.scope().needsCommand() && !field.is(Trait.OF_SANDBOXED_MQNODE)) {
+      throw new ConfigException(value.place() + "requires the field command");
+    }
+  }
+
+  private <T> Description withValueIn(ConfigValue root, Field<T> field, Consumer<String> warnings)
+      throws ConfigException {
+    return withOptional(field, field.read(root, warnings));
+  }
+
+  /** Returns the value of a field, or else its default, if it has one. */
+  @SuppressWarnings("unchecked") // Only withOptional stores values.
+  public <T> Optional<T> find(Field<T> field) {
+    return values.containsKey(field) ? Optional.of((T) values.get(field)) : field.defaultValue();
+  }
+
+  /** Returns the value of a field that is set or has a default. */
+  public <T> T get(Field<T> field) {
+    return find(field).orElseThrow();
+  }
+
+  public <T> Description with(Field<T> field, T value) {
+    return withOptional(field, Optional.of(value));
+  }
+
+  /** Returns a copy with this value, or with the field's default if it is empty. */
+  public <T> Description withOptional(Field<T> field, Optional<T> value) {
+    Map<Field<?>, Object> copy = new HashMap<>(values);
+    if (value.isEmpty() || value.equals(field.defaultValue())) {
+      copy.remove(field);
+    } else {
+      copy.put(field, value.get());
+    }
+    return new Description(copy);
+  }
+
+  /** Returns a copy in which these fields have their defaults. */
+  public Description without(Predicate<Field<?>> fields) {
+    Map<Field<?>, Object> copy = new HashMap<>(values);
+    copy.keySet().removeIf(fields);
+    return new Description(copy);
+  }
+
+  /** Returns the program that runs instead of mqnode, or mqnode itself if it is in a sandbox. */
+  public Optional<OtherProgram> program() {
+    return values.containsKey(Fields.COMMAND) || get(Fields.SANDBOX)
+        ? Optional.of(new OtherProgram(without(field -> !field.scope().needsCommand())))
+        : Optional.empty();
+  }
+
+  /** Returns a copy with absolute paths, for a file in {@code folder}. */
+  Description at(Path folder) {
+    Description resolved = this;
+    for (Field<?> field : values.keySet()) {
+      resolved = resolved.at(folder, field);
+    }
+    return resolved;
+  }
+
+  private <T> Description at(Path folder, Field<T> field) {
+    return with(field, field.syntax().resolve(get(field), folder));
+  }
+
+  /** Returns the fields as they stand in a file; the inverse of {@link #read}. */
+  public Map<String, Object> fields() {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    for (Field<?> field : Fields.all()) {
+      if (values.containsKey(field) || (field.is(Trait.ALWAYS_WRITTEN) && applies(field))) {
+        fields.put(field.name(), written(field));
+      }
+    }
+    return fields;
+  }
+
+  /** Returns true if the nodes have a protocol of their own, and not the RRMQ API. */
+  boolean isSystem() {
+    return values.containsKey(Fields.CLIENT) || values.containsKey(Fields.READY);
+  }
+
+  private boolean applies(Field<?> field) {
+    return switch (field.scope()) {
+      case ANY -> true;
+      case MQNODE -> !values.containsKey(Fields.COMMAND);
+      case PROGRAM -> values.containsKey(Fields.COMMAND);
+      case CLIENT -> isSystem();
+      case SANDBOX -> get(Fields.SANDBOX);
+    };
+  }
+
+  private <T> Object written(Field<T> field) {
+    return field.syntax().write(get(field));
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Description that && values.equals(that.values);
+  }
+
+  @Override
+  public int hashCode() {
+    return values.hashCode();
+  }
+
+  /** Omits the secrets. */
+  @Override
+  public String toString() {
+    return without(field -> field.is(Trait.SECRET)).fields().toString();
+  }
+}

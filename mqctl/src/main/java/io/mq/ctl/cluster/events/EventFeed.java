@@ -1,0 +1,287 @@
+package io.mq.ctl.cluster.events;
+
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Route;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.client.CallThreads;
+import io.mq.shared.client.HttpCalls;
+import io.mq.shared.client.NoDelaySocketFactory;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.Checkpoint;
+import io.mq.shared.wire.NodeEvent;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import okhttp3.Call;
+import okhttp3.ConnectionSpec;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.Response;
+import okio.BufferedSource;
+
+/**
+ * The events of all nodes of a cluster. Reconnects to nodes that stop answering, and reports this
+ * as events of type {@code process}. Follows nodes that join or leave the cluster within half a
+ * second. Thread-safe.
+ */
+public final class EventFeed implements AutoCloseable {
+
+  /** The type of the events that this class creates itself. */
+  public static final String PROCESS = "process";
+
+  private static final long CONNECT_MILLIS = 300;
+
+  /** Longer than the interval of the nodes' keep-alives. */
+  private static final long SILENCE_MILLIS = 12_000;
+
+  private static final long RETRY_MILLIS = 200;
+
+  private static final long MEMBERS_MILLIS = 500;
+
+  private final Supplier<ClusterState> cluster;
+  private final OkHttpClient http;
+  private final ExecutorService threads = CallThreads.open();
+  private final Map<NodeId, NodeFeed> feeds = new TreeMap<>();
+  private final Consumer<Checkpoint> checkpoints;
+  private volatile boolean closed;
+
+  /**
+   * Creates a feed that is not connected yet.
+   *
+   * @param cluster returns the cluster as it is now, or throws {@link ClusterException} once it is
+   *     removed; called by several threads
+   */
+  public EventFeed(Supplier<ClusterState> cluster) {
+    this(cluster, null);
+  }
+
+  /**
+   * Creates a feed that also passes on checkpoints.
+   *
+   * @param checkpoints called by several threads; null if none are wanted
+   */
+  public EventFeed(Supplier<ClusterState> cluster, Consumer<Checkpoint> checkpoints) {
+    this.cluster = cluster;
+    this.checkpoints = checkpoints;
+    Route route = Host.of(cluster.get()).route();
+    this.http =
+        NoDelaySocketFactory.install(new OkHttpClient.Builder(), route.dialer())
+            .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
+            .connectTimeout(CONNECT_MILLIS + route.extraMillis(), TimeUnit.MILLISECONDS)
+            .readTimeout(SILENCE_MILLIS, TimeUnit.MILLISECONDS)
+            .build();
+  }
+
+  /** Returns the recent events of all nodes that answer, oldest first. */
+  public List<NodeEvent> recall() {
+    ClusterState state = cluster.get();
+    List<CompletableFuture<List<NodeEvent>>> answers =
+        state.nodes().stream()
+            .map(node -> CompletableFuture.supplyAsync(() -> recall(state, node), threads))
+            .toList();
+    return answers.stream()
+        .flatMap(answer -> answer.join().stream())
+        .sorted(Comparator.comparing(event -> Instant.parse(event.at())))
+        .toList();
+  }
+
+  private List<NodeEvent> recall(ClusterState state, NodeRecord node) {
+    Request request = request(state, node, "").build();
+    try (Response response = new HttpCalls(http, state.credentials()).newCall(request).execute()) {
+      List<NodeEvent> events = new ArrayList<>();
+      if (response.isSuccessful()) {
+        for (JsonObject each : Json.parse(response.body().string()).objects("events")) {
+          events.add(each.as(NodeEvent.class));
+        }
+      }
+      return events;
+    } catch (IOException e) {
+      return List.of();
+    }
+  }
+
+  /**
+   * Passes recent and new events to {@code listener} until this feed is closed, one at a time. The
+   * events of each node are in order.
+   */
+  public void follow(Consumer<NodeEvent> listener) {
+    Object oneAtATime = new Object();
+    Consumer<NodeEvent> ordered =
+        event -> {
+          synchronized (oneAtATime) {
+            listener.accept(event);
+          }
+        };
+    follow(cluster.get(), ordered);
+    threads.execute(() -> followMembers(ordered));
+  }
+
+  private void followMembers(Consumer<NodeEvent> listener) {
+    try {
+      while (!closed) {
+        Thread.sleep(MEMBERS_MILLIS);
+        follow(cluster.get(), listener);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ClusterException e) {
+      // The cluster has been removed.
+    }
+  }
+
+  private synchronized void follow(ClusterState state, Consumer<NodeEvent> listener) {
+    List<NodeId> ids = state.nodeIds();
+    for (NodeId gone : List.copyOf(feeds.keySet())) {
+      if (!ids.contains(gone)) {
+        feeds.remove(gone).stop();
+      }
+    }
+    for (NodeRecord node : state.nodes()) {
+      if (!closed && !feeds.containsKey(node.id())) {
+        NodeFeed feed = new NodeFeed(state, node, listener);
+        feeds.put(node.id(), feed);
+        threads.execute(feed::run);
+      } else if (!closed) {
+        feeds.get(node.id()).update(state);
+      }
+    }
+  }
+
+  private static Request.Builder request(ClusterState state, NodeRecord node, String query) {
+    return new Request.Builder()
+        .url(node.adminUrl() + "/admin/events" + query)
+        .header("Authorization", "Bearer " + state.adminToken());
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    http.dispatcher().cancelAll();
+    threads.shutdownNow();
+    http.connectionPool().evictAll();
+  }
+
+  /** The event stream of one node, with reconnects. */
+  private final class NodeFeed {
+
+    private volatile ClusterState state;
+    private volatile HttpCalls calls;
+    private final NodeRecord node;
+    private final Consumer<NodeEvent> listener;
+    private long lastId;
+    private boolean wasConnected;
+    private boolean reportedDown;
+    private volatile boolean stopped;
+    private volatile Call call;
+
+    NodeFeed(ClusterState state, NodeRecord node, Consumer<NodeEvent> listener) {
+      this.state = state;
+      this.calls = new HttpCalls(http, state.credentials());
+      this.node = node;
+      this.listener = listener;
+    }
+
+    /** Follows a move of the node, and a change to TLS or back, with the next connection. */
+    void update(ClusterState now) {
+      if (!now.access().equals(state.access())) {
+        calls = new HttpCalls(http, now.credentials());
+      }
+      state = now;
+    }
+
+    /** Stops when the node has left the cluster: another one may use its address now. */
+    void stop() {
+      stopped = true;
+      Call reading = call;
+      if (reading != null) {
+        reading.cancel();
+      }
+    }
+
+    void run() {
+      try {
+        while (!closed && !stopped) {
+          try {
+            read();
+          } catch (IOException e) {
+            reportDown();
+          }
+          Thread.sleep(RETRY_MILLIS);
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    private void read() throws IOException {
+      Request request =
+          request(state, state.node(node.id()), checkpoints == null ? "" : "?checkpoints=true")
+              .header("Accept", "text/event-stream")
+              .header("Last-Event-ID", Long.toString(lastId))
+              .build();
+      call = calls.newCall(request);
+      if (stopped) {
+        return;
+      }
+      try (Response response = call.execute()) {
+        if (!response.isSuccessful()) {
+          throw new IOException("answered " + response.code());
+        }
+        if (reportedDown) {
+          report("answers again");
+        }
+        wasConnected = true;
+        reportedDown = false;
+        receive(response.body().source());
+        throw new IOException("the stream has ended");
+      }
+    }
+
+    private void receive(BufferedSource lines) throws IOException {
+      String type = "";
+      for (String line = lines.readUtf8Line(); line != null; line = lines.readUtf8Line()) {
+        if (line.startsWith("event: ")) {
+          type = line.substring("event: ".length());
+        } else if (line.startsWith("data: ")) {
+          receive(type, Json.parse(line.substring("data: ".length())));
+        }
+      }
+    }
+
+    private void receive(String type, JsonObject json) throws IOException {
+      if (type.equals(Checkpoint.TYPE)) {
+        checkpoints.accept(json.as(Checkpoint.class));
+      } else {
+        NodeEvent event = json.as(NodeEvent.class);
+        lastId = Math.max(lastId, event.id());
+        listener.accept(event);
+      }
+    }
+
+    private void reportDown() {
+      if (!closed && !stopped && !reportedDown) {
+        reportedDown = true;
+        report(wasConnected ? "no longer answers" : "does not answer");
+      }
+    }
+
+    private void report(String text) {
+      String at = Instant.now().toString();
+      listener.accept(
+          new NodeEvent(0, at, node.id().toString(), PROCESS, text, null, null, null, null));
+    }
+  }
+}

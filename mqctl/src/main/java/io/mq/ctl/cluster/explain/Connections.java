@@ -1,0 +1,86 @@
+package io.mq.ctl.cluster.explain;
+
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.shared.fault.Direction;
+import io.mq.shared.fault.FaultView;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.AdminState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Tells which nodes can reach each other, from the state of their links and their faults. */
+public final class Connections {
+
+  private final Map<NodeId, List<AdminState.Link>> answering = new TreeMap<>();
+  private final Map<NodeId, List<FaultView>> faults;
+
+  /** Uses the status and the active faults of the nodes. */
+  public Connections(List<NodeHealth> nodes, Map<NodeId, List<FaultView>> faults) {
+    nodes.stream()
+        .filter(NodeHealth::answers)
+        .forEach(
+            node ->
+                answering.put(node.id(), node.state().map(AdminState::links).orElse(List.of())));
+    this.faults = faults;
+  }
+
+  /** Returns true if two nodes can reach each other. */
+  boolean connected(NodeId one, NodeId other) {
+    return passes(one, other) && passes(other, one);
+  }
+
+  /** Returns true if a node can send messages to another. */
+  public boolean passes(NodeId from, NodeId to) {
+    return answering.containsKey(from)
+        && answering.containsKey(to)
+        && linkIsUp(from, to)
+        && !blocks(from, Direction.OUT, to)
+        && !blocks(to, Direction.IN, from);
+  }
+
+  private boolean linkIsUp(NodeId from, NodeId to) {
+    return answering.get(from).stream()
+        .filter(link -> link.peer().equals(to.toString()))
+        .allMatch(AdminState.Link::outgoing);
+  }
+
+  private boolean blocks(NodeId node, Direction way, NodeId peer) {
+    return faults.getOrDefault(node, List.of()).stream()
+        .map(FaultView::spec)
+        .anyMatch(fault -> fault.cutsAllTraffic() && fault.touches(way, peer));
+  }
+
+  /** Returns the groups of nodes that can reach each other, directly or not; largest first. */
+  List<SortedSet<NodeId>> groups() {
+    List<SortedSet<NodeId>> groups = new ArrayList<>();
+    TreeSet<NodeId> left = new TreeSet<>(answering.keySet());
+    while (!left.isEmpty()) {
+      SortedSet<NodeId> group = reached(left.first());
+      left.removeAll(group);
+      groups.add(group);
+    }
+    groups.sort(Comparator.comparingInt(group -> -group.size()));
+    return groups;
+  }
+
+  private SortedSet<NodeId> reached(NodeId start) {
+    TreeSet<NodeId> seen = new TreeSet<>(List.of(start));
+    ArrayDeque<NodeId> next = new ArrayDeque<>(seen);
+    while (!next.isEmpty()) {
+      NodeId node = next.remove();
+      for (NodeId other : answering.keySet()) {
+        if (!seen.contains(other) && connected(node, other)) {
+          seen.add(other);
+          next.add(other);
+        }
+      }
+    }
+    return seen;
+  }
+}

@@ -1,0 +1,312 @@
+package io.mq.ctl.cluster.explain;
+
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.FoundingFindings;
+import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.shared.fault.FaultView;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.wire.AdminState;
+import io.mq.shared.wire.ErrorCode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Why a cluster serves requests or does not.
+ *
+ * @param serves whether there is a leader that can commit
+ * @param verdict the conclusion in one sentence
+ * @param reasons sentences that explain it, the most important first
+ */
+public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
+
+  /** Followers that lack more entries are mentioned. */
+  private static final long MAX_LAG = 1_000;
+
+  /** Diagnoses a cluster from the status and the active faults of its nodes. */
+  public static Diagnosis of(ClusterHealth health, Map<NodeId, List<FaultView>> faults) {
+    return new Reasoning(health, faults).conclude();
+  }
+
+  private static String names(Collection<NodeId> nodes) {
+    return nodes.stream().map(NodeId::toString).collect(Collectors.joining(" "));
+  }
+
+  /** Returns the reason for a fault in force. */
+  public static String reason(NodeId node, FaultView fault) {
+    return "%s has fault %s: %s, for another %s s; mqctl heal clears it."
+        .formatted(
+            node,
+            fault.id(),
+            fault.spec().describe(),
+            Math.ceilDiv(fault.remainingMillis(), 1_000L));
+  }
+
+  private static final class Reasoning {
+
+    private final ClusterHealth health;
+    private final Map<NodeId, List<FaultView>> faults;
+    private final Connections connections;
+    private final List<String> reasons = new ArrayList<>();
+    private final TreeSet<NodeId> voters = new TreeSet<>();
+    private final TreeSet<NodeId> repairing = new TreeSet<>();
+    private final TreeSet<NodeId> diverged = new TreeSet<>();
+    private final TreeSet<NodeId> empty = new TreeSet<>();
+    private final TreeSet<NodeId> slow = new TreeSet<>();
+    private final int majority;
+
+    Reasoning(ClusterHealth health, Map<NodeId, List<FaultView>> faults) {
+      this.health = health;
+      this.faults = faults;
+      this.connections = new Connections(health.nodes(), faults);
+      findVoters();
+      this.majority = voters.size() / 2 + 1;
+    }
+
+    /** Trusts the serving node with the highest term and commit. If none answers, all vote. */
+    private void findVoters() {
+      health.nodes().stream()
+          .flatMap(node -> node.state().stream())
+          .max(
+              Comparator.comparing((AdminState state) -> state.divergence() == null)
+                  .thenComparingLong(AdminState::term)
+                  .thenComparingLong(AdminState::commitIndex))
+          .ifPresent(
+              state ->
+                  state.members().stream()
+                      .filter(member -> "voter".equals(member.suffrage()))
+                      .flatMap(member -> NodeId.parse(member.node()).stream())
+                      .forEach(voters::add));
+      if (voters.isEmpty()) {
+        health.nodes().forEach(node -> voters.add(node.id()));
+      }
+    }
+
+    Diagnosis conclude() {
+      List<SortedSet<NodeId>> groups = connections.groups();
+      groups.forEach(group -> group.retainAll(voters));
+      groups.removeIf(SortedSet::isEmpty);
+      groups.sort(Comparator.comparingInt(group -> -group.size()));
+      int answering = groups.stream().mapToInt(SortedSet::size).sum();
+      health.pendingUpgrade().ifPresent(reasons::add);
+      reasons.add(
+          "%s of %s voters answer; a majority is %s."
+              .formatted(answering, voters.size(), majority));
+      health.nodes().forEach(this::addCondition);
+      reasons.addAll(FoundingFindings.of(health));
+      addConnections(groups);
+      health.nodes().forEach(node -> node.state().ifPresent(this::addOldAddresses));
+      Optional<NodeHealth> leader = health.leader();
+      boolean serves =
+          leader.isPresent() && !leader.get().hasDiverged() && supporters(leader.get()) >= majority;
+      addOtherLeaders(leader.filter(_ -> serves));
+      addLongestLog();
+      if (serves) {
+        leader.get().state().ifPresent(this::addLaggingFollowers);
+        leader.get().state().ifPresent(this::addFullQueues);
+      }
+      String verdict =
+          serves
+              ? leader.get().id() + " leads term " + leader.get().term() + " and can commit."
+              : withoutLeader(answering, groups);
+      return new Diagnosis(serves, verdict, reasons);
+    }
+
+    private String withoutLeader(int answering, List<SortedSet<NodeId>> groups) {
+      if (health.awaitsInit()) {
+        return "No leader is possible: the data directories are empty, and a new cluster waits for"
+            + " mqctl cluster init.";
+      }
+      if (answering < majority) {
+        return "No leader is possible: a majority is %s of %s voters, and %s."
+            .formatted(
+                majority, voters.size(), answering + (answering == 1 ? " answers" : " answer"));
+      }
+      SortedSet<NodeId> largest = groups.getFirst();
+      if (largest.size() < majority) {
+        return "No leader is possible: %s voters must reach each other, and no group of them does."
+            .formatted(majority);
+      }
+      if (!diverged.isEmpty()
+          && largest.stream().filter(node -> !diverged.contains(node)).count() < majority) {
+        return "No node serves: %s voters must have the same queues, and those of %s differ."
+            .formatted(majority, names(diverged));
+      }
+      if (largest.stream().filter(node -> !empty.contains(node)).count() < majority) {
+        return "No leader is possible: %s voters with data must reach each other, and %s none."
+            .formatted(majority, names(empty) + (empty.size() == 1 ? " has" : " have"));
+      }
+      if (largest.stream().filter(node -> !repairing.contains(node)).count() < majority) {
+        return ("No leader is possible: %s undamaged voters must reach each other, and %s lost"
+                + " data. If too few undamaged nodes are left to start, start a new cluster from a"
+                + " backup: mqctl cluster up --from FILE.")
+            .formatted(majority, names(repairing) + (repairing.size() == 1 ? " has" : " have"));
+      }
+      if (largest.stream().filter(node -> !slow.contains(node)).count() < majority) {
+        return ("No leader is possible: %s voters must fsync their votes in time, and the disks of"
+                + " %s are too slow.")
+            .formatted(majority, names(slow));
+      }
+      return ("No leader yet, but %s reach each other and are a majority: one of them should win an"
+              + " election soon.")
+          .formatted(names(largest));
+    }
+
+    private void addCondition(NodeHealth node) {
+      NodeId id = node.id();
+      if (node.isRepairing()) {
+        repairing.add(id);
+      }
+      if (node.hasDiverged()) {
+        diverged.add(id);
+      }
+      if (node.state().filter(AdminState::awaitsInit).isPresent()) {
+        empty.add(id);
+      }
+      reasons.addAll(node.diskFindings());
+      long millis = node.state().map(AdminState::slowForceMillis).orElse(0L);
+      if (millis > 0) {
+        slow.add(id);
+        reasons.add(
+            ("The disk of %s takes %s ms for an fsync, too long for elections: replace it, or set"
+                    + " timing.electionMaxMillis to %s or more on all nodes.")
+                .formatted(id, millis, millis));
+      }
+      switch (node.condition()) {
+        case UP -> {}
+        case PAUSED -> reasons.add("%s is paused; mqctl resume %s.".formatted(id, id));
+        case DOWN -> reasons.add("%s is down; mqctl start %s.".formatted(id, id));
+        case SILENT ->
+            reasons.add("%s runs, but does not answer: %s.".formatted(id, node.trouble()));
+        case UNREACHABLE ->
+            reasons.add(
+                "%s does not answer at %s: %s."
+                    .formatted(id, node.node().adminUrl(), node.trouble()));
+      }
+      addRefusal(id, node.state().map(AdminState::refuses).orElse(""));
+    }
+
+    private void addRefusal(NodeId id, String code) {
+      if (code.equals(ErrorCode.DISK_FULL.name())) {
+        reasons.add(
+            ("The disk of %s is nearly full: as leader it hands over to a node with room, or"
+                 + " rejects puts with DISK_FULL until messages are taken or you free some space.")
+                .formatted(id));
+      } else if (code.equals(ErrorCode.BUSY.name())) {
+        reasons.add(
+            ("The log of %s has reached its memory limit: as leader it rejects requests with BUSY"
+                    + " until a snapshot is written. Its disk is too slow or too full.")
+                .formatted(id));
+      }
+    }
+
+    private void addConnections(List<SortedSet<NodeId>> groups) {
+      if (groups.size() > 1) {
+        reasons.add(
+            "The network is partitioned: %s."
+                .formatted(
+                    groups.stream().map(Diagnosis::names).collect(Collectors.joining(" | "))));
+      }
+      for (NodeId from : voters) {
+        for (NodeId to : voters) {
+          if (connections.passes(from, to)
+              && !connections.passes(to, from)
+              && !diverged.contains(from)) {
+            reasons.add("%s reaches %s, but %s does not reach %s.".formatted(from, to, to, from));
+          }
+        }
+      }
+      faults.forEach((node, active) -> active.forEach(fault -> reasons.add(reason(node, fault))));
+    }
+
+    /** Finds peers that a node cannot reach, and expects at another address than they have. */
+    private void addOldAddresses(AdminState node) {
+      for (AdminState.Link link : node.links()) {
+        Optional<String> expected = peerUrl(node, link.peer());
+        health.nodes().stream()
+            .flatMap(each -> each.state().stream())
+            .filter(peer -> peer.node().equals(link.peer()) && !link.outgoing())
+            .flatMap(peer -> peerUrl(peer, peer.node()).stream())
+            .filter(actual -> expected.isPresent() && !expected.get().equals(actual))
+            .forEach(
+                actual ->
+                    reasons.add(
+                        ("%s expects %s at %s, but it is at %s: correct that in the configuration"
+                                + " file of %1$s, and restart %1$s.")
+                            .formatted(node.node(), link.peer(), expected.get(), actual)));
+      }
+    }
+
+    private static Optional<String> peerUrl(AdminState state, String node) {
+      return state.members().stream()
+          .filter(member -> member.node().equals(node))
+          .flatMap(member -> Stream.ofNullable(member.peerUrl()))
+          .findFirst();
+    }
+
+    /** Counts the voters that are connected to a leader, including itself. */
+    private long supporters(NodeHealth leader) {
+      return voters.stream()
+          .filter(voter -> !repairing.contains(voter) && !diverged.contains(voter))
+          .filter(voter -> voter.equals(leader.id()) || connections.connected(voter, leader.id()))
+          .count();
+    }
+
+    private void addOtherLeaders(Optional<NodeHealth> leader) {
+      for (NodeHealth node : health.nodes()) {
+        if (node.claimsToLead() && !node.hasDiverged() && leader.filter(node::equals).isEmpty()) {
+          reasons.add(
+              ("%s claims to lead term %s, but is connected to %s of %s voters (including itself):"
+                      + " it cannot commit, and puts to it wait.")
+                  .formatted(node.id(), node.term(), supporters(node), voters.size()));
+        }
+      }
+    }
+
+    private void addLongestLog() {
+      if (health.leader().isEmpty()) {
+        health.nodes().stream()
+            .flatMap(node -> node.state().stream())
+            .max(
+                Comparator.comparingLong(AdminState::lastTerm)
+                    .thenComparingLong(AdminState::lastIndex))
+            .ifPresent(
+                state ->
+                    reasons.add(
+                        ("%s has the most complete log (term %s, index %s); only nodes whose log is"
+                                + " at least as complete as those of a majority can win.")
+                            .formatted(state.node(), state.lastTerm(), state.lastIndex())));
+      }
+    }
+
+    private void addFullQueues(AdminState leader) {
+      if (leader.maxQueueBytes() > 0 && leader.queueBytes() >= leader.maxQueueBytes()) {
+        reasons.add(
+            ("The queues use %s MiB, the limit of %s's heap: puts are refused until messages are"
+                    + " taken, or the nodes get a larger heap.")
+                .formatted(leader.queueBytes() >> 20, leader.node()));
+      }
+    }
+
+    private void addLaggingFollowers(AdminState leader) {
+      for (AdminState.Follower follower : leader.followers()) {
+        long lag = leader.commitIndex() - follower.matchIndex();
+        if (lag > MAX_LAG && answers(follower.node())) {
+          reasons.add("%s is %s entries behind the commit index.".formatted(follower.node(), lag));
+        }
+      }
+    }
+
+    private boolean answers(String node) {
+      return health.nodes().stream()
+          .anyMatch(view -> view.id().toString().equals(node) && view.answers());
+    }
+  }
+}

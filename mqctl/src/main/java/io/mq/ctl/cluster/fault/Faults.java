@@ -1,0 +1,136 @@
+package io.mq.ctl.cluster.fault;
+
+import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.shared.client.CallThreads;
+import io.mq.shared.fault.FaultJson.Renewal;
+import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.fault.FaultView;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
+
+/** Injects, lists and clears the faults of a cluster. */
+public final class Faults implements AutoCloseable {
+
+  private final Supplier<ClusterState> cluster;
+  private final AdminClient admin;
+
+  /** Uses a cluster whose nodes do not change. */
+  public Faults(ClusterState cluster) {
+    this(() -> cluster);
+  }
+
+  /** Uses a cluster whose nodes may change between calls. */
+  public Faults(Supplier<ClusterState> cluster) {
+    this.cluster = cluster;
+    this.admin = new AdminClient(cluster.get());
+  }
+
+  /**
+   * The outcome of a request to several nodes.
+   *
+   * @param succeeded the faults that each node returned
+   * @param failed the reason of each failure
+   * @param refused the failed nodes that answered
+   */
+  public record Outcome(
+      Map<NodeId, List<FaultView>> succeeded, Map<NodeId, String> failed, Set<NodeId> refused) {
+
+    /** Returns the number of faults that all nodes returned. */
+    public int count() {
+      return succeeded.values().stream().mapToInt(List::size).sum();
+    }
+  }
+
+  /** Injects faults into all nodes at the same time. */
+  public Outcome apply(FaultPlan plan) {
+    return onAll(
+        nodes(plan.specs().keySet()), node -> admin.addFaults(node, plan.specs().get(node.id())));
+  }
+
+  /** Clears all faults of some nodes. */
+  public Outcome heal(Collection<NodeId> nodes) {
+    return onAll(nodes(nodes), admin::clearFaults);
+  }
+
+  /** Clears some faults. Nodes that cannot be reached clear them when the lease expires. */
+  public Outcome clear(Map<NodeId, List<FaultView>> faults) {
+    return onAll(
+        nodes(faults.keySet()),
+        node -> {
+          List<FaultView> cleared = new ArrayList<>();
+          for (FaultView fault : faults.get(node.id())) {
+            cleared.addAll(admin.clearFault(node, fault.id()));
+          }
+          return cleared;
+        });
+  }
+
+  /** Renews the leases of faults, given by their ids. */
+  public Outcome renew(Map<NodeId, List<String>> ids, long leaseMillis) {
+    return onAll(
+        nodes(ids.keySet()),
+        node -> admin.renewFaults(node, new Renewal(ids.get(node.id()), leaseMillis)));
+  }
+
+  /** Clears all faults of all nodes. */
+  public Outcome heal() {
+    return onAll(cluster.get().nodes(), admin::clearFaults);
+  }
+
+  /** Lists the active faults of all nodes. */
+  public Outcome list() {
+    return onAll(cluster.get().nodes(), admin::faults);
+  }
+
+  /** Returns what active faults do. */
+  public static List<FaultSpec> specs(List<FaultView> active) {
+    return active.stream().map(FaultView::spec).toList();
+  }
+
+  private List<NodeRecord> nodes(Collection<NodeId> wanted) {
+    return cluster.get().nodes().stream().filter(node -> wanted.contains(node.id())).toList();
+  }
+
+  private interface Call {
+    List<FaultView> on(NodeRecord node) throws IOException;
+  }
+
+  /** Sends all requests in parallel, so that an unresponsive node does not delay the others. */
+  private static Outcome onAll(List<NodeRecord> nodes, Call call) {
+    Map<NodeId, List<FaultView>> succeeded = new ConcurrentSkipListMap<>();
+    Map<NodeId, String> failed = new ConcurrentSkipListMap<>();
+    Set<NodeId> refused = new ConcurrentSkipListSet<>();
+    try (ExecutorService threads = CallThreads.open()) {
+      for (NodeRecord node : nodes) {
+        threads.execute(
+            () -> {
+              try {
+                succeeded.put(node.id(), call.on(node));
+              } catch (AdminClient.RefusedException e) {
+                failed.put(node.id(), e.getMessage());
+                refused.add(node.id());
+              } catch (IOException e) {
+                failed.put(node.id(), e.getMessage());
+              }
+            });
+      }
+    }
+    return new Outcome(succeeded, failed, refused);
+  }
+
+  @Override
+  public void close() {
+    admin.close();
+  }
+}

@@ -1,0 +1,87 @@
+package io.mq.ctl.cluster.fault;
+
+import io.mq.ctl.support.ClusterException;
+import io.mq.shared.fault.Effect.Block;
+import io.mq.shared.id.NodeId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/** A partition of the network into groups of nodes. */
+public record Partition(List<List<NodeId>> groups) {
+
+  /** Selects all nodes that are in no other group. */
+  public static final String REST = "rest";
+
+  /**
+   * Parses a partition such as {@code n1 n2 | n3 n4 n5}.
+   *
+   * @param selectors resolves the words of a group
+   * @throws ClusterException unless every node is in exactly one group
+   */
+  public static Partition parse(
+      String text,
+      Collection<NodeId> allNodes,
+      Function<Collection<String>, List<NodeId>> selectors) {
+    TreeSet<NodeId> free = new TreeSet<>(allNodes);
+    List<List<NodeId>> groups = new ArrayList<>();
+    int restAt = -1;
+    for (String part : text.split("\\|", -1)) {
+      List<String> words = List.of(part.strip().split("[\\s,]+"));
+      if (words.equals(List.of(REST)) && restAt < 0) {
+        restAt = groups.size();
+        groups.add(List.of());
+        continue;
+      }
+      List<NodeId> group = words.equals(List.of("")) ? List.of() : selectors.apply(words);
+      if (group.isEmpty()) {
+        throw invalid("a group is empty", text);
+      }
+      for (NodeId node : group) {
+        if (!free.remove(node)) {
+          throw invalid(node + " is in two groups", text);
+        }
+      }
+      groups.add(group);
+    }
+    if (restAt >= 0) {
+      groups.set(restAt, List.copyOf(free));
+    }
+    if (groups.size() < 2 || groups.stream().anyMatch(List::isEmpty)) {
+      throw invalid("at least two groups are needed", text);
+    }
+    if (restAt < 0 && !free.isEmpty()) {
+      throw invalid("these nodes are in no group: " + free, text);
+    }
+    return new Partition(List.copyOf(groups));
+  }
+
+  /** Returns the faults that block all links between the groups. */
+  public FaultPlan plan(long leaseMillis) {
+    TreeSet<Link> links = new TreeSet<>();
+    for (List<NodeId> one : groups) {
+      groups.stream()
+          .filter(other -> !other.equals(one))
+          .forEach(other -> links.addAll(Link.between(one, other, false)));
+    }
+    return FaultPlan.ofLinks(new Block(), links, FaultPlan.Options.lease(leaseMillis));
+  }
+
+  /** Returns the partition in the format that {@link #parse} accepts. */
+  public String describe() {
+    return String.join(
+        " | ",
+        groups.stream()
+            .map(group -> String.join(" ", group.stream().map(NodeId::toString).toList()))
+            .toList());
+  }
+
+  private static ClusterException invalid(String reason, String text) {
+    return ClusterException.usage(
+        ("invalid partition \"%s\": %s. Every node must be in one group, as in \"n1 "
+                + "n2 | n3 n4 n5\" or \"leader | rest\".")
+            .formatted(text, reason));
+  }
+}

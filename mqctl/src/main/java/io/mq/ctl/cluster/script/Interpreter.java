@@ -1,0 +1,464 @@
+package io.mq.ctl.cluster.script;
+
+import io.mq.ctl.cluster.config.Durations;
+import io.mq.ctl.cluster.script.Words.Word;
+import io.mq.shared.config.ConfigException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Runs the lines of scripts and shells.
+ *
+ * <pre>
+ * # a comment
+ * echo TEXT..                   prints a text; say TEXT.. prints it as narration
+ * sleep 500ms
+ * let NAME COMMAND..            sets {NAME} to the output of the command
+ * repeat N COMMAND..            {i} counts from 1; repeat 101..200 counts from 101
+ * expect "TEXT" COMMAND..       expects exactly this output
+ * expect contains "TEXT" COMMAND..
+ * expect fail COMMAND..         expects any exit code but 0
+ * expect exit N COMMAND..
+ * within 5s COMMAND..           repeats the command, or an expect, until it succeeds
+ * timeout 5s COMMAND..          fails if the command takes longer
+ * background COMMAND..          runs the command while the script continues
+ * wait background [60s]         waits for these commands and fails if one of them failed
+ * COMMAND..                     any command of mqctl
+ * </pre>
+ *
+ * <p>Not thread-safe.
+ */
+public final class Interpreter implements AutoCloseable {
+
+  private static final Pattern VARIABLE = Pattern.compile("\\{([A-Za-z][A-Za-z0-9_]*)\\}");
+  private static final Pattern RANGE = Pattern.compile("([0-9]{1,9})(?:\\.\\.([0-9]{1,9}))?");
+  private static final String COUNTER = "i";
+  private static final String SAY = "say ";
+  private static final int MAX_KEYWORDS = 32;
+  private static final long RETRY_MILLIS = 50;
+  private static final long BACKGROUND_MILLIS = 60_000;
+
+  /** Output that a script compares or stores. It is never colored, even on a terminal. */
+  public static final class CapturedOutput extends PrintWriter {
+    CapturedOutput(Writer out) {
+      super(out);
+    }
+  }
+
+  private final CommandRunner runner;
+  private final PrintWriter out;
+  private PrintWriter err;
+  private int depth;
+  private final UnaryOperator<String> narration;
+  private final Map<String, String> variables = new LinkedHashMap<>();
+  private final Background background = new Background();
+
+  public Interpreter(CommandRunner runner, PrintWriter out, PrintWriter err) {
+    this(runner, out, err, UnaryOperator.identity());
+  }
+
+  /**
+   * Creates an interpreter.
+   *
+   * @param narration formats the text of {@code say}
+   */
+  public Interpreter(
+      CommandRunner runner, PrintWriter out, PrintWriter err, UnaryOperator<String> narration) {
+    this.runner = runner;
+    this.out = out;
+    this.err = err;
+    this.narration = narration;
+  }
+
+  /** Returns whether the reader of the output has ended, as {@code head} does. */
+  public boolean isUnread() {
+    return out.checkError();
+  }
+
+  void warn(String message) {
+    err.println("mqctl: " + message);
+    err.flush();
+  }
+
+  /** Sets a variable, like {@code let}. */
+  public void set(String name, String value) {
+    variables.put(name, value);
+  }
+
+  /**
+   * Runs one line and returns its exit code.
+   *
+   * @throws ScriptException if an expectation is not met or the line is invalid
+   */
+  public int run(String line) {
+    if (line.strip().startsWith(SAY)) {
+      // Not split into words, so that an apostrophe does not start a quote.
+      return print(
+          narration.apply(substitute(line.strip().substring(SAY.length()).strip(), Set.of())));
+    }
+    return run(Words.of(line));
+  }
+
+  private int run(List<Word> words) {
+    if (depth == MAX_KEYWORDS) {
+      throw new ScriptException("a line can nest at most " + MAX_KEYWORDS + " keywords");
+    }
+    depth++;
+    try {
+      return words.isEmpty() ? 0 : dispatch(words);
+    } finally {
+      depth--;
+    }
+  }
+
+  private int dispatch(List<Word> words) {
+    Word first = words.getFirst();
+    List<Word> rest = words.subList(1, words.size());
+    if (first.quoted()) {
+      return command(words);
+    }
+    return switch (first.text()) {
+      case "echo" -> print(String.join(" ", substitute(rest)));
+      case "say" -> print(narration.apply(String.join(" ", substitute(rest))));
+      case "sleep" -> sleep(rest);
+      case "let" -> let(rest);
+      case "repeat" -> repeat(rest);
+      case "expect" -> expect(rest);
+      case "within" -> within(rest);
+      case "timeout" -> timeout(rest);
+      case "background" -> startInBackground(rest);
+      case "wait" -> {
+        boolean forBackground =
+            !rest.isEmpty()
+                && !rest.getFirst().quoted()
+                && rest.getFirst().text().equals("background");
+        yield forBackground ? awaitBackground(rest) : command(words);
+      }
+      default -> command(words);
+    };
+  }
+
+  private int command(List<Word> words) {
+    return runner.run(substitute(words), out, err);
+  }
+
+  private int print(String text) {
+    out.println(text);
+    out.flush();
+    return 0;
+  }
+
+  private int sleep(List<Word> words) {
+    if (words.size() != 1) {
+      throw new ScriptException("usage: sleep TIME, such as: sleep 500ms");
+    }
+    pause(millis("sleep", words));
+    return 0;
+  }
+
+  private static void pause(long millis) {
+    try {
+      Thread.sleep(millis);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ScriptException("interrupted");
+    }
+  }
+
+  /** Parses the first word as a time. */
+  private long millis(String keyword, List<Word> words) {
+    try {
+      return Durations.parseMillis(words.isEmpty() ? "" : substitute(words).getFirst());
+    } catch (ConfigException e) {
+      throw new ScriptException(keyword + ": " + e.getMessage());
+    }
+  }
+
+  /** Returns the command after a keyword and a time. */
+  private static List<Word> commandAfterTime(String keyword, List<Word> words) {
+    if (words.size() < 2) {
+      throw new ScriptException(
+          "usage: " + keyword + " TIME COMMAND, such as: " + keyword + " 5s status");
+    }
+    return words.subList(1, words.size());
+  }
+
+  private int let(List<Word> words) {
+    if (words.size() < 2 || !words.getFirst().text().matches("[A-Za-z][A-Za-z0-9_]*")) {
+      throw new ScriptException("usage: let NAME COMMAND, such as: let old select leader");
+    }
+    Result result = capture(words.subList(1, words.size()));
+    if (result.exitCode() != 0) {
+      throw new ScriptException("let: the command failed: " + result.err());
+    }
+    variables.put(words.getFirst().text(), result.out());
+    return 0;
+  }
+
+  private int repeat(List<Word> words) {
+    Matcher range = RANGE.matcher(words.isEmpty() ? "" : substitute(words).getFirst());
+    if (!range.matches() || words.size() < 2) {
+      throw new ScriptException("usage: repeat N COMMAND, such as: repeat 100 put t m{i}");
+    }
+    long first = range.group(2) == null ? 1 : Long.parseLong(range.group(1));
+    long last = Long.parseLong(range.group(range.group(2) == null ? 1 : 2));
+    String outerCounter = variables.get(COUNTER);
+    try {
+      for (long i = first; i <= last; i++) {
+        variables.put(COUNTER, Long.toString(i));
+        StringWriter messages = new StringWriter();
+        int exitCode = run(words.subList(1, words.size()), messages);
+        if (exitCode != 0) {
+          err.print(messages);
+          return exitCode;
+        }
+        if (i < last && Thread.currentThread().isInterrupted()) {
+          throw new ScriptException("interrupted");
+        }
+        if (i < last && isUnread()) {
+          throw new ScriptException("stdout was closed; stopped after " + i + " of " + last);
+        }
+      }
+      return 0;
+    } finally {
+      if (outerCounter == null) {
+        variables.remove(COUNTER);
+      } else {
+        variables.put(COUNTER, outerCounter);
+      }
+    }
+  }
+
+  /** Runs a command and writes its stderr to {@code messages}. */
+  private int run(List<Word> words, StringWriter messages) {
+    PrintWriter outerErr = err;
+    err = new PrintWriter(messages);
+    try {
+      return run(words);
+    } finally {
+      err = outerErr;
+    }
+  }
+
+  private int expect(List<Word> words) {
+    if (words.size() < 2) {
+      throw new ScriptException("usage: expect \"TEXT\" COMMAND");
+    }
+    Word first = words.getFirst();
+    switch (first.quoted() ? "" : first.text()) {
+      case "fail" -> {
+        Result result = capture(words.subList(1, words.size()));
+        check(result.exitCode() != 0, "a failure", result);
+      }
+      case "exit" -> {
+        String code = substitute(words).get(1);
+        Result result = capture(words.subList(2, words.size()));
+        check(Integer.toString(result.exitCode()).equals(code), "exit code " + code, result);
+      }
+      case "contains" -> {
+        String text = substitute(words).get(1);
+        Result result = capture(words.subList(2, words.size()));
+        boolean met = result.exitCode() == 0 && result.out().contains(text);
+        check(met, "output that contains \"" + text + "\"", result);
+      }
+      default -> {
+        String text = substitute(words).getFirst();
+        Result result = capture(words.subList(1, words.size()));
+        boolean met = result.exitCode() == 0 && result.out().strip().equals(text.strip());
+        check(met, "\"" + text + "\"", result);
+      }
+    }
+    return 0;
+  }
+
+  private static void check(boolean met, String expected, Result actual) {
+    if (!met) {
+      throw new ScriptException("expected " + expected + ", got " + actual.describe());
+    }
+  }
+
+  private record Result(int exitCode, String out, String err) {
+
+    String describe() {
+      if (exitCode == 0) {
+        return "\"" + out + "\"";
+      }
+      return "exit code " + exitCode + (err.isEmpty() ? "" : ": " + err);
+    }
+  }
+
+  private Result capture(List<Word> words) {
+    if (words.isEmpty()) {
+      throw new ScriptException("missing command");
+    }
+    StringWriter printed = new StringWriter();
+    StringWriter messages = new StringWriter();
+    int exitCode;
+    try (PrintWriter toPrinted = new CapturedOutput(printed);
+        PrintWriter toMessages = new PrintWriter(messages)) {
+      exitCode = runner.run(substitute(words), toPrinted, toMessages);
+    }
+    return new Result(
+        exitCode, printed.toString().replaceFirst("\n\\z", ""), messages.toString().strip());
+  }
+
+  private int within(List<Word> words) {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis("within", words));
+    List<Word> command = commandAfterTime("within", words);
+    while (true) {
+      try {
+        StringWriter messages = new StringWriter();
+        int exitCode = run(command, messages);
+        if (exitCode == 0 || System.nanoTime() - end >= 0) {
+          err.print(messages);
+          return exitCode;
+        }
+      } catch (ScriptException e) {
+        if (System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+      }
+      pause(RETRY_MILLIS);
+    }
+  }
+
+  private int timeout(List<Word> words) {
+    List<Word> command = commandAfterTime("timeout", words);
+    Timeout timeout = new Timeout(millis("timeout", words));
+    int exitCode = 0;
+    ScriptException failure = null;
+    boolean expired;
+    try {
+      exitCode = run(command);
+    } catch (ScriptException e) {
+      failure = e;
+    } finally {
+      expired = timeout.cancel();
+    }
+    if (expired) {
+      throw new ScriptException(
+          "expected \"" + text(command) + "\" to end within " + words.getFirst().text());
+    }
+    if (failure != null) {
+      throw failure;
+    }
+    return exitCode;
+  }
+
+  /** Interrupts the thread that created it after a time. */
+  private static final class Timeout {
+
+    private final AtomicBoolean over = new AtomicBoolean();
+    private final Thread timer;
+
+    Timeout(long millis) {
+      Thread watched = Thread.currentThread();
+      timer =
+          Thread.ofVirtual()
+              .start(
+                  () -> {
+                    try {
+                      Thread.sleep(millis);
+                      if (over.compareAndSet(false, true)) {
+                        watched.interrupt();
+                      }
+                    } catch (InterruptedException e) {
+                      Thread.currentThread().interrupt(); // Cancelled.
+                    }
+                  });
+    }
+
+    /** Stops the timer. Returns whether it had expired, and clears its interrupt if so. */
+    boolean cancel() {
+      boolean expired = !over.compareAndSet(false, true);
+      timer.interrupt();
+      if (expired) {
+        var _ = Thread.interrupted();
+      }
+      return expired;
+    }
+  }
+
+  private int startInBackground(List<Word> words) {
+    if (words.isEmpty()) {
+      throw new ScriptException("usage: background COMMAND");
+    }
+    CommandRunner concurrent =
+        runner
+            .forBackground()
+            .orElseThrow(() -> new ScriptException("background only works in a script"));
+    Map<String, String> known = new LinkedHashMap<>(variables);
+    int outerDepth = depth;
+    background.start(
+        text(words),
+        output -> {
+          try (Interpreter copy = new Interpreter(concurrent, output, output, narration)) {
+            copy.variables.putAll(known);
+            copy.depth = outerDepth;
+            return copy.run(words);
+          }
+        });
+    return 0;
+  }
+
+  private int awaitBackground(List<Word> words) {
+    background.await(
+        words.size() > 1 ? millis("wait background", words.subList(1, 2)) : BACKGROUND_MILLIS, out);
+    return 0;
+  }
+
+  /**
+   * Waits for the remaining background commands.
+   *
+   * @throws ScriptException if one of them failed
+   */
+  public void finish() {
+    background.await(BACKGROUND_MILLIS, out);
+  }
+
+  /** Cancels the remaining background commands. */
+  @Override
+  public void close() {
+    background.cancel();
+  }
+
+  private static String text(List<Word> words) {
+    return String.join(" ", words.stream().map(Word::text).toList());
+  }
+
+  /** Replaces variables such as {name}. Unknown names are left unchanged. */
+  private List<String> substitute(List<Word> words) {
+    List<String> texts = new ArrayList<>();
+    words.forEach(word -> texts.add(substitute(word.text(), word.escapedBraces())));
+    return texts;
+  }
+
+  private String substitute(String text, Set<Integer> escapedBraces) {
+    StringBuilder result = new StringBuilder();
+    int copied = 0;
+    for (Matcher found = VARIABLE.matcher(text); found.find(); ) {
+      if (variables.containsKey(found.group(1)) && !escapedBraces.contains(found.start())) {
+        result.append(text, copied, found.start()).append(variables.get(found.group(1)));
+        copied = found.end();
+      }
+      if (result.length() > Utf8Lines.MAX_LINE_BYTES) {
+        throw new ScriptException(
+            "with its variables, a word is longer than "
+                + (Utf8Lines.MAX_LINE_BYTES >> 20)
+                + " MiB");
+      }
+    }
+    return result.append(text, copied, text.length()).toString();
+  }
+}

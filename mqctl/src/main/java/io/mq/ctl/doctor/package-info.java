@@ -1,8 +1,0 @@
-/**
- * Job: checks this machine and its clusters for problems, without changing anything. Functions that
- * judge are separate from those that look, so that tests can call them.
- *
- * <p>Import rule: the JDK, {@code shared}, {@code ctl.cluster}, {@code ctl.compose}, {@code
- * ctl.fault} and {@code ctl.sandbox}; no command line, terminal or OkHttp.
- */
-package io.mq.ctl.doctor;

@@ -1,9 +1,0 @@
-/**
- * Job: injects faults into the network and the disks of nodes. Nodes clear faults themselves when
- * the lease expires (lesson 37).
- *
- * <p>Import rule: the JDK, {@code shared}, {@code ctl.cluster}, {@code ctl.config}, {@code
- * ctl.disk}, {@code ctl.point}, {@code ctl.sidecar} and {@code ctl.support}; nothing of the command
- * line.
- */
-package io.mq.ctl.fault;

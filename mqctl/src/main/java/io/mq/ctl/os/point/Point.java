@@ -1,0 +1,75 @@
+package io.mq.ctl.os.point;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Something that a node is about to do.
+ *
+ * @param name begins with one of the verbs of its {@link Kind}
+ * @param syncs whether the call syncs a file, and so can fail as a sync does
+ * @param grows whether it needs space on the disk
+ * @param unsyncedBytes roughly what a power loss would drop now; a changed name counts as one
+ * @param syncedBytes how much the call syncs, and so loses if it fails
+ */
+public record Point(
+    String name, boolean syncs, boolean grows, long unsyncedBytes, long syncedBytes) {
+
+  /** Creates a point that syncs no bytes. */
+  public Point(String name, boolean syncs, boolean grows, long unsyncedBytes) {
+    this(name, syncs, grows, unsyncedBytes, 0);
+  }
+
+  /** What a point is about. */
+  public enum Kind {
+    FILE("create", "write", "resize", "sync", "rename", "link", "unlink", "mkdir", "rmdir"),
+    MESSAGE("request", "reply", "continue"),
+    LOG("log");
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+    private final List<String> verbs;
+
+    Kind(String... verbs) {
+      this.verbs = List.of(verbs);
+    }
+
+    /** Returns the kind of a name or a pattern, by its first word. */
+    public static Optional<Kind> of(String name) {
+      String verb = name.split(" ", 2)[0];
+      return Arrays.stream(values()).filter(kind -> kind.verbs.contains(verb)).findFirst();
+    }
+
+    static List<String> allVerbs() {
+      return Arrays.stream(values()).flatMap(kind -> kind.verbs.stream()).toList();
+    }
+  }
+
+  /** Returns a point that is no call on the node's data. */
+  public static Point named(String name) {
+    return new Point(name, false, false, 0);
+  }
+
+  /** Returns the first word of its name. */
+  public String verb() {
+    return name.split(" ", 2)[0];
+  }
+
+  public Kind kind() {
+    return Kind.of(name).orElseThrow();
+  }
+
+  /** Returns this point with all that was true at another of its occurrences. */
+  public Point merge(Point other) {
+    return new Point(
+        name,
+        syncs || other.syncs,
+        grows || other.grows,
+        Math.max(unsyncedBytes, other.unsyncedBytes),
+        Math.max(syncedBytes, other.syncedBytes));
+  }
+
+  public Point renamed(String other) {
+    return new Point(other, syncs, grows, unsyncedBytes, syncedBytes);
+  }
+}

@@ -1,0 +1,53 @@
+package io.mq.ctl.os.point;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Turns a program's own text into the part of a name that stays the same from run to run. */
+public final class StableText {
+
+  private static final int MAX_CHARS = 160;
+  private static final int MIN_RANDOM_CHARS = 6;
+  private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9]+");
+  private static final Pattern UUID =
+      Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+  private static final Pattern HEX = Pattern.compile("(0x)?(?=.*[0-9])\\p{XDigit}+");
+  private static final Pattern NUMBERED = Pattern.compile("([0-9]*)([A-Za-z]+)([0-9]*)");
+  private static final Pattern WORDS =
+      Pattern.compile("[A-Z]+|([A-Z]{2,})?[A-Z]?[a-z]{2,}([A-Z][a-z]{2,})*([A-Z]{2,})?");
+  private static final Pattern NUMBERS = Pattern.compile("#([-:.,_ ]{1,2}#)+");
+  private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;?]*[A-Za-z]");
+  private static final Pattern BLANKS = Pattern.compile("[\\p{C}\\p{Z}\"|]+");
+
+  private StableText() {}
+
+  /**
+   * Returns one short, printable line with {@code #} in the place of numbers, ids and the random
+   * parts of temporary names. Quotes and bars become blanks, since sentences and patterns use them.
+   */
+  public static String of(String text) {
+    String start = text.substring(0, Math.min(text.length(), 4 * MAX_CHARS));
+    String line = BLANKS.matcher(COLOUR.matcher(start).replaceAll("")).replaceAll(" ").strip();
+    String tokens =
+        TOKEN.matcher(UUID.matcher(line).replaceAll("#")).replaceAll(each -> token(each.group()));
+    String name = NUMBERS.matcher(tokens).replaceAll("#");
+    return name.codePointCount(0, name.length()) <= MAX_CHARS
+        ? name
+        : name.substring(0, name.offsetByCodePoints(0, MAX_CHARS)).strip();
+  }
+
+  private static String token(String token) {
+    Matcher parts = NUMBERED.matcher(token);
+    if (HEX.matcher(token).matches() || !parts.matches()) {
+      return "#";
+    }
+    if (token.length() >= MIN_RANDOM_CHARS
+        && parts.group(2).length() > 1
+        && !WORDS.matcher(parts.group(2)).matches()) {
+      return "#";
+    }
+    return (parts.group(1).isEmpty() ? "" : "#")
+        + parts.group(2)
+        + (parts.group(3).isEmpty() ? "" : "#");
+  }
+}

@@ -1,0 +1,136 @@
+package io.mq.ctl.os.proxy;
+
+import io.mq.shared.fault.FaultEvidence;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * A proxied connection: one from the node that dialled, and one to the target. Faults apply to each
+ * direction separately. Connects to the target only when the link is not blocked.
+ */
+final class Connection {
+
+  private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
+
+  private final Socket source;
+  private final Socket target = new Socket();
+  private final InetSocketAddress address;
+  private final Relay forward;
+  private final Relay backward;
+  private final Caller caller;
+  private final NodeId to;
+  private final LinkFaults faults;
+  private final Consumer<Connection> onEnd;
+  private final List<Thread> threads = new ArrayList<>();
+  private final AtomicInteger directionsLeft = new AtomicInteger(2);
+  private boolean ended;
+
+  Connection(
+      Socket source,
+      Caller caller,
+      NodeId to,
+      InetSocketAddress address,
+      LinkFaults faults,
+      Consumer<Connection> onEnd) {
+    this.source = source;
+    this.address = address;
+    this.caller = caller;
+    this.to = to;
+    this.faults = faults;
+    this.onEnd = onEnd;
+    forward = new Relay(caller::node, () -> to, faults);
+    backward = new Relay(() -> to, caller::node, faults);
+  }
+
+  private interface Task {
+    void run() throws IOException, InterruptedException;
+  }
+
+  void start() {
+    // Reads at once, to notice if the source gives up while the link is blocked.
+    thread(() -> endIfFailed(forward.read(source.getInputStream())));
+    thread(
+        () -> {
+          connect();
+          thread(() -> endIfFailed(backward.read(target.getInputStream())));
+          thread(
+              () -> {
+                backward.write(source.getOutputStream());
+                source.shutdownOutput();
+                endDirection();
+              });
+          forward.write(target.getOutputStream());
+          target.shutdownOutput();
+          endDirection();
+        });
+  }
+
+  private void connect() throws IOException, InterruptedException {
+    faults.awaitUnblocked(caller.node(), to, new FaultEvidence(0, 0, 1, ""));
+    target.setTcpNoDelay(true);
+    target.connect(address, CONNECT_TIMEOUT_MILLIS);
+  }
+
+  private void endIfFailed(boolean success) {
+    if (!success) {
+      end();
+    }
+  }
+
+  private void endDirection() {
+    if (directionsLeft.decrementAndGet() == 0) {
+      end();
+    }
+  }
+
+  private synchronized void thread(Task task) {
+    if (ended) {
+      return;
+    }
+    Thread thread =
+        Thread.ofVirtual()
+            .unstarted(
+                () -> {
+                  try {
+                    task.run();
+                  } catch (IOException | InterruptedException e) {
+                    // One side is closed or unreachable, so close the other one as well.
+                    end();
+                  }
+                });
+    threads.add(thread);
+    thread.start();
+  }
+
+  /** Closes both connections. */
+  void end() {
+    synchronized (this) {
+      if (ended) {
+        return;
+      }
+      ended = true;
+      threads.forEach(Thread::interrupt);
+    }
+    close(source);
+    close(target);
+    forward.close();
+    backward.close();
+    onEnd.accept(this);
+  }
+
+  private static void close(Socket socket) {
+    try {
+      if (!socket.isClosed()) {
+        socket.close();
+      }
+    } catch (IOException e) {
+      // Nothing else can be done.
+    }
+  }
+}

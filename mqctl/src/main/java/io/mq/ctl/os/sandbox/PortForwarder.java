@@ -1,0 +1,105 @@
+package io.mq.ctl.os.sandbox;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Forwards a TCP port on this machine's loopback address to a node. The connections come from the
+ * clients' machine, and so meet the faults between clients and nodes.
+ */
+final class PortForwarder implements Closeable {
+
+  /** Further connections wait in the backlog until one ends. */
+  private static final int MAX_CONNECTIONS = 1_024;
+
+  private static final int CONNECT_TIMEOUT_MILLIS = 30_000;
+
+  /** Opens a socket on the clients' machine. */
+  interface Inside {
+    SocketChannel openSocket() throws IOException;
+  }
+
+  private final ServerSocket server;
+  private final Semaphore slots = new Semaphore(MAX_CONNECTIONS);
+  private final InetSocketAddress target;
+  private final Inside sandbox;
+
+  /** Listens with an unbound socket, which may belong to the network of another machine. */
+  PortForwarder(ServerSocket server, int port, InetSocketAddress target, Inside sandbox)
+      throws IOException {
+    this.server = server;
+    this.sandbox = sandbox;
+    this.target = target;
+    try {
+      server.setReuseAddress(true);
+      server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), MAX_CONNECTIONS);
+    } catch (IOException | IllegalArgumentException e) {
+      server.close();
+      throw new IOException("cannot publish port " + port + ": " + e.getMessage(), e);
+    }
+    Thread.ofVirtual().name("publish " + port).start(this::accept);
+  }
+
+  InetSocketAddress address() {
+    return new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
+  }
+
+  private void accept() {
+    while (!server.isClosed()) {
+      slots.acquireUninterruptibly();
+      try {
+        Socket outside = server.accept();
+        Thread.ofVirtual().start(() -> forward(outside));
+      } catch (IOException e) {
+        slots.release();
+      }
+    }
+  }
+
+  private void forward(Socket outside) {
+    try (outside;
+        Socket inside = sandbox.openSocket().socket()) {
+      // Until both directions have ended in order, closing resets the connection.
+      outside.setSoLinger(true, 0);
+      inside.connect(target, CONNECT_TIMEOUT_MILLIS);
+      inside.setSoLinger(true, 0);
+      Thread requests = Thread.ofVirtual().start(() -> copy(outside, inside));
+      copy(inside, outside);
+      requests.join();
+      outside.setSoLinger(false, 0);
+      inside.setSoLinger(false, 0);
+    } catch (IOException e) {
+      // The node is down or cut off, or one side has reset the connection.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      slots.release();
+    }
+  }
+
+  private static void copy(Socket from, Socket to) {
+    try {
+      to.setTcpNoDelay(true);
+      from.getInputStream().transferTo(to.getOutputStream());
+      to.shutdownOutput();
+    } catch (IOException e) {
+      try (from;
+          to) {
+        // Closing both passes the failure to the other side, and ends the other direction.
+      } catch (IOException alreadyClosed) {
+        // Nothing is left to do.
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    server.close();
+  }
+}

@@ -1,0 +1,53 @@
+package io.mq.ctl.os.sandbox.net;
+
+import io.mq.ctl.os.point.StableText;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds what a request is about, in protocols that begin with text. */
+final class FirstWord {
+
+  /** No more of a request is looked at. */
+  static final int MAX_BYTES = 128;
+
+  /** The method, and the path up to its first part that is more than a prefix or a version. */
+  private static final Pattern HTTP =
+      Pattern.compile(
+          "(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) ((?:/(?:api|v[0-9]+)(?=/))*)(/[^/?\\s]*)");
+
+  /** A line of text, or a command of Redis. */
+  private static final Pattern WORD =
+      Pattern.compile("(?:[*][0-9]+\\r\\n[$][0-9]+\\r\\n)?([A-Za-z][A-Za-z_.-]{1,23})(?:\\s|$)");
+
+  /** PostgreSQL and MySQL put a few bytes before a statement. */
+  private static final Pattern SQL =
+      Pattern.compile(
+          "(?is).{0,3}\\x00.{1,4}?(SELECT|INSERT|UPDATE|DELETE|BEGIN|COMMIT|ROLLBACK)\\b");
+
+  private static final Pattern INTERIM = Pattern.compile("HTTP/1[.]1 10[023] ");
+
+  private FirstWord() {}
+
+  /**
+   * Returns true for an answer such as {@code 100 Continue}, unless the real one is right behind
+   * it.
+   */
+  static boolean isInterim(String start) {
+    return INTERIM.matcher(start).lookingAt() && !start.contains("\r\n\r\nHTTP/");
+  }
+
+  /** Returns a text such as {@code POST /orders}, or an empty one. */
+  static String of(String start) {
+    Matcher http = HTTP.matcher(start);
+    if (http.lookingAt()) {
+      return http.group(1) + " " + http.group(2) + StableText.of(http.group(3));
+    }
+    Matcher word = WORD.matcher(start);
+    if (word.lookingAt()) {
+      return StableText.of(word.group(1));
+    }
+    Matcher sql = SQL.matcher(start);
+    return sql.lookingAt() ? sql.group(1).toUpperCase(Locale.ROOT) : "";
+  }
+}

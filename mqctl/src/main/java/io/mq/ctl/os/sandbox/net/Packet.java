@@ -1,0 +1,258 @@
+package io.mq.ctl.os.sandbox.net;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * An IPv4 packet (RFC 791), and as much of TCP (RFC 9293) and UDP as faults need. A header that is
+ * cut short counts as missing. Immutable.
+ */
+final class Packet {
+
+  static final int MIN_BYTES = 20;
+  static final int PROTOCOL_AT = 9;
+  static final int DESTINATION_AT = 16;
+
+  // The flags of TCP.
+  static final int FIN = 0x01;
+  static final int SYN = 0x02;
+  static final int RST = 0x04;
+  static final int ACK = 0x10;
+
+  private static final int LENGTH_AT = 2;
+  private static final int ID_AT = 4;
+  private static final int FRAGMENT_AT = 6;
+  private static final int CHECKSUM_AT = 10;
+  private static final int SOURCE_AT = 12;
+  private static final int MORE_FRAGMENTS = 0x2000;
+  private static final int FRAGMENT_OFFSET = 0x1fff;
+  private static final byte ICMP = 1;
+  private static final byte TCP = 6;
+  private static final byte UDP = 17;
+
+  private static final int TCP_BYTES = 20;
+  private static final int SEQUENCE_AT = 4;
+  private static final int ACKNOWLEDGED_AT = 8;
+  private static final int DATA_OFFSET_AT = 12;
+  private static final int FLAGS_AT = 13;
+  private static final int TCP_CHECKSUM_AT = 16;
+  private static final int ICMP_BYTES = 8;
+
+  /** The type and the code of an ICMP message. */
+  private static final char HOST_UNREACHABLE = 0x0301;
+
+  private final byte[] array;
+  private final ByteBuffer bytes;
+
+  /** The source port in the high half and the destination port in the low half; 0 without any. */
+  private final int ports;
+
+  /** Takes over an array of at least {@link #MIN_BYTES}. */
+  Packet(byte[] array) {
+    this.array = array;
+    bytes = ByteBuffer.wrap(array);
+    boolean hasPorts =
+        (protocol() == TCP || protocol() == UDP)
+            && !isLaterFragment()
+            && size() >= headerBytes() + Integer.BYTES;
+    ports = hasPorts ? bytes.getInt(headerBytes()) : 0;
+  }
+
+  private Packet(byte[] array, int ports) {
+    this.array = array;
+    this.bytes = ByteBuffer.wrap(array);
+    this.ports = ports;
+  }
+
+  byte[] array() {
+    return array;
+  }
+
+  int size() {
+    return bytes.capacity();
+  }
+
+  private int headerBytes() {
+    return (bytes.get(0) & 0xf) * Integer.BYTES;
+  }
+
+  private byte protocol() {
+    return bytes.get(PROTOCOL_AT);
+  }
+
+  int source() {
+    return bytes.getInt(SOURCE_AT);
+  }
+
+  int destination() {
+    return bytes.getInt(DESTINATION_AT);
+  }
+
+  int typeOfService() {
+    return Byte.toUnsignedInt(bytes.get(1));
+  }
+
+  boolean isTcp() {
+    return protocol() == TCP;
+  }
+
+  /** Returns true for a TCP segment with one of these flags. */
+  boolean has(int flags) {
+    return isTcp()
+        && !isLaterFragment()
+        && size() >= headerBytes() + TCP_BYTES
+        && (bytes.get(headerBytes() + FLAGS_AT) & flags) != 0;
+  }
+
+  /** Returns true if it comes from or goes to that TCP or UDP port. */
+  boolean hasPort(int port) {
+    return ports >>> Short.SIZE == port || (ports & 0xffff) == port;
+  }
+
+  boolean isFirstFragment() {
+    return (bytes.getChar(FRAGMENT_AT) & (MORE_FRAGMENTS | FRAGMENT_OFFSET)) == MORE_FRAGMENTS;
+  }
+
+  boolean isLaterFragment() {
+    return (bytes.getChar(FRAGMENT_AT) & FRAGMENT_OFFSET) != 0;
+  }
+
+  /** Returns what the fragments of one datagram have in common, among those of one sender. */
+  long datagram() {
+    return (long) bytes.getInt(DESTINATION_AT) << Integer.SIZE
+        | (long) bytes.getChar(ID_AT) << Byte.SIZE
+        | Byte.toUnsignedLong(protocol());
+  }
+
+  int ports() {
+    return ports;
+  }
+
+  int sourcePort() {
+    return ports >>> Short.SIZE;
+  }
+
+  int destinationPort() {
+    return ports & 0xffff;
+  }
+
+  private int dataAt() {
+    return headerBytes() + (bytes.get(headerBytes() + DATA_OFFSET_AT) >> 4 & 0xf) * 4;
+  }
+
+  /** Returns the sequence number after the data of a TCP segment. */
+  int dataEnd() {
+    return bytes.getInt(headerBytes() + SEQUENCE_AT) + bytes.getChar(LENGTH_AT) - dataAt();
+  }
+
+  /** Returns the first bytes of the data of a TCP segment, one character for each. */
+  String dataAsText(int maxBytes) {
+    int from = Math.min(dataAt(), size());
+    return new String(array, from, Math.min(maxBytes, size() - from), StandardCharsets.ISO_8859_1);
+  }
+
+  // These tell from the raw bytes of a packet, since the switch asks them of every one.
+
+  static boolean acceptsConnection(MemorySegment packet) {
+    return (tcpFlags(packet) & (SYN | ACK)) == (SYN | ACK);
+  }
+
+  static boolean opensConnection(MemorySegment packet) {
+    return (tcpFlags(packet) & (SYN | ACK)) == SYN;
+  }
+
+  static boolean isDatagram(MemorySegment packet) {
+    return packet.get(ValueLayout.JAVA_BYTE, PROTOCOL_AT) == UDP;
+  }
+
+  static boolean carriesData(MemorySegment packet) {
+    if ((tcpFlags(packet) & ACK) == 0) {
+      return isDatagram(packet);
+    }
+    int tcp = headerBytes(packet);
+    int tcpBytes = (packet.get(ValueLayout.JAVA_BYTE, tcp + DATA_OFFSET_AT) >> 4 & 0xf) * 4;
+    return packet.byteSize() > tcp + tcpBytes;
+  }
+
+  private static int tcpFlags(MemorySegment packet) {
+    int flagsAt = headerBytes(packet) + FLAGS_AT;
+    return packet.get(ValueLayout.JAVA_BYTE, PROTOCOL_AT) == TCP && flagsAt < packet.byteSize()
+        ? packet.get(ValueLayout.JAVA_BYTE, flagsAt)
+        : 0;
+  }
+
+  private static int headerBytes(MemorySegment packet) {
+    return (packet.get(ValueLayout.JAVA_BYTE, 0) & 0xf) * Integer.BYTES;
+  }
+
+  /** Returns this fragment with the ports that only the first one has in its bytes. */
+  Packet withPorts(int ofFirstFragment) {
+    return new Packet(array, ofFirstFragment);
+  }
+
+  /** Returns true for a segment with data of an established TCP connection. */
+  boolean hasTcpData() {
+    int tcp = headerBytes();
+    return protocol() == TCP
+        && !isLaterFragment()
+        && size() > tcp + TCP_BYTES
+        && (bytes.get(tcp + FLAGS_AT) & (ACK | RST)) == ACK
+        && bytes.getChar(LENGTH_AT) > dataAt();
+  }
+
+  /** Returns the reset that the receiver of this TCP segment accepts in its place. */
+  Packet resetForReceiver() {
+    return reset(SOURCE_AT, DESTINATION_AT, ports, SEQUENCE_AT);
+  }
+
+  /** Returns the reset that the sender of this TCP segment accepts as the answer. */
+  Packet resetForSender() {
+    return reset(DESTINATION_AT, SOURCE_AT, Integer.rotateLeft(ports, Short.SIZE), ACKNOWLEDGED_AT);
+  }
+
+  /** Returns what the sender of this packet gets on a network where no host has its address. */
+  Packet hostUnreachable() {
+    int quoted = Math.min(size(), headerBytes() + Long.BYTES);
+    ByteBuffer error = ByteBuffer.allocate(MIN_BYTES + ICMP_BYTES + quoted + quoted % 2);
+    putHeader(error, ICMP, DESTINATION_AT, SOURCE_AT);
+    error.putChar(MIN_BYTES, HOST_UNREACHABLE).put(MIN_BYTES + ICMP_BYTES, array, 0, quoted);
+    error.putChar(MIN_BYTES + Character.BYTES, checksum(error, MIN_BYTES, error.capacity(), 0));
+    return new Packet(error.array());
+  }
+
+  /** Begins a packet between the addresses that this one has at two places. */
+  private void putHeader(ByteBuffer packet, byte protocol, int fromAt, int toAt) {
+    packet.put(0, (byte) 0x45); // Version 4, and a header of 5 words.
+    packet.putChar(LENGTH_AT, (char) packet.capacity());
+    packet.put(PROTOCOL_AT - 1, Byte.MAX_VALUE); // The time to live.
+    packet.put(PROTOCOL_AT, protocol);
+    packet.putInt(SOURCE_AT, bytes.getInt(fromAt));
+    packet.putInt(DESTINATION_AT, bytes.getInt(toAt));
+    packet.putChar(CHECKSUM_AT, checksum(packet, 0, MIN_BYTES, 0));
+  }
+
+  /** Builds a reset, which needs exactly the sequence number that its receiver expects next. */
+  private Packet reset(int fromAt, int toAt, int resetPorts, int sequenceAt) {
+    ByteBuffer reset = ByteBuffer.allocate(MIN_BYTES + TCP_BYTES);
+    putHeader(reset, TCP, fromAt, toAt);
+    reset.putInt(MIN_BYTES, resetPorts);
+    reset.putInt(MIN_BYTES + SEQUENCE_AT, bytes.getInt(headerBytes() + sequenceAt));
+    reset.put(MIN_BYTES + DATA_OFFSET_AT, (byte) 0x50); // A header of 5 words.
+    reset.put(MIN_BYTES + FLAGS_AT, (byte) RST);
+    // TCP's checksum also covers both addresses, the protocol and the length.
+    reset.putChar(
+        MIN_BYTES + TCP_CHECKSUM_AT, checksum(reset, SOURCE_AT, reset.capacity(), TCP + TCP_BYTES));
+    return new Packet(reset.array());
+  }
+
+  private static char checksum(ByteBuffer words, int from, int to, int start) {
+    int sum = start;
+    for (int at = from; at < to; at += Character.BYTES) {
+      sum += words.getChar(at);
+      sum = (sum & 0xffff) + (sum >>> Character.SIZE);
+    }
+    return (char) ~sum;
+  }
+}

@@ -1,0 +1,304 @@
+package io.mq.ctl.os.sandbox.net;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+
+import io.mq.ctl.os.sidecar.Contact;
+import io.mq.ctl.os.sidecar.ContactLog;
+import io.mq.ctl.os.sidecar.Conversation;
+import io.mq.ctl.os.sidecar.FaultTables;
+import io.mq.ctl.os.sidecar.Network;
+import io.mq.shared.fault.Effect.NetworkEffect;
+import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+
+/**
+ * The network of a sandbox. It carries IPv4 packets between its hosts and nowhere else, with a
+ * thread for each sender. The sender is known from the cable, whatever a packet claims.
+ */
+public final class PacketSwitch implements Network {
+
+  private static final ValueLayout.OfInt ADDRESS =
+      ValueLayout.JAVA_INT.withOrder(ByteOrder.BIG_ENDIAN);
+
+  /**
+   * Multicast goes to all hosts, so the kernels' reports of their groups are not needed. They would
+   * also pass for traffic that a fault has met.
+   */
+  private static final byte IGMP = 2;
+
+  /** The type of service that marks mqctl's own connections, which are no contacts of tests. */
+  public static final int OWN_TRAFFIC = 0x04;
+
+  /** Marks what comes in through a published port. Its replies are points, but it is no test. */
+  public static final int PUBLISHED_TRAFFIC = 0x08;
+
+  /** Enough for the longest headers of IP and TCP, and the first word of the data. */
+  private static final int HEADER_BYTES = 120 + FirstWord.MAX_BYTES;
+
+  private record Host(NodeId id, Cable cable, Outlet outlet) {}
+
+  /** By the addresses that they had at first. */
+  private final Map<Integer, Host> hosts = new ConcurrentHashMap<>();
+
+  /** By their present addresses. */
+  private final Map<Integer, Host> addresses = new ConcurrentHashMap<>();
+
+  /** The addresses that hosts have moved away from. */
+  private final Set<Integer> vacated = ConcurrentHashMap.newKeySet();
+
+  private final Conversations conversations = new Conversations();
+  private int lastMovedTo;
+  private final Map<NodeId, ContactTracker> trackers = new ConcurrentHashMap<>();
+  private final IntPredicate isOwnPort;
+  private final FaultyLinks links;
+  private final MissedPackets missed;
+  private final MessagePoints messages;
+  private volatile boolean isClosed;
+
+  /**
+   * Creates a switch without hosts. The tables must have each node before it is plugged in.
+   *
+   * @param isOwnPort whether a port of the clients' host belongs to a program of mqctl's own
+   */
+  public PacketSwitch(FaultTables faults, IntPredicate isOwnPort) {
+    this.isOwnPort = isOwnPort;
+    links = new FaultyLinks(faults, this::deliver);
+    missed = new MissedPackets(faults, this::kernelDrops);
+    MessagePoints.Wire wire =
+        new MessagePoints.Wire() {
+          @Override
+          public void carry(NodeId from, NodeId to, Packet packet) {
+            links.carry(from, to, packet);
+          }
+
+          @Override
+          public void deliver(NodeId to, Packet packet) {
+            PacketSwitch.this.deliver(to, packet);
+          }
+        };
+    messages = new MessagePoints(faults.points(), wire, isOwnPort);
+  }
+
+  /** Sets the name by which points know a node as a receiver. */
+  public void name(NodeId node, String name) {
+    messages.name(node, name);
+  }
+
+  /**
+   * Gives a host {@code lo}, {@code eth0}, its {@link Addresses address} and its routes, and
+   * carries its packets until the switch is closed. The calling thread must be a platform thread in
+   * the host's new network namespace, with the capabilities of the user namespace that owns it. It
+   * must be able to start threads, which it cannot after {@code unshare(CLONE_NEWPID)}.
+   *
+   * @param id a node, or {@link NodeId#CLIENT}
+   */
+  public void plugIn(NodeId id) throws IOException {
+    int address = Addresses.bits(id);
+    if (hosts.containsKey(address)) {
+      throw new IllegalStateException(id + " is already plugged in");
+    }
+    Host host = new Host(id, HostNetwork.create(address), new Outlet());
+    hosts.put(address, host);
+    addresses.put(address, host);
+    Thread.ofPlatform().daemon().name("switch-" + id).start(() -> pump(host));
+  }
+
+  /**
+   * Lets a host fall silent, for all but some others, until it is {@link #plugBack plugged back}.
+   */
+  public void unplug(NodeId id, Set<NodeId> told) {
+    hosts.get(Addresses.bits(id)).outlet().unplug(told);
+  }
+
+  public void plugBack(NodeId id) {
+    hosts.get(Addresses.bits(id)).outlet().plugIn();
+  }
+
+  /**
+   * Gives a host a new address. Only the clients' host can still reach it at its first one. The
+   * calling thread must be in the host's network namespace.
+   */
+  public synchronized void move(NodeId id) throws IOException {
+    int from = present(id);
+    do {
+      lastMovedTo = Addresses.nextToMoveTo(lastMovedTo);
+    } while (addresses.containsKey(lastMovedTo) || hosts.containsKey(lastMovedTo));
+    HostNetwork.move(Addresses.bits(id), from, lastMovedTo);
+    vacated.add(from);
+    addresses.put(lastMovedTo, addresses.remove(from));
+  }
+
+  /** Returns the address at which the other nodes reach a host now. */
+  public synchronized String addressOf(NodeId id) {
+    return Addresses.text(present(id));
+  }
+
+  private int present(NodeId id) {
+    return addresses.entrySet().stream()
+        .filter(each -> each.getValue().id().equals(id))
+        .findFirst()
+        .orElseThrow()
+        .getKey();
+  }
+
+  @Override
+  public List<Conversation> conversations() {
+    return conversations.all();
+  }
+
+  private void pump(Host sender) {
+    Fragments fragments = new Fragments();
+    try (Cable cable = sender.cable();
+        Arena arena = Arena.ofConfined()) {
+      MemorySegment buffer = arena.allocate(Cable.MTU, Integer.BYTES);
+      while (!isClosed) {
+        int length = cable.receive(buffer);
+        if (length < Packet.MIN_BYTES || buffer.get(JAVA_BYTE, Packet.PROTOCOL_AT) == IGMP) {
+          continue;
+        }
+        MemorySegment bytes = buffer.asSlice(0, length);
+        if (Packet.acceptsConnection(bytes)) {
+          messages.accepted(sender.id(), headers(bytes));
+        }
+        int destination = bytes.get(ADDRESS, Packet.DESTINATION_AT);
+        List<Host> receivers = receivers(sender, destination);
+        if (receivers.isEmpty() && vacated.contains(destination)) {
+          deliver(sender.id(), headers(bytes).hostUnreachable());
+        }
+        for (Host receiver : receivers) {
+          if (!Addresses.isForAll(destination)) {
+            note(sender, receiver, bytes);
+          }
+          if (arePluggedIn(sender, receiver, bytes)) {
+            carry(sender, receiver, bytes, fragments);
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("the switch has lost the cable of " + sender.id(), e);
+    }
+  }
+
+  private void note(Host sender, Host receiver, MemorySegment bytes) {
+    conversations.note(sender.id(), receiver.id(), bytes);
+    ContactTracker tracker = trackers.get(sender.id());
+    if (tracker != null) {
+      tracker.sent(receiver.id(), headers(bytes));
+    }
+  }
+
+  private boolean arePluggedIn(Host sender, Host receiver, MemorySegment bytes) {
+    Outlet.Fate fate =
+        sender.outlet().isFiltering()
+            ? sender.outlet().meet(receiver.id(), headers(bytes))
+            : Outlet.Fate.PASSES;
+    if (fate == Outlet.Fate.REFUSED) {
+      deliver(sender.id(), headers(bytes).resetForSender());
+    }
+    return fate == Outlet.Fate.PASSES
+        && (!receiver.outlet().isFiltering() || receiver.outlet().hears(sender.id()));
+  }
+
+  private void carry(Host sender, Host receiver, MemorySegment bytes, Fragments fragments) {
+    if (messages.isWatching()
+        && messages.takes(sender.id(), receiver.id(), bytes, headers(bytes))) {
+      return;
+    }
+    if (links.isClear(sender.id(), receiver.id())) {
+      deliver(receiver, bytes);
+    } else {
+      Packet packet = fragments.withPorts(new Packet(bytes.toArray(JAVA_BYTE)));
+      links.carry(sender.id(), receiver.id(), packet);
+    }
+  }
+
+  private List<Host> receivers(Host sender, int destination) {
+    if (Addresses.isForAll(destination)) {
+      return hosts.values().stream().filter(host -> !host.equals(sender)).toList();
+    }
+    Host receiver = addresses.get(destination);
+    if (receiver == null && sender.id().equals(NodeId.CLIENT)) {
+      receiver = hosts.get(destination);
+    }
+    return receiver == null ? List.of() : List.of(receiver);
+  }
+
+  FaultyLinks links() {
+    return links;
+  }
+
+  private void deliver(NodeId to, Packet packet) {
+    deliver(hosts.get(Addresses.bits(to)), MemorySegment.ofArray(packet.array()));
+  }
+
+  private void deliver(Host receiver, MemorySegment bytes) {
+    ContactTracker tracker = trackers.get(receiver.id());
+    if (tracker != null) {
+      tracker.received(headers(bytes), bytes);
+    }
+    receiver.cable().send(bytes);
+  }
+
+  private static Packet headers(MemorySegment bytes) {
+    return new Packet(
+        bytes.asSlice(0, Math.min(bytes.byteSize(), HEADER_BYTES)).toArray(JAVA_BYTE));
+  }
+
+  /**
+   * Records a contact that has failed without a packet, because the node's name did not resolve.
+   */
+  public void noteRefusal(NodeId host, NodeId node) {
+    conversations.noteAttempt(host, node);
+    Optional.ofNullable(trackers.get(host))
+        .ifPresent(tracker -> tracker.log().open(node).end(Contact.End.BROKEN));
+  }
+
+  @Override
+  public ContactLog contactsOf(NodeId host) {
+    return trackers
+        .computeIfAbsent(
+            host, _ -> new ContactTracker(host.equals(NodeId.CLIENT) ? isOwnPort : _ -> false))
+        .log();
+  }
+
+  private Map<NodeId, Long> kernelDrops() {
+    Map<NodeId, Long> drops = new TreeMap<>();
+    hosts.values().forEach(host -> drops.put(host.id(), host.cable().dropped()));
+    return drops;
+  }
+
+  @Override
+  public void requireSupported(List<FaultSpec> faults) {
+    for (FaultSpec fault : faults) {
+      if (!(fault.effect() instanceof NetworkEffect)) {
+        throw new IllegalArgumentException(
+            "the network of a sandbox cannot inject " + fault.effect().type());
+      }
+      if (!fault.messages().isEmpty()) {
+        throw new IllegalArgumentException(
+            "a sandbox cannot tell the messages of a program apart; select a port instead");
+      }
+    }
+  }
+
+  /** Returns at once. The cables are closed within a second. */
+  @Override
+  public void close() {
+    isClosed = true;
+    links.close();
+    missed.close();
+  }
+}

@@ -1,0 +1,87 @@
+package io.mq.ctl.os.sandbox.view;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+
+/** One mount namespace in which processes can run, and their changes. Not thread-safe. */
+public final class View implements AutoCloseable {
+
+  private final Layers layers;
+  private final Changes changes;
+  private final Optional<Handle> userNamespace;
+  private final Handle namespace;
+  private final Map<Path, Handle> own = new HashMap<>();
+  private boolean isLeft;
+
+  /** Takes hold of the view of a thread, given its folder in {@code /proc}. */
+  View(Path thread, ViewSpec spec, Layers layers, Optional<Handle> userNamespace)
+      throws IOException {
+    this.layers = layers;
+    this.userNamespace = userNamespace;
+    changes = layers.changes();
+    namespace = Handle.open(thread.resolve("ns/mnt"));
+    for (Path folder : spec.own()) {
+      own.put(folder, Handle.open(Path.of(thread + "/root" + folder)));
+    }
+  }
+
+  /** Returns where this process finds one of the own folders, even if it has been renamed. */
+  public Path reach(Path folder) {
+    return own.get(folder).folder();
+  }
+
+  /** Returns the words before a command that run it in this view, in {@code /}. */
+  public List<String> launcher() {
+    if (isLeft) {
+      throw new IllegalStateException("the view is closed");
+    }
+    List<String> words = new ArrayList<>(List.of("nsenter", "--mount=" + namespace.link()));
+    userNamespace.ifPresent(
+        user -> words.addAll(List.of("--user=" + user.link(), "--preserve-credentials")));
+    words.add("--");
+    return words;
+  }
+
+  /** Returns true if a process has left any trace outside the own folders. None may be running. */
+  public boolean isTouched() throws IOException {
+    return changes.exist();
+  }
+
+  /** Returns the files outside the own folders that differ from those of this machine. */
+  public SortedSet<Path> changedFiles() throws IOException {
+    return changes.files();
+  }
+
+  /** Returns true if no own folder has been renamed or replaced. */
+  public boolean isIntact() throws IOException {
+    return changes.intactFolders().size() == own.size();
+  }
+
+  /** Unmounts it, and returns where the own folders that are still in place are stored. */
+  Map<Path, Path> leave() throws IOException {
+    Map<Path, Path> stored = changes.intactFolders();
+    unmount();
+    return stored;
+  }
+
+  private void unmount() {
+    if (!isLeft) {
+      isLeft = true;
+      own.values().forEach(Handle::close);
+      namespace.close();
+    }
+  }
+
+  /** Discards all changes. */
+  @Override
+  public void close() {
+    unmount();
+    layers.delete();
+  }
+}

@@ -1,0 +1,86 @@
+package io.mq.ctl.os.sidecar;
+
+import java.util.List;
+
+/**
+ * One connection of a test to a node, or one flow of datagrams. Times are milliseconds since the
+ * epoch, and 0 if there is none.
+ *
+ * @param isAccepted whether it has reached the node
+ * @param askedMillis since when the test has waited for an answer to what it sent last
+ * @param endedMillis if it is still open, the time of the report
+ * @param exchanges its last requests that were answered, if it carries plain HTTP/1
+ */
+public record Contact(
+    String node,
+    long openedMillis,
+    boolean isAccepted,
+    long firstAnswerMillis,
+    long lastAnswerMillis,
+    long askedMillis,
+    long endedMillis,
+    End end,
+    List<Exchange> exchanges) {
+
+  /** Creates a contact whose contents are not known. */
+  public Contact(
+      String node,
+      long openedMillis,
+      boolean isAccepted,
+      long firstAnswerMillis,
+      long lastAnswerMillis,
+      long askedMillis,
+      long endedMillis,
+      End end) {
+    this(
+        node,
+        openedMillis,
+        isAccepted,
+        firstAnswerMillis,
+        lastAnswerMillis,
+        askedMillis,
+        endedMillis,
+        end,
+        List.of());
+  }
+
+  /**
+   * An HTTP request, and the status of its answer.
+   *
+   * @param request a hash of the method and the path, without the query
+   */
+  public record Exchange(long answeredMillis, int request, int status) {
+
+    /** The status of an answer that has begun, but has not arrived whole. */
+    public static final int CUT_SHORT = 0;
+
+    /** The status of a success without a body or a length. It may have been cut short, or not. */
+    public static final int EMPTY = 1;
+  }
+
+  /** Clients send a goodbye, such as that of TLS, and close without waiting for an answer. */
+  static final long GOODBYE_MILLIS = 100;
+
+  /** Which side has ended it first. */
+  public enum End {
+    OPEN,
+    BY_TEST,
+    BY_NODE,
+    /** It was refused or reset. */
+    BROKEN,
+    /** No connection, but a period in which the port was closed, so that none could be seen. */
+    UNSEEN
+  }
+
+  /** Returns true if the test has certainly tried to get an answer here, and got none. */
+  public boolean isLost() {
+    if (end == End.UNSEEN) {
+      return false;
+    }
+    return !isAccepted
+        || (askedMillis != 0
+            && (end == End.BROKEN
+                || lastAnswerMillis == 0
+                || endedMillis - askedMillis >= GOODBYE_MILLIS));
+  }
+}

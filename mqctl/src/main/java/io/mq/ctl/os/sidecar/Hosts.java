@@ -1,0 +1,65 @@
+package io.mq.ctl.os.sidecar;
+
+import io.mq.shared.id.NodeId;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.util.Optional;
+import java.util.Set;
+
+/** Where a {@link Sidecar} starts nodes and connects to them: this machine, or a sandbox. */
+public interface Hosts extends Closeable {
+
+  /** The nodes share this machine with the sidecar. */
+  Hosts THIS_MACHINE =
+      new Hosts() {
+        @Override
+        public Process start(NodeId node, ProcessBuilder command, Optional<Starter> supervisor)
+            throws IOException {
+          return supervisor.orElse(ProcessBuilder::start).start(command);
+        }
+
+        @Override
+        public SocketChannel openSocket() throws IOException {
+          return SocketChannel.open();
+        }
+
+        @Override
+        public InetSocketAddress route(NodeId node, String host, int port) {
+          return new InetSocketAddress(host, port);
+        }
+
+        @Override
+        public void close() {}
+      };
+
+  /** Starts a process in a session of its own. */
+  interface Starter {
+    Process start(ProcessBuilder command) throws IOException;
+  }
+
+  /** Starts a node, under its supervisor if it has one. */
+  Process start(NodeId node, ProcessBuilder command, Optional<Starter> supervisor)
+      throws IOException;
+
+  /**
+   * Hides the coming end of a node from all but some hosts, until its next start. Outside a sandbox
+   * it cannot be hidden.
+   */
+  default void unplug(NodeId node, Set<NodeId> told) {}
+
+  /** Gives a node a new address, to which its names lead from now on. */
+  default void move(NodeId node) throws IOException {
+    throw new IOException("only a sandbox can give a node a new address");
+  }
+
+  /** Takes a command of mqctl's own, whose connections to the nodes are not those of a test. */
+  default void noteProbe(Process command) {}
+
+  /** Returns an unconnected socket that reaches the nodes as their clients do. */
+  SocketChannel openSocket() throws IOException;
+
+  /** Returns where an ordinary socket connects to reach the host and port in a URL of a node. */
+  InetSocketAddress route(NodeId node, String host, int port) throws IOException;
+}

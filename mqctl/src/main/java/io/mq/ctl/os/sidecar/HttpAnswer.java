@@ -1,0 +1,109 @@
+package io.mq.ctl.os.sidecar;
+
+import java.net.HttpURLConnection;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An HTTP/1 answer on its way. Its status says little until its body has arrived, too: a proxy has
+ * long sent its 200 when the service behind it dies.
+ */
+final class HttpAnswer {
+
+  private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] ([2-5][0-9]{2})");
+  private static final Pattern LENGTH =
+      Pattern.compile("(?i)\r\ncontent-length:[ \t]*([0-9]{1,18})[ \t]*\r\n");
+  private static final Pattern CHUNKED = Pattern.compile("(?i)\r\ntransfer-encoding:[^\r]*chunked");
+  private static final String END_OF_HEAD = "\r\n\r\n";
+
+  /** The chunk of size 0 may have extensions, and trailer fields may follow it. */
+  private static final Pattern LAST_CHUNK =
+      Pattern.compile("\r\n0+(;[^\r\n]*+)?\r\n([\\w-]++:[^\r\n]*+\r\n)*+\r\n\\z");
+
+  /** An answer with longer trailers never counts as whole. */
+  private static final int MAX_TAIL = 1 << 12;
+
+  /** An answer with a longer head never counts as whole. */
+  private static final int MAX_HEAD = 1 << 16;
+
+  private final int status;
+  private final boolean hasBody;
+  private final boolean isToGet;
+  private final StringBuilder head = new StringBuilder();
+  private boolean isInBody;
+  private boolean isChunked;
+  private boolean hasLength;
+  private long missingBytes;
+  private String tail = "\r\n";
+
+  private HttpAnswer(int status, String method) {
+    this.status = status;
+    isToGet = method.equals("GET");
+    hasBody =
+        !method.equals("HEAD")
+            && status != HttpURLConnection.HTTP_NO_CONTENT
+            && status != HttpURLConnection.HTTP_NOT_MODIFIED;
+  }
+
+  /** Returns the answer that these bytes begin, if they begin one. */
+  static Optional<HttpAnswer> begunBy(String data, String method) {
+    Matcher line = STATUS.matcher(data);
+    if (!line.lookingAt()) {
+      return Optional.empty();
+    }
+    HttpAnswer answer = new HttpAnswer(Integer.parseInt(line.group(1)), method);
+    answer.add(data);
+    return Optional.of(answer);
+  }
+
+  /** Takes its next bytes, one in each character. */
+  void add(String data) {
+    if (isInBody) {
+      addBody(data);
+    } else if (head.length() < MAX_HEAD) {
+      int end = head.append(data).indexOf(END_OF_HEAD);
+      if (end >= 0) {
+        String fields = head.substring(0, end + 2);
+        Matcher length = LENGTH.matcher(fields);
+        isInBody = true;
+        isChunked = CHUNKED.matcher(fields).find();
+        // A body that ends with its connection has no length. Only its absence can be seen, and
+        // that is usual unless something was asked for.
+        hasLength = length.find();
+        long least = isToGet ? 1 : 0;
+        missingBytes = hasLength ? Long.parseLong(length.group(1)) : least;
+        addBody(head.substring(end + END_OF_HEAD.length()));
+        head.setLength(0);
+        head.trimToSize();
+      }
+    }
+  }
+
+  private void addBody(String data) {
+    missingBytes -= data.length();
+    if (isChunked) {
+      String last = tail + data.substring(Math.max(0, data.length() - MAX_TAIL));
+      tail = last.substring(Math.max(0, last.length() - MAX_TAIL));
+    }
+  }
+
+  boolean isWhole() {
+    return isInBody && (!hasBody || (isChunked ? hasLastChunk() : missingBytes <= 0));
+  }
+
+  private boolean hasLastChunk() {
+    return tail.endsWith(END_OF_HEAD) && LAST_CHUNK.matcher(tail).find();
+  }
+
+  /** Returns its status if it is whole, or else what is known of its end. */
+  int status() {
+    if (isWhole()) {
+      return status;
+    }
+    if (!isInBody || isChunked || hasLength) {
+      return Contact.Exchange.CUT_SHORT;
+    }
+    return status < HttpURLConnection.HTTP_MULT_CHOICE ? Contact.Exchange.EMPTY : status;
+  }
+}

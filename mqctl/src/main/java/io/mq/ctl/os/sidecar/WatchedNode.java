@@ -1,0 +1,231 @@
+package io.mq.ctl.os.sidecar;
+
+import io.mq.shared.client.Credentials;
+import io.mq.shared.client.Dialer;
+import io.mq.shared.client.Http;
+import io.mq.shared.client.HttpRequest;
+import io.mq.shared.client.HttpResponse;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.NodeEvent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A node that runs another program. Polls its status and records changes as events. Thread-safe.
+ */
+final class WatchedNode implements AutoCloseable {
+
+  private static final long POLL_MILLIS = 200;
+  private static final int CONNECT_TIMEOUT_MILLIS = 300;
+  private static final long TIMEOUT_MILLIS = 700;
+
+  /** Includes the start of the program. */
+  private static final long CLIENT_TIMEOUT_MILLIS = 3_000;
+
+  private static final int MAX_EVENTS = 500;
+
+  /** The names under which programs tell how far they have caught up; the first one counts. */
+  private static final List<String> POSITIONS =
+      List.of("applied", "last_applied", "lastApplied", "commit_index", "commitIndex");
+
+  /**
+   * What a node says about itself.
+   *
+   * @param role in upper case
+   * @param term 0 if the program has none
+   * @param applied how many changes it has applied, if it reports that
+   */
+  record Status(String role, long term, Optional<Long> applied) {}
+
+  /** A status that a probe has found, and the node's process when that probe began. */
+  private record Polled(Status status, Optional<ProcessHandle> process) {}
+
+  /** Asks a node for its status. */
+  private interface Probe {
+    Status ask() throws IOException;
+  }
+
+  private final SidecarConfig.Node node;
+  private final Probe probe;
+  private final Runnable onClose;
+  private final Thread thread;
+  private final Deque<NodeEvent> events = new ArrayDeque<>();
+
+  /** Event ids start from the time, so that they keep growing after a restart of the sidecar. */
+  private long lastId = System.currentTimeMillis() * 1_000;
+
+  private volatile Optional<Polled> polled = Optional.empty();
+  private volatile String problem = "not ready";
+
+  private WatchedNode(SidecarConfig.Node node, Probe probe, Runnable onClose) {
+    this.node = node;
+    this.probe = probe;
+    this.onClose = onClose;
+    this.thread = Thread.ofVirtual().name("poll " + node.id()).start(this::poll);
+  }
+
+  /** Returns a node whose status a client program knows. */
+  static WatchedNode of(SidecarConfig.Node node, ClientProgram client) {
+    return new WatchedNode(
+        node,
+        () ->
+            status(
+                client.request(
+                    node.id().toString(), Map.of("type", "status"), CLIENT_TIMEOUT_MILLIS)),
+        client::close);
+  }
+
+  /** Returns a node whose status the probes of its cluster file tell. */
+  static WatchedNode of(SidecarConfig.Node node, NodeProbes probes, Hosts hosts) {
+    Http http = http(node, hosts);
+    return new WatchedNode(
+        node, () -> new Status(probes.role(http, hosts), 0, Optional.empty()), http::close);
+  }
+
+  /** Returns a node that speaks the RRMQ API. */
+  static WatchedNode ofRrmq(SidecarConfig.Node node, Hosts hosts) {
+    Http http = http(node, hosts);
+    return new WatchedNode(node, () -> ask(node, http), http::close);
+  }
+
+  private static Http http(SidecarConfig.Node node, Hosts hosts) {
+    Dialer dialer = (host, port) -> hosts.route(node.id(), host, port);
+    return new Http(CONNECT_TIMEOUT_MILLIS, 1, Credentials.NONE, dialer);
+  }
+
+  private static Status ask(SidecarConfig.Node node, Http http) throws IOException {
+    HttpResponse answer =
+        http.send(node.clientUrl(), HttpRequest.of("GET", "/status"), TIMEOUT_MILLIS);
+    if (!answer.isSuccess()) {
+      throw new IOException("its /status answered " + answer.status());
+    }
+    return status(answer.json());
+  }
+
+  private static Status status(JsonObject json) throws IOException {
+    if (json.text("type", "").equals("error")) {
+      throw new IOException(json.text("text", "the client program knows no status"));
+    }
+    Optional<Long> applied =
+        POSITIONS.stream()
+            .map(json.fields()::get)
+            .filter(Long.class::isInstance)
+            .map(Long.class::cast)
+            .findFirst();
+    return new Status(json.text("role").toUpperCase(Locale.ROOT), json.number("term", 0), applied);
+  }
+
+  NodeId id() {
+    return node.id();
+  }
+
+  /**
+   * Returns the current status.
+   *
+   * @throws IOException if the node does not answer
+   */
+  Status status() throws IOException {
+    if (!probesByCommand()) {
+      return probe.ask();
+    }
+    // A command may take longer than mqctl waits for a status, so only the poller runs it. A node
+    // can restart between two polls, and its old process says nothing about the new one.
+    Polled last = polled.orElseThrow(() -> new IOException(problem));
+    if (!last.process().equals(process())) {
+      throw new IOException("not ready: it has stopped or restarted since the last probe");
+    }
+    return last.status();
+  }
+
+  private boolean probesByCommand() {
+    return node.probes().filter(NodeProbes::hasCommand).isPresent();
+  }
+
+  /** Returns the process that was started for the node; empty if that has ended. */
+  private Optional<ProcessHandle> process() {
+    return Optional.ofNullable(node.folder())
+        .flatMap(folder -> Sockets.startedPid(Path.of(folder)))
+        .filter(pid -> pid.matches("[0-9]{1,18}"))
+        .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)));
+  }
+
+  private void poll() {
+    Optional<Status> last = Optional.empty();
+    try {
+      while (true) {
+        Optional<ProcessHandle> process = probesByCommand() ? process() : Optional.empty();
+        Optional<Status> status = Optional.empty();
+        try {
+          // Leaves out how far the node has caught up, or each write would be a change of status.
+          status =
+              Optional.of(probe.ask())
+                  .map(now -> new Status(now.role(), now.term(), Optional.empty()));
+        } catch (IOException e) {
+          problem = e.getMessage(); // It is down, paused or starting.
+        }
+        polled = status.map(found -> new Polled(found, process));
+        if (status.isPresent() && !status.equals(last)) {
+          String role = status.get().role().toLowerCase(Locale.ROOT);
+          long term = status.get().term();
+          addEvent("role", term > 0 ? role + " in term " + term : role, status);
+        }
+        last = status;
+        Thread.sleep(POLL_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  synchronized void addEvent(String type, String text, Optional<Status> status) {
+    lastId++;
+    if (events.size() == MAX_EVENTS) {
+      events.removeFirst();
+    }
+    events.addLast(
+        new NodeEvent(
+            lastId,
+            Instant.now().toString(),
+            node.id().toString(),
+            type,
+            text,
+            status.map(Status::role).orElse(null),
+            status.map(Status::term).orElse(null),
+            null,
+            null));
+    notifyAll();
+  }
+
+  /** Returns the events after {@code id}; waits until there is at least one. */
+  synchronized List<NodeEvent> eventsAfter(long id, long timeoutMillis)
+      throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    while (lastId <= id || events.isEmpty()) {
+      long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
+      if (left <= 0) {
+        break;
+      }
+      wait(left);
+    }
+    return events.stream().filter(event -> event.id() > id).toList();
+  }
+
+  synchronized long lastEventId() {
+    return lastId;
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+    onClose.run();
+  }
+}

@@ -1,7 +1,0 @@
-/**
- * Job: mqctl's own shell: reads lines from a terminal or pipe and runs them with {@code
- * ctl.script}. A command that fails does not end the shell.
- *
- * <p>Import rule: JLine, {@code ctl.script}, {@code ctl.complete} and the JDK; nothing of clusters.
- */
-package io.mq.ctl.shell;

@@ -1,0 +1,147 @@
+package io.mq.ctl.chaos.search;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.search.loop.Cell;
+import io.mq.ctl.chaos.search.loop.Lanes;
+import io.mq.ctl.chaos.search.loop.Layout;
+import io.mq.ctl.chaos.search.loop.Loop;
+import io.mq.ctl.chaos.search.loop.Move;
+import io.mq.ctl.chaos.search.loop.Options;
+import io.mq.ctl.chaos.search.loop.Outage;
+import io.mq.ctl.chaos.search.loop.Saved;
+import io.mq.ctl.chaos.search.loop.Selection;
+import io.mq.ctl.chaos.search.loop.Service;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.Offers;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.os.point.Point;
+import io.mq.ctl.support.ClusterException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Which cells a search has. */
+class GridTest {
+
+  private static final Offers PLAIN = Offers.of(Need.PROCESSES, Need.PAUSE, Need.NETWORK);
+  private static final Offers SANDBOX = PLAIN.with(Need.SANDBOX, Need.DISKS);
+  private static final List<Nodes.Node> NODES =
+      List.of(
+          new Nodes.Node("n1", "db", "db", "db", true, true),
+          new Nodes.Node("n2", "web-1", "web", "web-1", false, true),
+          new Nodes.Node("n3", "web-2", "web", "web-2", false, true));
+
+  private static Grid grid(int nodes, Offers offers, boolean keepsData) {
+    return Grid.of(
+        new Nodes(NODES.subList(0, nodes), false, true),
+        new Traits(nodes, offers, keepsData),
+        Layout.Load.TESTS);
+  }
+
+  private static String cells(Grid grid, String only, String skip) {
+    Selection selection = grid.check(new Selection(words(only), words(skip)));
+    Options options = new Options(selection, 0, 0, 1, 0, 0, Set.of());
+    return new Loop(grid.layout(), options, new Lanes.Capacity(1, true), Saved.START)
+        .progress().cells().stream()
+            .sorted(Comparator.comparing(Cell::outage))
+            .map(Cell::name)
+            .collect(Collectors.joining(" "));
+  }
+
+  private static List<String> words(String text) {
+    return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
+  }
+
+  @Test
+  void options_choose_services_faults_and_single_cells() {
+    Grid grid = grid(3, SANDBOX, true);
+
+    assertEquals("web-1:kill web-2:kill", cells(grid, "web,kill", ""));
+    assertEquals("db:kill web-2:slow", cells(grid, "db,kill,web-2:slow", ""));
+    assertEquals("db:kill web-2:kill db:slow", cells(grid, "kill,db:slow", "web-1"));
+    assertEquals("db:pause", cells(grid, "kill,pause", "web,db:kill"));
+  }
+
+  @Test
+  void a_name_that_matches_nothing_is_refused_with_the_known_ones() {
+    Grid grid = grid(3, SANDBOX, true);
+
+    for (String wrong : List.of("dB", "db:explode", "kill:db", ":", "db,")) {
+      String message =
+          assertThrows(ClusterException.class, () -> cells(grid, "", wrong)).getMessage();
+      assertTrue(message.startsWith("--skip takes a service (db, web, web-1, web-2)"), message);
+    }
+    assertThrows(ClusterException.class, () -> cells(grid, "web:power-loss", ""));
+  }
+
+  @Test
+  void names_of_points_choose_among_points_and_leave_out_the_table() {
+    List<Service> services = grid(3, SANDBOX, true).layout().services();
+    Point sync = Point.named("sync wal/#.log after write");
+    Selection chosen = new Selection(words("sync wal/*"), words("kill before sync *,web"));
+
+    assertEquals("", cells(grid(3, SANDBOX, true), "sync wal/*", ""));
+    assertTrue(chosen.includes(services.getFirst(), Outage.DISK_FAIL, sync));
+    assertFalse(chosen.includes(services.getFirst(), Outage.KILL, sync));
+    assertFalse(chosen.includes(services.getLast(), Outage.DISK_FAIL, sync));
+    assertFalse(
+        chosen.includes(services.getFirst(), Outage.PAUSE, Point.named("sync . after rename")));
+    assertFalse(new Selection(words("db:kill"), words("")).hasPoints());
+    assertThrows(ClusterException.class, () -> cells(grid(3, SANDBOX, true), "fsync log", ""));
+  }
+
+  @Test
+  void only_the_faults_that_fit_are_tried() {
+    assertEquals("db:power-loss", cells(grid(3, SANDBOX, true), "power-loss", ""));
+    assertEquals("db:kill db:restart db:pause", cells(grid(1, PLAIN, true), "", ""));
+    assertEquals("db:pause", cells(grid(1, PLAIN, false), "", ""));
+  }
+
+  @Test
+  void a_service_is_cut_off_from_the_other_services_and_from_the_tests() {
+    Move cell = cell(Outage.CUT_OFF, "db");
+
+    assertEquals(List.of("isolate db", "client-cut db"), faults(grid(3, SANDBOX, true), cell));
+    assertEquals(List.of("client-cut db"), faults(grid(1, SANDBOX, true), cell));
+    assertEquals(List.of("isolate db"), faults(grid(3, PLAIN, true), cell));
+  }
+
+  @Test
+  void a_reset_lets_requests_in_so_that_a_waiting_consumer_meets_it() {
+    assertEquals(
+        List.of("reset db {direction=out}", "lost-reply db"),
+        faults(grid(3, SANDBOX, true), cell(Outage.RESET, "db")));
+  }
+
+  @Test
+  void all_faults_of_a_cell_hit_the_node_that_led_when_the_first_began() {
+    Grid.Plan plan =
+        grid(3, SANDBOX, true)
+            .plan(List.of(cell(Outage.CUT_OFF, "leader"), cell(Outage.KILL, "db")), 0, 0);
+
+    assertEquals(
+        List.of("isolate leader", "client-cut same", "kill db"),
+        plan.schedule().faults().stream()
+            .map(fault -> fault.name() + " " + fault.nodes())
+            .toList());
+    assertEquals(List.of(0, 0, 1), plan.moves());
+  }
+
+  private static Move cell(Outage outage, String nodes) {
+    return new Move(outage, nodes, false, 100, Optional.empty(), 3_000, Move.Form.WHOLE);
+  }
+
+  private static List<String> faults(Grid grid, Move move) {
+    return grid.plan(List.of(move), 0, 0).schedule().faults().stream()
+        .map(PlannedFault::describe)
+        .toList();
+  }
+}

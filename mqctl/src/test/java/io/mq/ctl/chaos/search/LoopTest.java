@@ -1,0 +1,377 @@
+package io.mq.ctl.chaos.search;
+
+import static io.mq.ctl.chaos.search.SimulatedSearch.options;
+import static io.mq.ctl.chaos.search.Stories.HOURS;
+import static io.mq.ctl.chaos.search.Stories.changed;
+import static io.mq.ctl.chaos.search.Stories.failingOnce;
+import static io.mq.ctl.chaos.search.Stories.failure;
+import static io.mq.ctl.chaos.search.Stories.row;
+import static io.mq.ctl.chaos.search.Stories.search;
+import static io.mq.ctl.chaos.search.Stories.shop;
+import static io.mq.ctl.chaos.search.Stories.soundShop;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.report.JunitFile;
+import io.mq.ctl.chaos.search.Model.Effect;
+import io.mq.ctl.chaos.search.loop.Cell;
+import io.mq.ctl.chaos.search.loop.Finding;
+import io.mq.ctl.chaos.search.loop.Outage;
+import io.mq.ctl.chaos.search.loop.Outcome;
+import io.mq.ctl.chaos.search.loop.Proof;
+import io.mq.ctl.chaos.search.loop.Result;
+import io.mq.ctl.chaos.search.loop.Task;
+import io.mq.ctl.chaos.verdict.RunVerdict.Status;
+import io.mq.ctl.chaos.verdict.Symptom;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** What a search concludes and how it confirms that, told as stories about simulated systems. */
+class LoopTest {
+
+  private static boolean killsDb(Model.Hit hit) {
+    return hit.move().outage() == Outage.KILL && hit.node().equals("n1");
+  }
+
+  private static SimulatedSearch inSlices(SimulatedSearch search, long millis) {
+    for (int calls = 0; !search.call(millis).progress().isFinished(); calls++) {
+      assertNotEquals(Status.OK, search.status(), "work is left");
+      assertTrue(calls < 2_000, "it makes no progress");
+    }
+    return search;
+  }
+
+  @Test
+  void the_verdict_does_not_depend_on_how_the_time_is_cut() {
+    for (long millis : List.of(100L, 10_000L, HOURS)) {
+      String name = "old snapshot deleted early, in rounds";
+      SimulatedSearch buggy =
+          inSlices(search(Models.named(name), "kill before rename", ""), millis);
+      SimulatedSearch fixed =
+          inSlices(search(Models.named(name).fixed(), "kill before rename", ""), millis);
+
+      assertEquals("VIOLATION EXIT of bug. 3 of 3 new clusters.", buggy.verdict());
+      assertEquals(Status.OK, fixed.status(), fixed.verdict());
+    }
+  }
+
+  @Test
+  void every_sound_system_ends_as_ok_with_all_its_points_tried() {
+    for (String name :
+        List.of("paused lease holder", "gives up after 10 s", "catch-up without syncs")) {
+      SimulatedSearch search = search(Models.named(name).fixed(), "", "").call(HOURS);
+
+      assertEquals(Status.OK, search.status(), name + ": " + search.verdict());
+      assertEquals(List.of(), search.progress().open());
+      assertEquals(List.of(), search.result().asMap().get("left"));
+    }
+  }
+
+  @Test
+  void a_result_names_the_services_faults_and_points_that_were_not_tried() {
+    SimulatedSearch table = search(soundShop(), "db", "points,slow").call(HOURS);
+    SimulatedSearch points = search(soundShop(), "kill before sync wal/*", "").call(HOURS);
+
+    assertEquals(
+        "Not tried: the service web; the faults slow, disk-fail, disk-full; all points.",
+        table.result().notTried());
+    assertTrue(
+        points.result().notTried().endsWith("; 11 points, which points.tsv lists."),
+        points.result().notTried());
+  }
+
+  @Test
+  void the_first_finding_is_repeated_and_compared_even_after_the_time_has_ended() {
+    SimulatedSearch search =
+        search(shop(Effect.EXITS, (hit, _, _) -> killsDb(hit)), "db", "points");
+
+    assertEquals(
+        "UNDECIDED The time has ended; the same command continues. Left: db:kill, db:vanish,"
+            + " db:late-start, db:new-address, db:reset, db:long-stop and 7 more.",
+        search.call(1).verdict());
+    assertEquals("VIOLATION EXIT of bug. 1 of 1 new clusters.", search.call(1).verdict());
+    assertEquals(
+        List.of(Task.Calm.class, Task.Try.class, Task.Repeat.class, Task.Control.class),
+        search.jobs.stream().map(each -> each.job().task().getClass()).toList());
+    assertEquals("VIOLATION EXIT of bug. 3 of 3 new clusters.", search.call(HOURS).verdict());
+    assertEquals(JunitFile.Outcome.VIOLATION, search.result().cases().getFirst().outcome());
+  }
+
+  @Test
+  void a_failure_that_no_new_cluster_repeats_neither_convicts_nor_acquits() {
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "").distorting(failingOnce(Symptom.Kind.EXIT)).call(HOURS);
+
+    assertEquals("UNDECIDED It fails. 0 of 3 new clusters.", search.verdict());
+    assertEquals(List.of("db", "FAILS?"), row(search, 0));
+  }
+
+  @Test
+  void a_wrong_result_convicts_even_if_it_does_not_come_again() {
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "").distorting(failingOnce(Symptom.Kind.ASSERTION));
+
+    assertEquals("VIOLATION It fails. 0 of 3 new clusters.", search.call(HOURS).verdict());
+  }
+
+  @Test
+  void an_assertion_beside_another_trial_convicts_only_if_it_also_fails_alone() {
+    SimulatedSearch search =
+        search(soundShop(), "", "points")
+            .withJobs(2)
+            .distorting(failingOnce(Symptom.Kind.ASSERTION));
+
+    assertEquals(
+        "UNDECIDED It fails. 0 of 3 new clusters. It failed beside other trials, which --jobs 1"
+            + " rules out.",
+        search.call(HOURS).verdict());
+  }
+
+  @Test
+  void a_system_that_also_breaks_without_faults_is_not_convicted() {
+    Set<String> hasBegun = new HashSet<>();
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "")
+            .distorting(
+                it -> hasBegun.add("") ? it : changed(it, failure(it, Symptom.Kind.EXIT), false));
+
+    assertEquals("UNDECIDED It fails.", search.call(HOURS).verdict());
+    assertTrue(search.progress().obstacle().isPresent());
+    assertFalse(
+        search.result().cases().stream()
+            .anyMatch(it -> it.outcome() == JunitFile.Outcome.VIOLATION));
+  }
+
+  @Test
+  void a_limit_that_expires_while_mqctl_starves_proves_nothing() {
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "")
+            .distorting(
+                it ->
+                    it.faults().haveActed()
+                        ? changed(it, failure(it, Symptom.Kind.NOT_BACK), true)
+                        : it);
+
+    assertEquals(
+        "UNDECIDED db:kill proves nothing: It fails. The machine was too busy to time it.",
+        search.call(HOURS).verdict());
+  }
+
+  @Test
+  void an_effect_that_comes_late_is_blamed_on_its_cause_and_not_on_the_next_trial() {
+    SimulatedSearch search =
+        search(Models.named("exits 15 s after a cut"), "db", "points").withJobs(1).call(HOURS);
+
+    assertEquals(
+        List.of("db:cut-off"),
+        search.progress().cells().stream()
+            .filter(it -> !it.is(Outcome.Kind.BACK))
+            .map(Cell::name)
+            .toList());
+  }
+
+  @Test
+  void an_outage_that_the_user_has_left_out_gets_no_finding_when_it_fails_once() {
+    SimulatedSearch search =
+        search(soundShop(), "kill before sync wal/*", "")
+            .distorting(failingOnce(Symptom.Kind.EXIT))
+            .call(HOURS);
+
+    Task.Try first = (Task.Try) search.jobs.get(1).job().task();
+    assertEquals("db:kill", first.attempts().getFirst().key());
+    assertEquals(Status.OK, search.status(), search.verdict());
+  }
+
+  @Test
+  void a_test_that_failed_once_convicts_only_when_chance_is_ruled_out() {
+    SimulatedSearch search =
+        search(Models.named("failed compensation"), "reset before request", "")
+            .callUntilViolation(HOURS);
+
+    Proof proof = search.progress().findings().getFirst().proof();
+    double share = proof.testRuns() / (double) (proof.testRuns() + proof.calmRuns());
+    assertTrue(proof.repeats() >= 3, proof.toString());
+    assertTrue(Math.pow(share, proof.repeats()) <= 0.001, proof.toString());
+  }
+
+  @Test
+  void a_flaky_case_is_named_and_no_longer_believed() {
+    SimulatedSearch search =
+        search(Models.named("a test that fails once in 20 runs").fixed(), "", "")
+            .withJobs(1)
+            .call(HOURS);
+
+    assertEquals(Status.OK, search.status(), search.verdict());
+    assertEquals(
+        List.of("Flaky without any fault, so only lasting failures count: flaky."),
+        search.result().notes());
+  }
+
+  @Test
+  void a_suite_that_cannot_run_twice_at_once_gets_one_cluster_and_no_finding() {
+    for (String name :
+        List.of("a suite that cannot run twice at once", "a suite whose runs seldom collide")) {
+      for (int seed = 0; seed < 5; seed++) {
+        SimulatedSearch search =
+            new SimulatedSearch(Models.named(name).fixed(), seed, options("", "")).call(HOURS);
+
+        assertEquals(Status.OK, search.status(), name + ": " + search.verdict());
+        assertTrue(search.progress().runsTestsAlone(), name);
+      }
+    }
+  }
+
+  @Test
+  void a_suite_that_writes_its_reports_into_its_folder_gets_one_cluster() {
+    UnaryOperator<Result> withReports =
+        it -> {
+          Result.Tests old = it.tests();
+          Result.Tests tests =
+              new Result.Tests(
+                  old.usualMillis(),
+                  old.longestMillis(),
+                  old.runs(),
+                  old.failedCases(),
+                  old.failures(),
+                  old.keepFailing(),
+                  true);
+          return new Result(
+              it.outcome(), it.isWell(), false, it.tookMillis(), it.faults(), tests, it.sights());
+        };
+
+    SimulatedSearch search = search(soundShop(), "", "points").distorting(withReports).call(HOURS);
+
+    assertEquals(Status.OK, search.status(), search.verdict());
+    assertEquals(1, search.mostAtOnce());
+  }
+
+  @Test
+  void clusters_work_side_by_side_only_while_the_machine_has_room() {
+    assertTrue(search(soundShop(), "", "").call(HOURS).mostAtOnce() >= 4);
+    assertEquals(
+        1, search(Models.named("a busy machine").fixed(), "", "").call(HOURS).mostAtOnce());
+    assertEquals(
+        2,
+        search(Models.named("a busy machine").fixed(), "", "")
+            .withJobs(2)
+            .call(HOURS)
+            .mostAtOnce());
+  }
+
+  @Test
+  void a_bug_that_shows_in_many_cells_is_confirmed_once_before_the_table_is_full() {
+    Model model = shop(Effect.EXITS, (hit, _, _) -> hit.stops() && hit.node().equals("n1"));
+    SimulatedSearch search = search(model, "", "points").withJobs(1).call(HOURS);
+    List<Task> tasks = search.jobs.stream().map(it -> it.job().task()).toList();
+    List<Task> untilLastCell =
+        tasks.reversed().stream().dropWhile(it -> !(it instanceof Task.Try)).toList();
+
+    assertEquals(1, untilLastCell.stream().filter(Task.Repeat.class::isInstance).count());
+    assertEquals(8, search.progress().findings().stream().filter(Finding::isProven).count());
+    assertTrue(search.progress().findings().stream().allMatch(it -> it.proof().repeats() == 3));
+  }
+
+  @Test
+  void a_slow_suite_is_tried_on_two_clusters_before_any_fault_although_a_start_fills_the_machine() {
+    SimulatedSearch search = search(soundShop().with(it -> it.suiteMillis = 60_000), "", "");
+
+    assertEquals(
+        List.of(Task.Calm.class, Task.Start.class, Task.Pair.class, Task.Pair.class),
+        search.call(600_000).jobs.stream().limit(4).map(it -> it.job().task().getClass()).toList());
+  }
+
+  @Test
+  void an_exit_is_confirmed_without_waiting_for_a_slow_suite_unless_it_needs_one_pass() {
+    for (boolean needsFirstPass : List.of(false, true)) {
+      Model model =
+          Models.named("exits when its database restarts, slow suite")
+              .with(it -> it.needsFirstPass = needsFirstPass);
+
+      SimulatedSearch search = search(model, "db:kill", "").call(HOURS);
+
+      assertEquals("VIOLATION EXIT of bug. 3 of 3 new clusters.", search.verdict());
+      assertEquals(
+          needsFirstPass,
+          search.jobs.stream()
+              .map(it -> it.job().task())
+              .filter(task -> task instanceof Task.Repeat || task instanceof Task.Control)
+              .anyMatch(task -> task.run().orElseThrow().awaitsTests()));
+    }
+  }
+
+  @Test
+  void a_failure_that_convicts_no_one_but_is_unlike_an_outage_is_quoted() {
+    Model hidden = Models.named("charges twice, ordinary tests");
+    SimulatedSearch inTable = search(hidden, "db:reset", "").call(HOURS);
+    Model raw = shop(Effect.WRONG_ONCE, (hit, _, _) -> hit.is(Outage.RESET, "reply INSERT"));
+    SimulatedSearch atPoint = search(raw, "reset before reply INSERT", "").call(HOURS);
+
+    assertTrue(
+        inTable.verdict().matches("UNDECIDED .*db:reset.* a good answer: \"expected 1, got 2\".*"),
+        inTable.verdict());
+    assertTrue(
+        atPoint.verdict().matches("UNDECIDED .* as in no plain outage: \"expected 1, got 2\".*"),
+        atPoint.verdict());
+  }
+
+  @Test
+  void the_first_exit_is_repeated_at_once_even_if_other_trials_fill_the_machine() {
+    Model heavy = Models.named("crash while installing a snapshot").with(it -> it.processors = 1.4);
+    for (int seed = 1; seed <= 5; seed++) {
+      List<SimulatedSearch.Running> jobs =
+          new SimulatedSearch(heavy, seed, options("", "")).callUntilViolation(HOURS).jobs;
+
+      long seenMillis =
+          jobs.stream()
+              .filter(it -> it.result().flatMap(run -> run.outcome().symptom()).isPresent())
+              .findFirst()
+              .orElseThrow()
+              .endMillis();
+      SimulatedSearch.Running repeat =
+          jobs.stream()
+              .filter(it -> it.job().task() instanceof Task.Repeat)
+              .findFirst()
+              .orElseThrow();
+      assertEquals(seenMillis, repeat.startMillis(), "seed " + seed);
+    }
+  }
+
+  @Test
+  void no_other_trial_begins_while_the_first_exit_is_confirmed() {
+    Model light = Models.named("crash while installing a snapshot").with(it -> it.processors = 0.3);
+    List<SimulatedSearch.Running> jobs = search(light, "", "").call(600_000).jobs;
+
+    SimulatedSearch.Running repeat =
+        jobs.stream()
+            .filter(it -> it.job().task() instanceof Task.Repeat)
+            .findFirst()
+            .orElseThrow();
+    SimulatedSearch.Running control =
+        jobs.stream()
+            .filter(it -> it.job().task() instanceof Task.Control)
+            .findFirst()
+            .orElseThrow();
+    assertEquals(
+        List.of(control),
+        jobs.stream()
+            .filter(
+                it ->
+                    it.startMillis() > repeat.startMillis()
+                        && it.startMillis() < control.endMillis())
+            .toList());
+  }
+
+  @Test
+  void tests_that_pass_only_once_get_a_new_cluster_for_each_run() {
+    SimulatedSearch search =
+        search(Models.named("exits after a reset, tests pass once").fixed(), "", "").call(HOURS);
+
+    assertEquals(Status.OK, search.status(), search.verdict());
+    assertTrue(search.result().notes().getLast().startsWith("The tests pass only once"));
+  }
+}

@@ -1,0 +1,128 @@
+package io.mq.ctl.chaos.search;
+
+import static io.mq.ctl.chaos.search.SimulatedSearch.options;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.report.SearchPage;
+import io.mq.ctl.chaos.search.loop.Attempt;
+import io.mq.ctl.chaos.search.loop.Ledger.Tally;
+import io.mq.ctl.chaos.search.loop.Options;
+import io.mq.ctl.chaos.search.loop.Saved;
+import io.mq.ctl.chaos.search.loop.Task;
+import io.mq.shared.json.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which searches are continued, and that they lose nothing on the way. */
+class SearchFolderTest {
+
+  private static final Inputs INPUTS = new Inputs("command", "files");
+  private static final long HOURS = 10 * 3_600_000L;
+
+  @TempDir Path runs;
+
+  private SearchFolder open(Model model, Options options, Inputs inputs) throws IOException {
+    Search.Settings settings =
+        new Search.Settings(options.selection(), 1, 0, 0, 0, 3, Optional.empty(), false, runs);
+    return SearchFolder.open(settings, inputs, model.layout(), options, _ -> {});
+  }
+
+  private Saved saved(Model model, Options options, Inputs inputs) throws IOException {
+    try (SearchFolder folder = open(model, options, inputs)) {
+      return folder.saved();
+    }
+  }
+
+  @Test
+  void only_an_unfinished_search_of_the_same_inputs_is_continued() throws IOException {
+    Model model = Models.named("crash in recovery");
+    Options options = options("", "");
+    SimulatedSearch search = new SimulatedSearch(model, 1, options).callUntilViolation(HOURS);
+    try (SearchFolder folder = open(model, options, INPUTS)) {
+      folder.save(search.saved());
+      assertEquals(Saved.START, saved(model, options, INPUTS), "another process works on it");
+    }
+
+    assertEquals(Saved.START, saved(model, options, new Inputs("other", "files")));
+    assertEquals(Saved.START, saved(model, options, new Inputs("command", "edited")));
+    try (SearchFolder folder = open(model, options, INPUTS)) {
+      assertEquals(search.saved(), folder.saved());
+      folder.save(search.call(HOURS).saved());
+    }
+    assertEquals(Saved.START, saved(model, options, INPUTS));
+  }
+
+  @Test
+  void the_names_of_services_stay_text_in_the_report() throws IOException {
+    Model model = new Model("markup", 100).service("<web>", 1, false);
+    Options options = options("kill", "points");
+    try (SearchFolder folder = open(model, options, INPUTS)) {
+      folder.write(new SimulatedSearch(model, 1, options).call(HOURS).result());
+
+      assertTrue(Files.readString(folder.path().resolve("report.html")).contains("<td>&lt;web>"));
+    }
+  }
+
+  /** Continues a search of {@code examples/bank} that the release has left unfinished. */
+  private SimulatedSearch ofRelease(String file, Options options) throws IOException {
+    Path state = Files.createDirectory(runs.resolve("earlier")).resolve(SearchFolder.STATE);
+    try (InputStream in = SearchFolderTest.class.getResourceAsStream(file)) {
+      Files.copy(in, state);
+    }
+    Inputs inputs = Json.parse(Files.readString(state)).object("inputs").as(Inputs.class);
+    Model model = new Model("bank", 150).nodes(1);
+    return new SimulatedSearch(model, 1, options).from(saved(model, options, inputs));
+  }
+
+  @Test
+  void a_table_of_release_ce6a9a7c_keeps_its_finding_and_is_completed() throws IOException {
+    SimulatedSearch search = ofRelease("ce6a9a7c-table.json", options("kill,pause,slow", "points"));
+
+    assertTrue(
+        search.verdict().matches("VIOLATION After n1 was killed, .* 1 of 1 new clusters."),
+        search.verdict());
+    assertEquals(
+        List.of("n1:pause", "n1:slow", "confirming n1:kill"), search.result().asMap().get("left"));
+    assertEquals(
+        List.of("n1", "UNAVAILABLE", "BACK", "BACK"),
+        search.call(HOURS).result().rows().getFirst().stream().map(SearchPage.Cell::text).toList());
+  }
+
+  @Test
+  void points_of_release_ce6a9a7c_keep_their_results_and_are_not_tried_again() throws IOException {
+    SimulatedSearch search = ofRelease("ce6a9a7c-points.json", options("kill,pause", ""));
+    Set<String> done =
+        search.progress().tallies().stream()
+            .filter(Tally::isFinal)
+            .map(Tally::attempt)
+            .collect(Collectors.toSet());
+
+    assertTrue(
+        search.verdict().matches("VIOLATION After n1 was killed before .*add up to 99.*"),
+        search.verdict());
+    assertTrue(
+        search
+            .result()
+            .entries()
+            .get(1)
+            .reason()
+            .endsWith("13 of the 17 points that this load reached were tried, in 16 trials."),
+        search.result().entries().toString());
+    assertTrue(search.call(HOURS).progress().isFinished());
+    for (SimulatedSearch.Running each : search.jobs) {
+      if (each.job().task() instanceof Task.Try(List<Attempt> attempts, _)) {
+        assertFalse(done.contains(attempts.getFirst().key()), attempts.toString());
+      }
+    }
+  }
+}

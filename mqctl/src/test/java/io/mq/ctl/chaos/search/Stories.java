@@ -1,0 +1,71 @@
+package io.mq.ctl.chaos.search;
+
+import static io.mq.ctl.chaos.search.SimulatedSearch.options;
+
+import io.mq.ctl.chaos.report.SearchPage;
+import io.mq.ctl.chaos.search.Model.Effect;
+import io.mq.ctl.chaos.search.loop.Outcome;
+import io.mq.ctl.chaos.search.loop.Result;
+import io.mq.ctl.chaos.verdict.Symptom;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/** The searches and the made-up results that the stories about simulated systems share. */
+final class Stories {
+
+  static final long HOURS = 10 * 3_600_000L;
+
+  private Stories() {}
+
+  static SimulatedSearch search(Model model, String only, String skip) {
+    return new SimulatedSearch(model, 1, options(only, skip));
+  }
+
+  /** A database and a web service, with a suite of a second. */
+  static Model shop(Effect effect, Model.Trigger trigger) {
+    return Models.named("gives up after 10 s").bug(effect, trigger);
+  }
+
+  static Model soundShop() {
+    return Models.named("gives up after 10 s").fixed();
+  }
+
+  static List<String> row(SimulatedSearch search, int row) {
+    return search.result().rows().get(row).stream().map(SearchPage.Cell::text).toList();
+  }
+
+  static Result changed(Result result, Outcome outcome, boolean isStarved) {
+    return new Result(
+        outcome,
+        false,
+        isStarved,
+        result.tookMillis(),
+        result.faults(),
+        result.tests(),
+        result.sights());
+  }
+
+  static Outcome failure(Result result, Symptom.Kind kind) {
+    Symptom symptom = new Symptom(kind, "it", "FAILS", "it fails", Optional.empty(), 1_000);
+    return new Outcome(
+        Outcome.Kind.FAILED,
+        Optional.of(symptom),
+        "FAILS",
+        "It fails.",
+        result.outcome().run(),
+        0,
+        0);
+  }
+
+  /** Makes the first run with a fault fail in this way, and no other. */
+  static UnaryOperator<Result> failingOnce(Symptom.Kind kind) {
+    Set<Symptom.Kind> left = EnumSet.of(kind);
+    return result ->
+        result.faults().haveActed() && left.remove(kind)
+            ? changed(result, failure(result, kind), false)
+            : result;
+  }
+}

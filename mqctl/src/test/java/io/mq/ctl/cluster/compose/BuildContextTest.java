@@ -1,0 +1,38 @@
+package io.mq.ctl.cluster.compose;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BuildContextTest {
+
+  @TempDir Path project;
+
+  private void write(String name, String text) throws IOException {
+    Files.createDirectories(project.resolve(name).getParent());
+    Files.writeString(project.resolve(name), text);
+  }
+
+  @Test
+  void runs_stay_out_of_an_image_and_files_of_the_user_beside_them_stay_in() throws IOException {
+    write(".dockerignore", "*.md");
+    write("runs/20261229-120000-search-seed1/progress.json", "");
+    write("out/20261229-120000-chaos-seed1/evidence.jsonl", "");
+    write("out/20261229-120000-photos/a.jpg", "");
+    Files.createSymbolicLink(
+        project.resolve("runs/latest"), Path.of("20261229-120000-search-seed1"));
+
+    List<String> rules =
+        BuildContext.ignoreRules(project, project.resolve("Dockerfile")).lines().toList();
+
+    assertEquals("*.md", rules.getFirst());
+    assertEquals(
+        List.of("out/20261229-120000-chaos-seed1", "runs"),
+        rules.stream().filter(rule -> rule.matches("[a-z/].*")).sorted().toList());
+  }
+}

@@ -1,0 +1,33 @@
+package io.mq.ctl.os.sandbox.net;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class FirstWordTest {
+
+  @Test
+  void requests_are_named_by_what_they_do_and_not_by_their_data() {
+    Map.of(
+            "POST /orders/17?x=1 HTTP/1.1\r\n", "POST /orders",
+            "GET /api/v2/users/4 HTTP/1.1\r\n", "GET /api/v2/users",
+            "GET /4711 HTTP/1.1\r\n", "GET /#",
+            "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n", "SET",
+            "PUBLISH 7\n", "PUBLISH",
+            "Q\0\0\0\u0010commit;\0", "COMMIT",
+            "\u0009\0\0\0\u0003SELECT 1", "SELECT",
+            "\u0017\u0003\u0003\0 secret", "",
+            "{\"op\":\"put\"}", "")
+        .forEach((start, word) -> assertEquals(word, FirstWord.of(start), start));
+  }
+
+  @Test
+  void an_interim_answer_is_none_unless_the_real_one_comes_with_it() {
+    assertTrue(FirstWord.isInterim("HTTP/1.1 100 Continue\r\n\r\n"));
+    assertFalse(FirstWord.isInterim("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\n"));
+    assertFalse(FirstWord.isInterim("HTTP/1.1 101 Switching Protocols\r\n"));
+  }
+}

@@ -1,0 +1,124 @@
+package io.mq.ctl.os.sidecar;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.shared.fault.FaultJson;
+import io.mq.shared.fault.FaultSpec;
+import io.mq.shared.id.NodeId;
+import io.mq.shared.json.Json;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The sidecar with a network other than the proxies, as mqctl sees it. */
+class SidecarTest {
+
+  private static final NodeId N1 = new NodeId(1);
+  private static final NodeId N2 = new NodeId(2);
+
+  /** Supports duplicates, which the proxies do not, and nothing else. */
+  private static final class Duplicator implements Network {
+
+    FaultTables tables;
+    boolean isClosed;
+
+    Network open(SidecarConfig config, FaultTables faults) {
+      tables = faults;
+      return this;
+    }
+
+    @Override
+    public void requireSupported(List<FaultSpec> faults) throws Refusal {
+      if (!faults.stream()
+          .allMatch(fault -> fault.effect().type().toString().equals("duplicate"))) {
+        throw new Refusal("this network only duplicates");
+      }
+    }
+
+    @Override
+    public void close() {
+      isClosed = true;
+    }
+  }
+
+  private final Duplicator network = new Duplicator();
+  private final AdminClient admin = new AdminClient("token", Host.local());
+  private HttpServer program;
+  private Sidecar sidecar;
+  private NodeRecord n1;
+
+  @BeforeEach
+  void start() throws IOException {
+    program = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    program.createContext(
+        "/status",
+        exchange -> {
+          byte[] body = "{\"role\":\"Leader\",\"term\":3}".getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(200, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    program.start();
+    String url = "http://127.0.0.1:" + program.getAddress().getPort();
+    int port;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = free.getLocalPort();
+    }
+    List<SidecarConfig.Node> nodes =
+        List.of(new SidecarConfig.Node(N1, url), new SidecarConfig.Node(N2, url));
+    SidecarConfig config = new SidecarConfig("token", port, nodes, List.of(), List.of(), null);
+    sidecar = Sidecar.start(config, network::open, Hosts.THIS_MACHINE, _ -> {});
+    Optional<String> control = Optional.of("http://127.0.0.1:" + port + "/n1");
+    n1 = new NodeRecord(N1, "127.0.0.1", 0, 0, control, NodeOverrides.NONE, Optional.empty());
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    admin.close();
+    sidecar.close();
+    program.stop(0);
+    assertTrue(network.isClosed);
+  }
+
+  private static List<FaultSpec> fault(String json) throws IOException {
+    return List.of(FaultJson.spec(Json.parse(json)));
+  }
+
+  @Test
+  void the_network_decides_which_faults_are_accepted_and_finds_them_in_the_tables()
+      throws IOException {
+    var _ = admin.addFaults(n1, fault("{\"effect\":\"duplicate\",\"rate\":0.5}"));
+    List<FaultSpec> block = fault("{\"effect\":\"block\"}");
+    IOException refusal = assertThrows(IOException.class, () -> admin.addFaults(n1, block));
+
+    assertEquals("answered 409: this network only duplicates", refusal.getMessage());
+    assertEquals(1, network.tables.affecting(N1, N2, Optional.empty()).size());
+  }
+
+  @Test
+  void a_status_has_only_what_the_program_reports() throws IOException {
+    ProgramStatus expected = new ProgramStatus("LEADER", 3, Optional.empty(), 0);
+    String ofEarlierRelease =
+        """
+        {"node":"n1","role":"LEADER","term":3,"faults":0,"firstIndex":-1,"lastIndex":-1,
+         "lastTerm":-1,"durableIndex":-1,"commitIndex":-1,"appliedIndex":-1}
+        """;
+
+    assertEquals(expected, admin.programStatus(n1));
+    assertEquals(expected, Json.parse(ofEarlierRelease).as(ProgramStatus.class));
+  }
+}

@@ -1,0 +1,69 @@
+package io.mq.ctl.os.sidecar;
+
+import static io.mq.ctl.Waits.waitFor;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WatchedNodeTest {
+
+  @TempDir Path folder;
+  private Process server;
+
+  private void startServer() throws IOException {
+    server = new ProcessBuilder("sleep", "600").start();
+    Files.writeString(folder.resolve("pid"), server.pid() + "\n");
+  }
+
+  @AfterEach
+  void killServer() throws InterruptedException {
+    server.destroyForcibly().waitFor();
+  }
+
+  /** The probe answers late, as one does that needs an interpreter. */
+  private WatchedNode watchUntilReady(Path ready) {
+    NodeProbes probes =
+        new NodeProbes(
+            "127.0.0.1",
+            List.of("sh", "-c", "test -e \"$0\"; found=$?; sleep 1; exit $found", ready.toString()),
+            List.of(),
+            0);
+    WatchedNode node =
+        WatchedNode.of(
+            new SidecarConfig.Node(
+                new NodeId(1), "http://127.0.0.1:1", folder.toString(), Optional.of(probes)),
+            probes,
+            Hosts.THIS_MACHINE);
+    awaitReady(node);
+    return node;
+  }
+
+  private static void awaitReady(WatchedNode node) {
+    waitFor("a status").ignoreExceptions().until(() -> node.status().role().equals("LEADER"));
+  }
+
+  @Test
+  void a_restarted_node_is_not_ready_because_its_last_process_was() throws Exception {
+    startServer();
+    Path ready = Files.createFile(folder.resolve("ready"));
+    try (WatchedNode node = watchUntilReady(ready)) {
+      killServer();
+      Files.delete(ready);
+      // The new process may not have written its pid yet.
+      assertThrows(IOException.class, node::status);
+      startServer();
+      assertThrows(IOException.class, node::status);
+
+      Files.createFile(ready);
+      awaitReady(node);
+    }
+  }
+}
