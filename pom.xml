@@ -15,7 +15,7 @@
        as thread-safe (.mvn/jvm.config). It writes its cache in this module, before any other starts. -->
   <modules>
     <module>shared</module>
-    <module>picocli</module>
+    <module>scripts/picocli</module>
     <module>mqnode</module>
     <module>junit</module>
     <module>client</module>

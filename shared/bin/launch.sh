@@ -69,7 +69,7 @@ outdated() {
     # shellcheck disable=SC3013 # every sh in use has -nt, and POSIX since 2024
     [ "$product" -nt "$newest" ] && newest=$product
   done
-  [ -n "$(find "$root/pom.xml" "$root"/*/pom.xml "$root"/*/src/main -newer "$newest" 2> /dev/null)" ]
+  [ -n "$(find "$root/pom.xml" "$root"/*/pom.xml "$root"/scripts/picocli/pom.xml "$root"/*/src/main -newer "$newest" 2> /dev/null)" ]
 }
 
 # The jar is written last, and is incomplete during a build.

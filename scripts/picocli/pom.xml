@@ -8,6 +8,7 @@
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <!-- The published jar has class files for Java 5. A start-up cache can hold neither them nor any class or lambda of
