@@ -26,7 +26,12 @@ final class Callbacks {
 
   private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The least time that callbacks get, both to start in order and to end. */
+  /**
+   * The least time that callbacks get, both to start in order and to end. A completion starts out
+   * of turn once it has waited this long and its put's deadline is at most this far away. {@link
+   * #awaitAll} waits for a callback until the put's deadline, but at least this long after the
+   * outcome, and for incomplete futures this much longer.
+   */
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final int MAX_RUNNERS = 1024;

@@ -97,6 +97,7 @@ final class PutBuffer {
     long start = System.nanoTime();
     long timeout = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     if (callbacks.unfinished() >= MAX_PUTS && !Callbacks.isInCallback()) {
+      // Slows the caller down by at most a tenth of the put's time, so the put can still succeed.
       callbacks.awaitFewerThan(MAX_PUTS, timeout / 10);
     }
     if (callbacks.unfinished() >= MAX_CALLBACKS) {
@@ -197,6 +198,7 @@ final class PutBuffer {
     }
     try {
       // The caller may look at the futures of earlier puts when this call has returned.
+      // Their callbacks get at most a tenth of the time left, so that this call can still succeed.
       if (callbacks.unfinished() > 0 && !Callbacks.isInCallback()) {
         callbacks.awaitQuickOnes((turn.call().deadline() - System.nanoTime()) / 10);
       }
@@ -369,7 +371,8 @@ final class PutBuffer {
   }
 
   /**
-   * Gives the callbacks of a failed put a moment to withdraw the puts behind it.
+   * Gives the callbacks of a failed put a moment to withdraw the puts behind it. The pause ends
+   * when a callback has run for a second, or when it has cost a waiting call a tenth of its time.
    *
    * @return true if there is no reason or no time to wait any longer
    */
