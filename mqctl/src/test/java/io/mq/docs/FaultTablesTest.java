@@ -7,9 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.Setting;
-import io.mq.ctl.chaos.faults.SupportedFaults;
+import io.mq.ctl.chaos.system.Need;
+import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.systems.base.ClusterSystem;
 import io.mq.ctl.chaos.systems.maelstrom.MaelstromSystem;
+import io.mq.ctl.chaos.systems.mqnode.Mqnode;
+import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.ClusterFileReader;
 import io.mq.ctl.cluster.fault.Shape;
+import io.mq.shared.config.ConfigException;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.MessageType;
 import java.io.IOException;
@@ -29,6 +35,16 @@ class FaultTablesTest {
 
   private static final Path PAGE = Path.of("../docs/reference/faults.md");
 
+  /** The lines of a cluster file with which another program meets further needs. */
+  private static final List<String> OPTIONAL_LINES =
+      List.of(
+          "sandbox: true",
+          "keeps_data: true",
+          "disk_faults: true",
+          "clock_faults: true",
+          "damage: data.wal",
+          "members: {remove: leave, add: join}");
+
   @Test
   void the_page_names_every_kind_and_option_of_fault_add() throws IOException {
     String text = Files.readString(PAGE);
@@ -39,23 +55,35 @@ class FaultTablesTest {
   }
 
   @Test
-  void the_table_of_chaos_lists_every_kind_of_fault_and_stars_those_for_other_programs()
-      throws IOException {
-    List<String> ofOthers = new SupportedFaults(MaelstromSystem.traits(3)).names();
-    assertTable(
-        "| kind |",
+  void the_table_of_kinds_lists_every_fault_with_its_needs_and_settings() throws IOException {
+    assertRows(
         FaultCatalog.scheduled().stream()
             .map(
                 kind ->
                     row(
-                        code(Stream.concat(Stream.of(kind.name()), kind.aliases().stream()))
-                            + (ofOthers.contains(kind.name()) ? "*" : ""),
+                        code(Stream.concat(Stream.of(kind.name()), kind.aliases().stream())),
                         kind.summary(),
                         kind.needs().stream()
                             .sorted()
-                            .map(need -> need.name().toLowerCase(Locale.ROOT))
+                            .map(FaultTablesTest::word)
                             .collect(joining(", ")),
-                        code(kind.settings().stream().map(Setting::name)))));
+                        code(kind.settings().stream().map(Setting::name)))),
+        table("| kind |"));
+  }
+
+  @Test
+  void the_table_of_needs_says_which_systems_meet_each_need() throws IOException, ConfigException {
+    List<String> expected = new ArrayList<>();
+    for (Need need : Need.values()) {
+      expected.add(
+          row(
+              word(need),
+              meets(Mqnode.traits(3), need) ? "yes" : "no",
+              cellOfOtherProgram(need),
+              meets(MaelstromSystem.traits(3), need) ? "yes" : "no"));
+    }
+
+    assertRows(expected.stream(), table("| need |").map(FaultTablesTest::withoutSecondCell));
   }
 
   @Test
@@ -96,6 +124,36 @@ class FaultTablesTest {
     assertTrue(Files.readString(PAGE).replace('\n', ' ').contains(expected), expected);
   }
 
+  /** Returns yes, no, or the fields without which another program does not meet the need. */
+  private static String cellOfOtherProgram(Need need) throws ConfigException {
+    if (!meets(otherProgram(OPTIONAL_LINES), need)) {
+      return "no";
+    }
+    List<String> required = new ArrayList<>();
+    for (String line : OPTIONAL_LINES) {
+      List<String> others = new ArrayList<>(OPTIONAL_LINES);
+      others.remove(line);
+      if (!meets(otherProgram(others), need)) {
+        required.add(line.substring(0, line.indexOf(':')));
+      }
+    }
+    return required.isEmpty() ? "yes" : code(required.stream());
+  }
+
+  private static Traits otherProgram(List<String> lines) throws ConfigException {
+    String yaml = "nodes: 3\ncommand: server\nready: '{port}'\n" + String.join("\n", lines);
+    ClusterFile file = new ClusterFileReader(_ -> {}).parse(yaml, false);
+    return ClusterSystem.traitsOf(3, file.program().orElseThrow());
+  }
+
+  private static boolean meets(Traits system, Need need) {
+    return system.offers().refusal(List.of(need)).isEmpty();
+  }
+
+  private static String word(Need need) {
+    return need.name().toLowerCase(Locale.ROOT);
+  }
+
   private static Stream<String> options(FaultKind kind) {
     return kind.settings().stream()
         .flatMap(each -> each.option().stream())
@@ -110,14 +168,21 @@ class FaultTablesTest {
     return ("| " + String.join(" | ", cells) + " |").replace("  ", " ");
   }
 
+  private static String withoutSecondCell(String row) {
+    return row.replaceFirst("^(\\|[^|]*)\\|[^|]*", "$1");
+  }
+
+  /** Returns the rows of the table that has this header. */
+  private static Stream<String> table(String header) throws IOException {
+    return Files.readAllLines(PAGE).stream()
+        .dropWhile(line -> !line.startsWith(header))
+        .skip(2)
+        .takeWhile(line -> line.startsWith("|"));
+  }
+
   /** A failure prints the rows that the page should have. */
-  private static void assertTable(String header, Stream<String> rows) throws IOException {
+  private static void assertRows(Stream<String> expected, Stream<String> actual) {
     assertEquals(
-        rows.collect(joining("\n", "\n", "\n")),
-        Files.readAllLines(PAGE).stream()
-            .dropWhile(line -> !line.startsWith(header))
-            .skip(2)
-            .takeWhile(line -> line.startsWith("|"))
-            .collect(joining("\n", "\n", "\n")));
+        expected.collect(joining("\n", "\n", "\n")), actual.collect(joining("\n", "\n", "\n")));
   }
 }
