@@ -68,8 +68,8 @@
 
     <output.directory>target</output.directory>
 
-    <!-- "check" fails on ill-formatted files, "write" rewrites them (see .ci/format). -->
-    <format>check</format>
+    <!-- Which files scripts/lint checks: "changed" or "all". "format" rewrites them (see .ci/format). -->
+    <lint>changed</lint>
     <!-- mvn verify runs the end-to-end tests of the README's tour and of the interface. -Pe2e runs all of them and
          the tests tagged e2e, -Psoak also those that are long or limit the wall time. -->
     <e2e.tests>**/ReadmeTourIT.java,**/InterfaceIT.java</e2e.tests>
@@ -531,13 +531,16 @@
       </modules>
     </profile>
     <profile>
-      <!-- Warnings are errors. -Dquick leaves this out for inner loops and a launcher's first build. -->
+      <!-- Warnings are errors, and the linters run. -Dquick leaves this out for inner loops and a launcher's first build. -->
       <id>checked</id>
       <activation>
         <property>
           <name>!quick</name>
         </property>
       </activation>
+      <modules>
+        <module>scripts/lint</module>
+      </modules>
       <build>
         <pluginManagement>
           <plugins>
@@ -585,53 +588,6 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
       </properties>
-    </profile>
-    <profile>
-      <!-- The format check and Error Prone, which .ci/run adds. They take several times as long as the compiler. -->
-      <id>analysis</id>
-      <modules>
-        <module>scripts/format</module>
-      </modules>
-      <properties>
-        <!-- Classes that Error Prone has not seen must not count as up to date. -->
-        <output.directory>target/analysis</output.directory>
-      </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <!-- StringSplitter wants Guava's; our splits are of our own texts. JdkObsolete would
-                       have NavigableSet for every SortedSet, which promises more than is meant. -->
-                  <arg>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:JdkObsolete:OFF</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                </compilerArgs>
-                <annotationProcessorPaths>
-                  <path>
-                    <groupId>com.google.errorprone</groupId>
-                    <artifactId>error_prone_core</artifactId>
-                    <version>${errorprone.version}</version>
-                  </path>
-                </annotationProcessorPaths>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
     </profile>
   </profiles>
 </project>

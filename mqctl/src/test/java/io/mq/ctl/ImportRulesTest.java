@@ -26,6 +26,7 @@ import io.mq.ctl.os.point.PointPattern;
 import io.mq.ctl.os.point.Points;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.os.point.Trap;
+import java.util.List;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.Timer;
@@ -38,6 +39,24 @@ class ImportRulesTest {
       new ClassFileImporter()
           .withImportOption(location -> !location.contains("test-classes"))
           .importPackages("io.mq.ctl");
+
+  /** From the top down. A new package belongs into one of the five wings between the ends. */
+  private static final List<String> LAYERS =
+      List.of("main", "cli", "chaos", "crash", "cluster", "os", "support");
+
+  @Test
+  void a_wing_imports_only_those_below_it() {
+    classes().should().resideInAPackage(anyOf(LAYERS)).check(MAIN);
+    for (int i = 1; i < LAYERS.size(); i++) {
+      neverUses(anyOf(List.of(LAYERS.get(i))), resideInAPackage(anyOf(LAYERS.subList(0, i))));
+    }
+  }
+
+  private static String anyOf(List<String> layers) {
+    return layers.size() == 1
+        ? "io.mq.ctl." + layers.getFirst() + ".."
+        : "io.mq.ctl.[" + String.join("|", layers) + "]..";
+  }
 
   @Test
   void libraries_stay_in_the_packages_that_wrap_them() {
@@ -55,7 +74,6 @@ class ImportRulesTest {
   @Test
   void no_packages_use_each_other_in_a_circle() {
     slices().matching("io.mq.ctl.(**)").should().beFreeOfCycles().check(MAIN);
-    slices().matching("io.mq.ctl.(*)..").should().beFreeOfCycles().check(MAIN);
   }
 
   /** Code that cannot name the class of a host cannot test for it, by instanceof or otherwise. */
@@ -91,13 +109,17 @@ class ImportRulesTest {
     usesOnly("io.mq.ctl.os.point", others);
     usesOnly("io.mq.ctl.os.clock", others.or(resideInAPackage("io.mq.ctl.os.linux")));
     usesOnly("io.mq.ctl.os.trace", others.or(resideInAPackage("io.mq.ctl.os.[clock|linux]")));
-    usesOnly("io.mq.ctl.os.disk", others.or(resideInAPackage("io.mq.ctl.os.[clock|linux|point|trace]")));
+    usesOnly(
+        "io.mq.ctl.os.disk", others.or(resideInAPackage("io.mq.ctl.os.[clock|linux|point|trace]")));
     usesOnly(
         "io.mq.ctl.crash.record",
         others.or(resideInAnyPackage("io.mq.ctl.crash.model", "io.mq.ctl.os.[disk|linux|trace]")));
-    usesOnly("io.mq.ctl.os.sandbox..", others.or(resideInAPackage("io.mq.ctl.os.[linux|point|sidecar]")));
+    usesOnly(
+        "io.mq.ctl.os.sandbox..",
+        others.or(resideInAPackage("io.mq.ctl.os.[linux|point|sidecar]")));
     usesOnly("io.mq.ctl.os.sandbox.view", others.or(resideInAPackage("io.mq.ctl.os.linux")));
-    usesOnly("io.mq.ctl.os.sidecar", others.or(resideInAPackage("io.mq.ctl.os.[clock|disk|point]")));
+    usesOnly(
+        "io.mq.ctl.os.sidecar", others.or(resideInAPackage("io.mq.ctl.os.[clock|disk|point]")));
     usesOnly("io.mq.ctl.os.proxy", others.or(resideInAPackage("io.mq.ctl.os.sidecar")));
   }
 

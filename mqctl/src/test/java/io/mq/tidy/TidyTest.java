@@ -110,7 +110,8 @@ class TidyTest {
       if (source.isMain()
           && !source
               .packageName()
-              .matches("io\\.mq\\.ctl\\.(cluster\\.host|os\\.(sidecar|proxy|sandbox|trace|disk))")) {
+              .matches(
+                  "io\\.mq\\.ctl\\.(cluster\\.host|os\\.(sidecar|proxy|sandbox|trace|disk))")) {
         collect(source, asks, "ask the Host, or use a ChildProcess", wrong);
       }
     }
@@ -151,14 +152,15 @@ class TidyTest {
   void the_diagrams_show_the_packages_that_each_package_uses() throws IOException {
     SortedMap<String, SortedSet<String>> uses = new TreeMap<>();
     for (Source source : sources) {
-      if (source.isMain()) {
-        String name = source.packageName().replaceFirst("^io.mq.", "");
+      String name = source.packageName().replaceFirst("^io.mq.", "");
+      boolean isCode = source.isMain() && !source.path().endsWith("package-info.java");
+      if (isCode && !name.matches("ctl\\.(main|support)")) {
         SortedSet<String> used = uses.computeIfAbsent(name, _ -> new TreeSet<>());
         for (String imported : source.imports()) {
           Matcher own = Pattern.compile("io\\.mq\\.([a-z.]+)\\.[A-Z].*").matcher(imported);
           if (own.matches()
               && !own.group(1).equals(name)
-              && (name.startsWith("shared") || !own.group(1).startsWith("shared"))) {
+              && diagramOf(own.group(1)).equals(diagramOf(name))) {
             used.add(own.group(1));
           }
         }
@@ -166,8 +168,8 @@ class TidyTest {
     }
 
     SortedMap<String, SortedSet<String>> arrows = new TreeMap<>();
-    for (String line :
-        Files.readAllLines(SourceTree.root().resolve("docs/internals/architecture.md"))) {
+    String page = Files.readString(SourceTree.root().resolve("docs/internals/architecture.md"));
+    for (String line : page.substring(page.indexOf("\n## Packages")).lines().toList()) {
       Matcher box = PACKAGE_BOX.matcher(line);
       if (box.matches()) {
         List<String> targets =
@@ -181,6 +183,11 @@ class TidyTest {
       assertFalse(reachable(name, uses).contains(name), name + " is part of a cycle");
       assertEquals(reachable(name, uses), reachable(name, arrows), name);
     }
+  }
+
+  /** Each module has a diagram, and in mqctl each wing. */
+  private static String diagramOf(String packageName) {
+    return packageName.replaceFirst("((ctl\\.)?[a-z]+).*", "$1");
   }
 
   private static SortedSet<String> reachable(String start, Map<String, SortedSet<String>> edges) {

@@ -23,8 +23,8 @@
  *       operation at a time and answers {@code OK}, {@code FAIL} (it certainly had no effect) or
  *       {@code UNKNOWN}.
  *   <li>{@code start}, {@code stop}, {@code pause}, {@code resume}, {@code inject} and {@code heal}
- *       carry out the faults. A system of processes extends {@code ctl.chaos.systems.base.ClusterSystem},
- *       which has all of them.
+ *       carry out the faults. A system of processes extends {@code
+ *       ctl.chaos.systems.base.ClusterSystem}, which has all of them.
  * </ol>
  *
  * <p><b>A fault.</b> See {@link io.mq.ctl.chaos.faults}.

@@ -3,8 +3,8 @@
  *
  * <p>Import rule: {@code shared} and the workloads; nothing of the command line.
  *
- * <p>{@link io.mq.ctl.chaos.jepsen.HistoryFile} recognizes the format. A reader of that format yields
- * maps, {@code Survey} pairs them, {@code Recognition} tells the workload from their shapes, and
- * {@code Translation} turns them into the events of our own histories.
+ * <p>{@link io.mq.ctl.chaos.jepsen.HistoryFile} recognizes the format. A reader of that format
+ * yields maps, {@code Survey} pairs them, {@code Recognition} tells the workload from their shapes,
+ * and {@code Translation} turns them into the events of our own histories.
  */
 package io.mq.ctl.chaos.jepsen;

@@ -3,9 +3,9 @@
  * which assertions they and the nodes report.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code chaos.load}, {@code chaos.workload}, {@code
- * ctl.cluster.config}, {@code ctl.support}, {@code ctl.cluster.host}, {@code ctl.cluster.state}, the
- * contacts of {@code ctl.os.sidecar}, the names of {@code ctl.os.point}, and of {@code chaos.evidence}
- * the records in which failures are reported; nothing of faults but their times.
+ * ctl.cluster.config}, {@code ctl.support}, {@code ctl.cluster.host}, {@code ctl.cluster.state},
+ * the contacts of {@code ctl.os.sidecar}, the names of {@code ctl.os.point}, and of {@code
+ * chaos.evidence} the records in which failures are reported; nothing of faults but their times.
  *
  * <p>{@link io.mq.ctl.chaos.tests.TestRun} decides what runs when, and a {@link
  * io.mq.ctl.chaos.tests.TestHost} where. The prefixes of a {@link io.mq.ctl.chaos.tests.Template}

@@ -3,7 +3,7 @@
  * the lease expires (lesson 37).
  *
  * <p>Import rule: the JDK, {@code shared}, {@code ctl.cluster}, {@code ctl.cluster.config}, {@code
- * ctl.os.disk}, {@code ctl.os.point}, {@code ctl.os.sidecar} and {@code ctl.support}; nothing of the command
- * line.
+ * ctl.os.disk}, {@code ctl.os.point}, {@code ctl.os.sidecar} and {@code ctl.support}; nothing of
+ * the command line.
  */
 package io.mq.ctl.cluster.fault;

@@ -14,7 +14,7 @@
  * <p>A {@code Folder} is immutable, and shares all that is unchanged with the one it was made from.
  * So a state costs time and memory in proportion to what differs, and so does comparing two.
  *
- * <p>Import rule: collections of the JDK, and the list of losses in {@code ctl.os.disk}. No threads,
- * clocks, files or randomness.
+ * <p>Import rule: collections of the JDK, and the list of losses in {@code ctl.os.disk}. No
+ * threads, clocks, files or randomness.
  */
 package io.mq.ctl.crash.model;

@@ -9,6 +9,7 @@
  *
  * <p>Import rule: the JDK, {@code shared}, the rest of {@code ctl.crash}, the list of losses in
  * {@code ctl.os.disk}, and what starts and ends processes in {@code ctl.cluster.host}, {@code
- * ctl.os.sandbox} and its views, {@code ctl.os.trace}, {@code ctl.os.linux} and {@code ctl.support}.
+ * ctl.os.sandbox} and its views, {@code ctl.os.trace}, {@code ctl.os.linux} and {@code
+ * ctl.support}.
  */
 package io.mq.ctl.crash.run;

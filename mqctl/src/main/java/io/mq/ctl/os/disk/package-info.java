@@ -15,13 +15,13 @@
  * <p>Files are identified by device and inode, and paths are resolved through {@code /proc}, so the
  * program may run in namespaces of its own.
  *
- * <p>{@code CallDecoder} turns the calls that {@code ctl.os.trace} holds into {@code FileCall}s, which
- * {@code RunningCalls} applies to the model. {@code UnsyncedFile} is the model of what one file may
- * lose, and is pure. {@code PageCache} applies it to a folder, and {@code Journal} keeps the
- * changes of names and sizes in their order. Both draw from the list in {@link
+ * <p>{@code CallDecoder} turns the calls that {@code ctl.os.trace} holds into {@code FileCall}s,
+ * which {@code RunningCalls} applies to the model. {@code UnsyncedFile} is the model of what one
+ * file may lose, and is pure. {@code PageCache} applies it to a folder, and {@code Journal} keeps
+ * the changes of names and sizes in their order. Both draw from the list in {@link
  * io.mq.ctl.os.disk.Loss}.
  *
- * <p>Import rule: the JDK, {@code shared}, {@code ctl.os.trace}, {@code ctl.os.point}, {@code ctl.os.clock}
- * and {@code ctl.os.linux}.
+ * <p>Import rule: the JDK, {@code shared}, {@code ctl.os.trace}, {@code ctl.os.point}, {@code
+ * ctl.os.clock} and {@code ctl.os.linux}.
  */
 package io.mq.ctl.os.disk;

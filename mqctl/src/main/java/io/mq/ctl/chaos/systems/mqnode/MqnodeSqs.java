@@ -39,7 +39,8 @@ public final class MqnodeSqs extends Mqnode {
    * @throws ClusterException if boto3 is not installed
    */
   public static MqnodeSqs open(Cluster cluster) {
-    try (InputStream script = MqnodeSqs.class.getResourceAsStream("/io/mq/ctl/chaos/systems/client.py")) {
+    try (InputStream script =
+        MqnodeSqs.class.getResourceAsStream("/io/mq/ctl/chaos/systems/client.py")) {
       String text = new String(script.readAllBytes(), StandardCharsets.UTF_8);
       List<String> command = new ArrayList<>(List.of("python3", "-c", text));
       command.addAll(tlsArguments(cluster.state()));

@@ -1,0 +1,7 @@
+/**
+ * Job: the wing that runs beside the nodes and beneath them. It has the sidecar, the networks that
+ * carry the nodes' traffic, and the tracer that gives them disks and clocks which can fail.
+ *
+ * <p>Import rule: the JDK and {@code shared}; no other wing.
+ */
+package io.mq.ctl.os;
