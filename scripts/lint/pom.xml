@@ -124,6 +124,8 @@
               <classpathScope>test</classpathScope>
               <arguments>
                 <argument>-XX:+UseSerialGC</argument>
+                <!-- The second compiler would cost more processor time than it saves. -->
+                <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-Xms1g</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>

@@ -3,14 +3,14 @@ package io.mq.lint;
 import static java.util.stream.Collectors.joining;
 
 import com.google.errorprone.ErrorProneJavaCompiler;
-import com.sun.source.util.JavacTask;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
@@ -29,7 +29,6 @@ final class ErrorProne {
   private static final List<String> OPTIONS =
       List.of(
           "-proc:none",
-          "-implicit:none",
           "-Xlint:none",
           "-Xmaxwarns",
           "1000",
@@ -46,7 +45,7 @@ final class ErrorProne {
   private ErrorProne() {}
 
   /** Prints what it finds in the files, and returns true if that is nothing. */
-  static boolean run(Checkout checkout, List<Path> files, Passed passed) throws IOException {
+  static boolean run(Checkout checkout, List<Path> files, Passed passed) throws Exception {
     List<List<Path>> batches = new ArrayList<>();
     for (Path folder : checkout.sourceFolders()) {
       List<Path> own = files.stream().filter(file -> file.startsWith(folder)).toList();
@@ -54,18 +53,27 @@ final class ErrorProne {
         batches.add(own.subList(i, Math.min(own.size(), i + BATCH_FILES)));
       }
     }
-    List<String> digests = Passed.digests(files);
-    List<String> findings =
-        batches.parallelStream().flatMap(batch -> analyze(checkout, batch).stream()).toList();
-    findings.forEach(System.err::println);
-    if (findings.isEmpty()) {
-      passed.add(digests);
+    int count = 0;
+    // A parallel stream would divide the batches beforehand, but some take much longer than others.
+    try (ExecutorService threads = Executors.newWorkStealingPool()) {
+      List<List<String>> digests = batches.stream().map(Passed::digests).toList();
+      var results =
+          batches.stream().map(it -> threads.submit(() -> analyze(checkout, it))).toList();
+      for (int i = 0; i < batches.size(); i++) {
+        List<String> findings = results.get(i).get();
+        findings.forEach(System.out::println);
+        count += findings.size();
+        if (findings.isEmpty()) {
+          passed.add(digests.get(i));
+        }
+      }
     }
-    System.out.printf("Error Prone has %d findings in %d files.%n", findings.size(), files.size());
-    return findings.isEmpty();
+    System.out.println("Error Prone has " + count + " findings in " + files.size() + " files.");
+    return count == 0;
   }
 
-  private static List<String> analyze(Checkout checkout, List<Path> files) {
+  private static List<String> analyze(Checkout checkout, List<Path> files)
+      throws IOException, ReflectiveOperationException {
     List<String> options = new ArrayList<>(OPTIONS);
     options.add("-sourcepath");
     options.add(
@@ -79,9 +87,11 @@ final class ErrorProne {
     try (StandardJavaFileManager manager =
         compiler.getStandardFileManager(found, null, StandardCharsets.UTF_8)) {
       var sources = manager.getJavaFileObjectsFromPaths(files);
-      ((JavacTask) compiler.getTask(null, manager, found, options, null, sources)).analyze();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      var task = compiler.getTask(null, manager, found, options, null, sources);
+      // JavacTask.analyze() would also check all sources that these files import. Only javac's
+      // own class has the methods to leave them out.
+      Object classes = task.getClass().getMethod("enter").invoke(task);
+      task.getClass().getMethod("analyze", Iterable.class).invoke(task, classes);
     }
     return found.getDiagnostics().stream()
         .filter(each -> each.getKind() != Diagnostic.Kind.NOTE)
