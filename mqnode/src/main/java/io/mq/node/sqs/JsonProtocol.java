@@ -7,7 +7,6 @@ import io.mq.node.http.RequestJson;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import java.util.Map;
-import okhttp3.Call;
 
 /** AWS JSON 1.0, which SDKs speak since the end of 2023. */
 record JsonProtocol() implements Protocol {

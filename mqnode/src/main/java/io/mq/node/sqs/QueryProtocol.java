@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import okhttp3.Call;
 
 /**
  * The older protocol: form fields and XML. It writes a list or map as repeated fields with the

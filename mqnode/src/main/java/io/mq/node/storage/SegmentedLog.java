@@ -206,11 +206,6 @@ public final class SegmentedLog implements Closeable {
     return last;
   }
 
-  /** Returns the index before the first entry. */
-  public LogIndex start() {
-    return mark.index();
-  }
-
   /**
    * Writes all of {@code writes}, in order, as one batch. Durable once {@link #force} returns.
    * Empty writes have no effect. If the writes exceed the size of a segment, splits them into

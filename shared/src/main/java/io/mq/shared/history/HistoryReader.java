@@ -138,11 +138,6 @@ public final class HistoryReader implements Closeable {
     }
   }
 
-  /** Returns true if the last line was incomplete. Valid after {@link #next} returned empty. */
-  public boolean truncated() {
-    return truncated;
-  }
-
   /**
    * Returns the next event, or empty at the end.
    *

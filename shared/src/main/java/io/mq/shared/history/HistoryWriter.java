@@ -91,11 +91,6 @@ public final class HistoryWriter implements Consumer<HistoryEvent>, Closeable {
     }
   }
 
-  /** Flushes the buffer. */
-  public void flush() throws IOException {
-    json.flush();
-  }
-
   @Override
   public void close() throws IOException {
     if (!json.isClosed()) {

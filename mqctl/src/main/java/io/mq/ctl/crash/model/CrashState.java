@@ -23,11 +23,6 @@ public final class CrashState {
     this.fileSystems = fileSystems;
   }
 
-  /** Returns the state at the end of a run, with nothing lost. */
-  public static CrashState withoutCrash(CallLog log) {
-    return new Replay(log).state(Crash.kill(log.calls().size()));
-  }
-
   public Folder folder() {
     return folder;
   }

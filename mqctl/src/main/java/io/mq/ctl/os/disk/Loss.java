@@ -79,11 +79,6 @@ public enum Loss {
     return fileSystems.isEmpty();
   }
 
-  /** Returns true if it shows only after the machine has gone down. */
-  public boolean needsPowerLoss() {
-    return this != KILL && this != CUT_WRITE && this != SHORT_WRITE;
-  }
-
   /** Returns the name for files and JSON, such as "zeroed-append". */
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

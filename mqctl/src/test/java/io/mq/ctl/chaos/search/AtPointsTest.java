@@ -2,7 +2,6 @@ package io.mq.ctl.chaos.search;
 
 import static io.mq.ctl.chaos.search.SimulatedSearch.options;
 import static io.mq.ctl.chaos.search.Stories.HOURS;
-import static io.mq.ctl.chaos.search.Stories.row;
 import static io.mq.ctl.chaos.search.Stories.search;
 import static io.mq.ctl.chaos.search.Stories.soundShop;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -81,11 +81,6 @@ public final class SnapshotReader extends InputStream {
     }
   }
 
-  /** Returns the snapshot being read. */
-  public SnapshotFile snapshot() {
-    return snapshot;
-  }
-
   @Override
   public int read() throws IOException {
     return chunk.hasRemaining() || fill() ? chunk.get() & 0xff : -1;
