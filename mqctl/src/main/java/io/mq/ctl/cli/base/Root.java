@@ -10,9 +10,10 @@ import picocli.CommandLine.ScopeType;
 @Command(
     name = "mqctl",
     description = {
-      "mqctl starts a cluster, breaks it on purpose and proves what happened. It works",
-      "with your own system and its tests, and with mqnode, a durable message queue on",
-      "Raft with HTTP and Amazon SQS APIs.",
+      "mq is a distributed message queue and its orchestrator. The queue, mqnode, is",
+      "durable, replicated by Raft, and speaks HTTP and Amazon SQS. The orchestrator,",
+      "mqctl, starts a cluster, follows its leader, breaks it on purpose and proves",
+      "what happened, also for your own system.",
       "",
       "Without a command, opens a shell on a terminal and prints this help elsewhere."
     },
