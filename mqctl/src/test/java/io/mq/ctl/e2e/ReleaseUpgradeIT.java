@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,7 +55,7 @@ class ReleaseUpgradeIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"60fc8571, 8", "712cce9b, 9", "cc8a53cf, 9", "ce6a9a7c, 9"})
+  @CsvSource({"60fc8571, 8", "712cce9b, 9", "cc8a53cf, 9", "ce6a9a7c, 9", "a59f34a1, 10"})
   void a_cluster_of_a_release_is_upgraded_under_load_and_its_mqctl_keeps_working(
       String release, int format) throws Exception {
     Path old = mqctlOf(release);
@@ -118,11 +119,16 @@ class ReleaseUpgradeIT {
     }
   }
 
-  @Test
-  void the_sidecar_of_712cce9b_still_answers_and_ends_with_its_cluster() throws Exception {
-    Path old = mqctlOf("712cce9b");
+  @ParameterizedTest
+  @CsvSource({"712cce9b, false", "a59f34a1, false", "a59f34a1, true"})
+  void the_sidecar_of_a_release_still_answers_and_ends_with_its_cluster(
+      String release, boolean isSandboxed, @TempDir Path project) throws Exception {
+    Path old = mqctlOf(release);
     try (Tool mqctl = new Tool()) {
-      run(mqctl, old, "cluster up -f " + Tool.naiveProgram());
+      Path file = Files.copy(Tool.naiveProgram(), project.resolve("naive.yaml"));
+      Files.copy(Tool.naiveProgram().resolveSibling("naive.py"), project.resolve("naive.py"));
+      Files.writeString(file, Files.readString(file) + (isSandboxed ? "sandbox: true" : ""));
+      run(mqctl, old, "cluster up -f " + file);
       ClusterFolder folder = new ClusterFolder(mqctl.folder("naive"));
       ProgramState program = Host.load(folder).flatMap(ClusterState::program).orElseThrow();
       assertTrue(SidecarProcess.isRunning(program));
@@ -130,6 +136,8 @@ class ReleaseUpgradeIT {
       mqctl.run("isolate n1").done();
       assertTrue(mqctl.run("fault list").done().contains("block"));
       mqctl.run("heal").done();
+      mqctl.run("kill n2").done();
+      mqctl.run("start n2").done();
       String status = mqctl.run("status").done();
       assertTrue(status.contains("leader") && !status.contains("-1"), status);
       mqctl.run("--yes cluster down --purge").done();
