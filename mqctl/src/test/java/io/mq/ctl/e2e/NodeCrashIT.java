@@ -22,7 +22,9 @@ class NodeCrashIT {
 
   /** Each failed call starts a JVM, whose start is all that counts. */
   private static final String NODE =
-      MutantProgram.java("-XX:TieredStopAtLevel=1 -XX:-UsePerfData io.mq.node.main.CrashedNode");
+      MutantProgram.java(
+          "-XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-UsePerfData"
+              + " io.mq.node.main.CrashedNode");
 
   @TempDir Path folder;
 
