@@ -11,40 +11,24 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that wait for messages, with real nodes. */
 class ConsumeIT {
 
-  private static Tool mqctl;
+  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster();
+
+  private Tool mqctl;
 
   @TempDir private Path folder;
 
-  @BeforeAll
-  static void start() throws Exception {
-    mqctl = new Tool();
-    mqctl.run("cluster up -n 3").done();
-  }
-
   @BeforeEach
-  void createTopic() {
-    mqctl.run("start all").done();
+  void createTopic() throws IOException {
+    mqctl = CLUSTER.take();
     mqctl.run("topic create t").done();
-  }
-
-  @AfterEach
-  void deleteTopic() {
-    mqctl.run("topic delete t").done();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    mqctl.close();
   }
 
   /** Writes a shell script and returns its path, which contains no spaces. */

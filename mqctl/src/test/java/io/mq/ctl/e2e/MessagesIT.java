@@ -5,30 +5,26 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.e2e.Tool.Ended;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What the everyday commands say about a real cluster. */
 @Timeout(600)
 class MessagesIT {
 
-  private static Tool mqctl;
+  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster();
 
-  @BeforeAll
-  static void start_a_cluster() throws Exception {
-    mqctl = new Tool();
-    mqctl.run("cluster up -n 3 --name demo").done();
+  private Tool mqctl;
+
+  @BeforeEach
+  void create_a_topic() throws Exception {
+    mqctl = CLUSTER.take();
     mqctl.run("topic create orders").done();
   }
 
-  @AfterAll
-  static void remove_it() throws Exception {
-    mqctl.close();
-  }
-
-  private static void assertSays(String command, int status, String said) {
+  private void assertSays(String command, int status, String said) {
     Ended ended = mqctl.run(command);
     assertEquals(said + "\n", ended.err(), command);
     assertEquals(status, ended.status(), command);
@@ -61,7 +57,8 @@ class MessagesIT {
   void a_mistyped_name_gets_the_one_that_was_meant() {
     assertSays("kill leder", 2, "mqctl: there is no node leder; did you mean leader?");
     assertSays("logs 2", 2, "mqctl: there is no node 2; did you mean n2?");
-    assertSays("cluster use dmeo", 2, "mqctl: there is no cluster dmeo; did you mean demo?");
+    assertSays(
+        "cluster use defualt", 2, "mqctl: there is no cluster defualt; did you mean default?");
     assertSays("get ordrs --timeout 2m", 1, "mqctl: there is no topic ordrs; did you mean orders?");
     assertSays(
         "put jobs a --timeout 2m",

@@ -8,12 +8,15 @@ import io.mq.ctl.e2e.Tool.Ended;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** A fault needs one file and one line of registration. */
 @Isolated("adds to the catalog of faults, which the help shows")
 class NewFaultIT {
+
+  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster();
 
   @TempDir Path folder;
 
@@ -33,11 +36,11 @@ class NewFaultIT {
 
   @Test
   void it_has_help_and_works_in_fault_add_and_in_a_schedule() throws Exception {
+    Tool mqctl = CLUSTER.take();
     Runnable unregister = SatelliteFault.register();
-    try (Tool mqctl = new Tool()) {
+    try {
       assertSays(0, "Send 100% of the messages through space", mqctl.run("fault add --help"));
       assertSays(0, "satellite", mqctl.run("chaos run --help"));
-      mqctl.run("cluster up -n 3").done();
 
       assertSays(2, "hops must be 1 to 4; got 9", mqctl.run("fault add satellite --hops 9"));
       mqctl.run("fault add satellite --hops 2 --from n1").done();

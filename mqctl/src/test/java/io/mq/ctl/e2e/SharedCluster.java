@@ -3,26 +3,51 @@ package io.mq.ctl.e2e;
 import java.io.IOException;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Three mqnodes that the tests of a class use in turns, because starting nodes costs more than most
+ * Three mqnodes that the tests of one JVM use in turns, because starting nodes costs more than most
  * tests. Each test finds all nodes running, with a leader and without faults or topics. A test that
  * changes the members or damages a disk needs a cluster of its own, and so does a concurrent one.
  */
-final class SharedCluster implements AfterEachCallback, AfterAllCallback {
+final class SharedCluster implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
 
-  private Tool mqctl;
+  /** Outlives the classes. JUnit closes it after the last one. */
+  private static final class Nodes implements AutoCloseable {
+    private Tool mqctl;
+
+    @Override
+    public void close() throws IOException {
+      if (mqctl != null) {
+        Tool used = mqctl;
+        mqctl = null;
+        used.close();
+      }
+    }
+  }
+
+  private Nodes nodes;
   private Thread user;
+
+  @Override
+  public synchronized void beforeAll(ExtensionContext tests) {
+    nodes =
+        tests
+            .getRoot()
+            .getStore(ExtensionContext.Namespace.GLOBAL)
+            .getOrComputeIfAbsent(Nodes.class, _ -> new Nodes(), Nodes.class);
+  }
 
   /** Returns the tool of the cluster, which is named "default". Call it once in a test. */
   synchronized Tool take() throws IOException {
     user = Thread.currentThread();
-    if (mqctl == null) {
-      mqctl = new Tool();
-      mqctl.run("cluster up -n 3").done();
-      return mqctl;
+    if (nodes.mqctl == null) {
+      nodes.mqctl = new Tool();
+      nodes.mqctl.run("cluster up -n 3").done();
+      return nodes.mqctl;
     }
+    Tool mqctl = nodes.mqctl;
     for (String step : new String[] {"resume all", "start all", "heal", "wait leader"}) {
       mqctl.run(step).done();
     }
@@ -38,17 +63,17 @@ final class SharedCluster implements AfterEachCallback, AfterAllCallback {
     if (Thread.currentThread().equals(user)) {
       user = null;
       if (test.getExecutionException().isPresent()) {
-        afterAll(test);
+        nodes.close();
       }
     }
   }
 
+  /** Idle nodes would use more processor time until the next class than their start has. */
   @Override
-  public synchronized void afterAll(ExtensionContext tests) throws IOException {
-    if (mqctl != null) {
-      Tool used = mqctl;
-      mqctl = null;
-      used.close();
+  public synchronized void afterAll(ExtensionContext tests) {
+    if (nodes.mqctl != null) {
+      nodes.mqctl.run("start all").done();
+      nodes.mqctl.run("pause all").done();
     }
   }
 }

@@ -10,10 +10,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a person at a terminal of 80 by 24 sees, key by key. */
 @Timeout(600)
 class TerminalIT {
+
+  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster();
 
   private static Screen open(Tool mqctl, String... arguments) throws Exception {
     return open("screen-256color", mqctl, arguments);
@@ -164,36 +167,34 @@ class TerminalIT {
 
   @Test
   void watch_shows_a_leader_killed_by_a_key_and_the_next_one() throws Exception {
-    try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 3 --name demo").done();
-      String old = mqctl.run("select leader").done();
-      try (Screen screen = open(mqctl, "watch")) {
-        screen.await(old + " leads term");
-        screen.await("3 of 3 nodes up");
-        screen.await("FROM \\ TO");
-        screen.type(old.substring(1));
-        screen.await(">  " + old);
-        screen.type("k");
-        screen.await("Killed " + old + ".");
-        screen.await("2 of 3 nodes up");
-        mqctl.run("wait leader 20s").done();
-        String next = mqctl.run("select leader").done();
-        assertFalse(next.equals(old));
-        screen.await(next + " leads term");
-        // The events of an election with several rounds fill a small window.
-        screen.resize(80, 60);
-        screen.await("no longer answers");
-        screen.type("r");
-        screen.await("Restarted " + old + ".");
-        screen.await("3 of 3 nodes up");
-        screen.type("q");
-        assertEquals(0, screen.awaitExit());
-        assertFalse(screen.text().contains("FROM"), "the screen is as it was before");
-      }
-      String frame = mqctl.run("watch --frames 1").done();
-      assertTrue(frame.startsWith("demo   n") && frame.contains("EVENTS"), frame);
-      assertFalse(frame.contains("\u001b"), "no codes off a terminal");
+    Tool mqctl = CLUSTER.take();
+    String old = mqctl.run("select leader").done();
+    try (Screen screen = open(mqctl, "watch")) {
+      screen.await(old + " leads term");
+      screen.await("3 of 3 nodes up");
+      screen.await("FROM \\ TO");
+      screen.type(old.substring(1));
+      screen.await(">  " + old);
+      screen.type("k");
+      screen.await("Killed " + old + ".");
+      screen.await("2 of 3 nodes up");
+      mqctl.run("wait leader 20s").done();
+      String next = mqctl.run("select leader").done();
+      assertFalse(next.equals(old));
+      screen.await(next + " leads term");
+      // The events of an election with several rounds fill a small window.
+      screen.resize(80, 60);
+      screen.await("no longer answers");
+      screen.type("r");
+      screen.await("Restarted " + old + ".");
+      screen.await("3 of 3 nodes up");
+      screen.type("q");
+      assertEquals(0, screen.awaitExit());
+      assertFalse(screen.text().contains("FROM"), "the screen is as it was before");
     }
+    String frame = mqctl.run("watch --frames 1").done();
+    assertTrue(frame.startsWith("default   n") && frame.contains("EVENTS"), frame);
+    assertFalse(frame.contains("\u001b"), "no codes off a terminal");
   }
 
   /** Runs a line of the system's shell, in which $0 is mqctl. */
