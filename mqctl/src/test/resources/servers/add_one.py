@@ -5,6 +5,7 @@ import time
 from pathlib import Path
 from urllib.request import urlopen
 
+time.sleep(0.2)  # mqctl repeats it at once, which would keep a core busy.
 number = str(time.time_ns())
 with urlopen(f"{os.environ['MQ_N1_URL']}/{number}", timeout=30) as answer:
     present = set(answer.read().decode().split())

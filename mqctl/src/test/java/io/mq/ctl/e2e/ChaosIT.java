@@ -83,15 +83,17 @@ class ChaosIT {
     Path schedule =
         schedule(
             """
-            duration: 32s
+            duration: 5m
+            linger: 0s
             faults:
               - {at: 1s, kind: wipe, nodes: n2, for: 500ms}
-              - {at: 12s, kind: restart, nodes: n2}
-              - {at: 16s, kind: membership, change: remove, nodes: leader, for: 500ms}
-              - {at: 22s, kind: membership, change: add, for: 500ms}
+              - {after: 0s, kind: restart, nodes: n2}
+              - {after: 0s, when: lag(n4) < 20, kind: membership, change: remove, nodes: leader,
+                 for: 500ms}
+              - {after: 0s, when: leader and nodes = 3, kind: membership, change: add, for: 500ms}
             """);
     try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 3").done();
+      mqctl.run("cluster up -f " + patientNodes()).done();
 
       Ended run = mqctl.run("chaos run --rate 100 --schedule " + schedule + " --runs " + folder);
 
@@ -99,7 +101,7 @@ class ChaosIT {
       JsonObject effective = verdict().object("faults");
       assertEquals(1, effective.number("wipe"), run.toString());
       assertEquals(1, effective.number("restart"), run.toString());
-      assertTrue(effective.number("membership") >= 1, run.toString());
+      assertEquals(2, effective.number("membership"), run.toString());
       assertEquals(3, mqctl.nodes("default").size());
       assertTrue(Collections.disjoint(mqctl.nodes("default"), List.of("n2")), run.toString());
       List<JsonObject> faults = faults();
@@ -168,17 +170,13 @@ class ChaosIT {
       assertTrue(
           history.stream().anyMatch(event -> said(event, "type", "info") && event.has("topic")),
           "operations that were given up are of unknown outcome");
-      assertTrue(run.out().contains("1 load, 1 client-timeout"), run.toString());
+      LiveRun.of(run.status(), run, folder).isRecordedAs("faults-of-clients");
     }
   }
 
   @Test
   void faults_wait_for_the_states_of_the_cluster_that_they_are_meant_for() throws Exception {
-    // With the usual timeouts, a busy machine holds an election of its own before the transfer.
-    Path patient =
-        Files.writeString(
-            folder.resolve("patient.yaml"),
-            "nodes: 3\ntiming: {electionMinMillis: 2000, electionMaxMillis: 2500}\n");
+    Path patient = patientNodes();
     // The delay outlasts the isolation, during which n3 may send nothing that it could hold back.
     Path schedule =
         schedule(
@@ -272,6 +270,13 @@ class ChaosIT {
     try (Stream<Path> runs = Files.list(folder.resolve("shrink"))) {
       assertEquals(2, runs.count(), "one run and the link to the latest");
     }
+  }
+
+  /** With the usual timeouts, a busy machine holds elections of its own between the faults. */
+  private Path patientNodes() throws IOException {
+    return Files.writeString(
+        folder.resolve("patient.yaml"),
+        "nodes: 3\ntiming: {electionMinMillis: 2000, electionMaxMillis: 2500}\n");
   }
 
   private Path schedule(String text) throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.evidence.ClockWitness;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -95,8 +96,9 @@ class ClocksIT {
 
     Ended run = runMaelstrom("echo", "python3 -B -S '%s' echo", "-n 1 --schedule " + schedule);
 
-    assertEquals(5, run.status(), run.toString());
-    assertTrue(run.out().contains("n0 read its clock during 0 of 1 faults"), run.toString());
+    LiveRun.undecided(run, folder)
+        .hasSeen(ClockWitness.MovedClock.class, it -> it.moves() == 1 && it.movesRead() == 0)
+        .isRecordedAs("clock-never-read");
   }
 
   @Test
@@ -209,11 +211,11 @@ class ClocksIT {
               "chaos run -c 3 --rate 50 --minimum 10 -f %s --schedule %s --runs %s"
                   .formatted(cluster, write("schedule.yaml", FAULTS), folder));
 
-      assertEquals(0, run.status(), run.toString());
+      LiveRun live = LiveRun.ok(run, folder);
       for (String node : List.of("n1", "n2", "n3")) {
-        assertTrue(
-            run.out().matches("(?s).*" + node + " read its clock during [1-3] of 3 .*"),
-            run.toString());
+        live.hasSeen(
+            ClockWitness.MovedClock.class,
+            it -> it.node().equals(node) && it.moves() == 3 && it.movesRead() > 0);
         String log = Files.readString(folder.resolve("latest/logs/" + node + ".log"));
         assertFalse(log.contains(HARMED), node + ": " + log);
       }

@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.DiskWitness;
 import io.mq.ctl.chaos.evidence.Evidence;
+import io.mq.ctl.chaos.evidence.NodeWitness;
 import io.mq.ctl.chaos.files.RunFolder;
+import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,6 +75,10 @@ class DiskErrorsIT {
             .formatted(mistake, TEST));
   }
 
+  private Path runs() {
+    return folder.resolve("runs");
+  }
+
   private static void assertSays(int status, String part, Ended run) {
     assertEquals(status, run.status(), run.toString());
     assertTrue((run.out() + run.err()).contains(part), run.toString());
@@ -81,7 +88,7 @@ class DiskErrorsIT {
   void a_second_write_mends_a_file_unless_the_disk_stays_full() throws Exception {
     String fault = "kind: disk-full, before: 'write #.segment', until: repeated, for: 60s";
 
-    assertSays(0, "OK", run("indexes-first", fault));
+    LiveRun.ok(run("indexes-first", fault), runs());
     assertSays(4, "has no header", run("indexes-first", fault + ", calls: 0"));
   }
 
@@ -92,7 +99,9 @@ class DiskErrorsIT {
             "retries-sync",
             "kind: disk-fail, before: sync table after write, until: repeated, for: 100s");
 
-    assertSays(4, "a sync fails, and its bytes are gone", run);
+    LiveRun.violation(run, runs(), Symptom.Kind.TEST_FAILS)
+        .hasSeen(DiskWitness.Loss.class, it -> it.loss().bytes() > 0)
+        .isRecordedAs("retried-sync");
     assertTrue(
         Files.readString(folder.resolve("runs/latest/logs/tests.log"))
             .contains("numbers are lost"));
@@ -160,8 +169,10 @@ class DiskErrorsIT {
 
     Ended run = shell("mqctl chaos run -f cluster.yaml --schedule s.yaml --topics 1 --converge 1h");
 
-    assertSays(5, "FATAL it has run before", run);
-    assertSays(5, "never struck, because the point did not come", run);
+    LiveRun.undecided(run, runs())
+        .hasSeen(Cued.FaultMissed.class, it -> it.index() == 1)
+        .hasSeen(NodeWitness.MissingNode.class, it -> it.node().equals("n2"))
+        .isRecordedAs("point-of-node-that-stays-down");
   }
 
   @Test

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.evidence.NodeWitness;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -77,6 +79,10 @@ class EvidenceIT {
     assertTrue((run.out() + run.err()).contains(text), run.toString());
   }
 
+  private LiveRun assertEscapes(Ended run) throws IOException {
+    return LiveRun.undecided(run, folder).hasSeen(FaultOutcome.class, it -> !it.escape().isEmpty());
+  }
+
   private static boolean runs(long pid) {
     return ProcessHandle.of(pid).flatMap(process -> process.info().command()).isPresent();
   }
@@ -94,7 +100,7 @@ class EvidenceIT {
 
     Ended run = chaos(parts[0], "-f", clusterFile(script, ""));
 
-    assertSays(5, "is unproven: the server of n1 kept running", run);
+    assertEscapes(run).isRecordedAs("detached-server");
     assertFalse(runs(Long.parseLong(Files.readString(pid).strip())));
   }
 
@@ -130,7 +136,7 @@ class EvidenceIT {
 
     Ended run = chaos("pause", "-n", "1", "--converge", "1s", "--maelstrom", "sh " + node);
 
-    assertSays(5, "is unproven: the server of n0 kept running", run);
+    assertEscapes(run).isRecordedAs("detached-maelstrom-node");
   }
 
   @Test
@@ -138,7 +144,7 @@ class EvidenceIT {
     String file =
         clusterFile(set + " server yes {port}; true", "version: [echo, 'set 1.2 on {node}']");
 
-    assertSays(0, "effective faults: 1 pause", chaos("pause", "-f", file));
+    LiveRun.ok(chaos("pause", "-f", file), folder).hasEffective(1, "pause");
     JsonObject verdict = Json.parse(Files.readString(folder.resolve("latest/verdict.json")));
     assertEquals("set 1.2 on n1", verdict.text("system_version"));
     assertTrue(verdict.object("run").text("command").contains("--converge 1s"));
@@ -154,7 +160,8 @@ class EvidenceIT {
 
     Ended run = chaos("power-loss", "-f", clusterFile(script, ""));
 
-    assertSays(4, "no node starts again after a power loss", run);
-    assertSays(4, "the last log line of n1: cannot recover", run);
+    LiveRun.of(4, run, folder)
+        .hasSeen(NodeWitness.MissingNode.class, it -> it.lastOutput().equals("cannot recover"))
+        .isRecordedAs("no-start-after-power-loss");
   }
 }

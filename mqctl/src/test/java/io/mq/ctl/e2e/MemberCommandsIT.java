@@ -49,8 +49,7 @@ class MemberCommandsIT {
       String run = "chaos run --rate 50 -c 3 --minimum 20 -f %s --runs %s --schedule %s";
       Ended ended = mqctl.run(run.formatted(cluster, folder, schedule));
 
-      assertEquals(0, ended.status(), ended.toString());
-      assertTrue(ended.out().contains("effective faults: 1 membership"), ended.toString());
+      LiveRun.ok(ended, folder).hasEffective(1, "membership");
       String history = Files.readString(folder.resolve("latest/history.jsonl"));
       assertTrue(history.contains("may have been removed: cannot remove n2"), history);
       assertTrue(history.contains("n2 is no member"), history);

@@ -4,6 +4,7 @@ import static io.mq.ctl.e2e.CrashIT.assertSays;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,9 +80,11 @@ class OutagesIT {
       http.server.ThreadingHTTPServer(("", 7000), Shop).serve_forever()
       """;
 
+  /** It sleeps because mqctl repeats it at once, which would keep a core busy. */
   private static final String TEST =
       """
       set -e
+      sleep 0.2
       order=$(date +%s%N)
       curl -fsS -m 5 -X POST http://shop:7000/orders/$order
       charges=$(curl -fsS -m 5 -D - http://bank:7000/orders/$order)
@@ -135,6 +138,16 @@ class OutagesIT {
     return chaos(bug, "run --schedule s.yaml --back-within 5s");
   }
 
+  private LiveRun assertStaysBroken(String bug, String fault) throws Exception {
+    Ended run = survive(bug, "kind: " + fault);
+    return LiveRun.violation(run, runs(), Symptom.Kind.NOT_BACK, Symptom.Kind.KEEPS_FAILING)
+        .hasEffective(1, fault);
+  }
+
+  private Path runs() {
+    return folder.resolve("runs");
+  }
+
   @Test
   void a_sound_service_comes_back_from_them_all() throws Exception {
     Ended run =
@@ -148,9 +161,9 @@ class OutagesIT {
 
   @Test
   void a_service_that_only_listens_misses_a_vanishing_and_a_power_loss() throws Exception {
-    assertSays(4, "VIOLATION After vanish of bank", survive("never-pings", "kind: vanish"));
-    assertSays(4, "VIOLATION After power-loss of bank", survive("never-pings", "kind: power-loss"));
-    assertSays(0, "OK", survive("never-pings", "kind: power-loss, tells: all"));
+    assertStaysBroken("never-pings", "vanish").isRecordedAs("missed-vanishing");
+    assertStaysBroken("never-pings", "power-loss").isRecordedAs("missed-power-loss");
+    LiveRun.ok(survive("never-pings", "kind: power-loss, tells: all"), runs());
   }
 
   @Test
@@ -166,13 +179,13 @@ class OutagesIT {
 
     Files.writeString(
         folder.resolve("test.sh"), ask + " || while :; do " + ask + "; sleep 0.2; done");
-    assertSays(4, "VIOLATION .*did not end", chaos("none", run));
+    LiveRun.violation(chaos("none", run), runs(), Symptom.Kind.HANG)
+        .isRecordedAs("test-hangs-asking");
   }
 
   @Test
   void a_service_that_looks_a_name_up_once_loses_its_dependency() throws Exception {
-    assertSays(
-        4, "VIOLATION After new-address of bank", survive("keeps-address", "kind: new-address"));
+    assertStaysBroken("keeps-address", "new-address").isRecordedAs("stale-address");
   }
 
   @Test

@@ -1,8 +1,9 @@
 package io.mq.ctl.e2e;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.evidence.ExitWatch;
+import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,11 +47,10 @@ class OwnExitsIT {
   void a_node_that_stays_down_decides_the_run_at_once() throws Exception {
     Ended run = run("");
 
-    assertEquals(4, run.status(), run.toString());
-    assertTrue(
-        run.out()
-            .contains("After restart of n1, n2 exited with 7 and stayed down: \"error: lost n1\""),
-        run.toString());
+    LiveRun.violation(run, folder, Symptom.Kind.EXIT)
+        .hasSeen(
+            ExitWatch.Exit.class, it -> isOfN2(it) && it.lastLines().contains("error: lost n1"))
+        .isRecordedAs("exit-for-good");
   }
 
   @Test
@@ -58,8 +58,12 @@ class OwnExitsIT {
     Ended run = run(", restart: on-failure");
 
     assertTrue(run.status() != 4, run.toString());
-    assertTrue(
-        run.out().contains("n2 exited with 7 and was started again by its restart policy"),
-        run.toString());
+    LiveRun.of(run.status(), run, folder)
+        .hasSeen(ExitWatch.Exit.class, it -> isOfN2(it) && it.isRestarted())
+        .isRecordedAs("exit-and-restart");
+  }
+
+  private static boolean isOfN2(ExitWatch.Exit exit) {
+    return exit.node().equals("n2") && exit.code() == 7;
   }
 }

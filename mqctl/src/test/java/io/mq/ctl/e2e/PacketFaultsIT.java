@@ -72,7 +72,10 @@ class PacketFaultsIT {
 
       String run = "chaos run --minimum=1 --runs=" + folder + " --schedule=" + schedule;
       Ended ended = mqctl.run("", (run + " -- python3 -c " + GET).split(" ", 9));
-      assertTrue(ended.done().contains("1 lost-reply, 0 isolate"), ended.toString());
+      LiveRun.ok(ended, folder)
+          .hasEffective(1, "lost-reply")
+          .hasEffective(0, "isolate")
+          .isRecordedAs("fault-without-traffic");
     }
     JsonObject verdict = Json.parse(Files.readString(folder.resolve("latest/verdict.json")));
     JsonObject link = verdict.objects("network_faults").getFirst().objects("links").getFirst();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.junit.Fault;
 import io.mq.junit.MqCluster;
@@ -18,6 +19,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -45,6 +47,11 @@ class PointsIT {
     for (String name : List.of("bank.py", "test_bank.py", "cluster.yaml", "between.yaml")) {
       Files.copy(EXAMPLE.resolve(name), folder.resolve(name));
     }
+    // mqctl repeats the test at once, which would keep a core busy.
+    Files.writeString(
+        folder.resolve("test_bank.py"),
+        "import time; time.sleep(0.2)\n",
+        StandardOpenOption.APPEND);
     mqctl = new Tool();
   }
 
@@ -92,7 +99,9 @@ class PointsIT {
         "duration: 60s\nlinger: 0s\nfaults: [{kind: %s, before: unlink x, within: 1s}]";
 
     Files.writeString(folder.resolve("s.yaml"), schedule.formatted("kill"));
-    assertSays(5, "UNDECIDED kill of all before \"unlink x\" never struck", shell(run));
+    LiveRun.undecided(shell(run), folder.resolve("runs"))
+        .hasSeen(Cued.FaultMissed.class, Cued.FaultMissed::wasArmed)
+        .isRecordedAs("point-never-came");
     Files.writeString(folder.resolve("s.yaml"), schedule.formatted("reset"));
     assertSays(2, "reset cannot strike before \"unlink x\": it needs a request or", shell(run));
   }

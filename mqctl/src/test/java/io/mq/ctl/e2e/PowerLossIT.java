@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.evidence.DiskWitness;
+import io.mq.ctl.chaos.evidence.NodeWitness;
+import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import java.io.IOException;
@@ -63,10 +66,23 @@ class PowerLossIT {
     Path file = Files.writeString(folder.resolve("schedule.yaml"), schedule);
     List<String> words =
         new ArrayList<>(List.of("chaos run --workload g-set -c 2 --minimum 1".split(" ")));
-    words.addAll(
-        List.of("--schedule", file.toString(), "--runs", folder.resolve("runs").toString()));
+    words.addAll(List.of("--schedule", file.toString(), "--runs", runs().toString()));
     words.addAll(List.of(system));
     return mqctl.run("", words.toArray(String[]::new));
+  }
+
+  private Path runs() {
+    return folder.resolve("runs");
+  }
+
+  private LiveRun assertLosesItsLog(Ended run, String node) throws IOException {
+    return LiveRun.violation(run, runs(), Symptom.Kind.WRONG_RESULT)
+        .hasFound("LOST")
+        .hasSeen(
+            DiskWitness.Loss.class,
+            it ->
+                it.node().equals(node)
+                    && it.loss().listed().stream().anyMatch(file -> file.name().equals("set.log")));
   }
 
   private static void assertSays(int status, String pattern, Ended ended) {
@@ -79,12 +95,7 @@ class PowerLossIT {
     Ended run =
         chaos(3, List.of("{at: 2s, kind: power-loss, nodes: all}"), "-f", clusterFile(3, "no", ""));
 
-    assertSays(
-        4,
-        "VIOLATION After the power loss of n1 n2 n3: acknowledged values are gone \\(\\d+"
-            + " lost\\)\\. n1 had not synced `set.log` for \\d+ ms; \\d+ (bytes|kB) were"
-            + " dropped\\.",
-        run);
+    assertLosesItsLog(run, "n1").isRecordedAs("unsynced-file");
   }
 
   @Test
@@ -100,7 +111,7 @@ class PowerLossIT {
             "-f",
             clusterFile(3, "yes", ""));
 
-    assertSays(0, "OK .* 1 power-loss; the faults of the disks dropped ", run);
+    LiveRun.ok(run, runs()).hasEffective(1, "power-loss").isRecordedAs("disk-faults-survived");
     Path results = folder.resolve("runs/latest");
     String syncs = Files.readString(results.resolve("syncs.json")).strip();
     assertEquals(List.of("n1", "n2", "n3"), List.copyOf(Json.parse(syncs).fields().keySet()));
@@ -114,11 +125,10 @@ class PowerLossIT {
           throws IOException {
     String[] lazy = {"-n", "1", "--maelstrom", python + " " + PROGRAM + " maelstrom no"};
 
-    assertSays(0, "OK .*1 kill", chaos(2, List.of("{at: 1s, kind: kill, nodes: n0}"), lazy));
-    assertSays(
-        4,
-        "VIOLATION After the power loss of n0: .* n0 had not synced `set.log`",
-        chaos(2, List.of("{at: 1s, kind: power-loss, nodes: n0}"), lazy));
+    LiveRun.ok(chaos(2, List.of("{at: 1s, kind: kill, nodes: n0}"), lazy), runs())
+        .hasEffective(1, "kill");
+    assertLosesItsLog(chaos(2, List.of("{at: 1s, kind: power-loss, nodes: n0}"), lazy), "n0")
+        .isRecordedAs("unsynced-file-of-maelstrom-node");
   }
 
   @Test
@@ -127,10 +137,11 @@ class PowerLossIT {
     Ended run =
         chaos(3, List.of("{at: 2s, kind: bit-flip, nodes: n3}"), "-f", clusterFile(3, "yes", ""));
 
-    assertSays(
-        5,
-        "UNDECIDED n3 refuses to start .*: availability is lost, not data; .*the file is damaged",
-        run);
+    LiveRun.undecided(run, runs())
+        .hasSeen(
+            NodeWitness.MissingNode.class,
+            it -> it.node().equals("n3") && it.lastOutput().contains("the file is damaged"))
+        .isRecordedAs("damaged-file-refused");
   }
 
   @Test

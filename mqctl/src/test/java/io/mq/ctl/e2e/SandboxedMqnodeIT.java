@@ -39,8 +39,7 @@ class SandboxedMqnodeIT {
 
       Ended run = mqctl.run("chaos run --schedule " + schedule + " --runs " + folder);
 
-      assertEquals(0, run.status(), run.toString());
-      assertTrue(run.out().contains("effective faults: 1 power-loss"), run.toString());
+      LiveRun.ok(run, folder).hasEffective(1, "power-loss");
       assertEquals(message, mqctl.run("get t").done());
     }
   }

@@ -29,10 +29,14 @@ class SearchIT {
       ready: "{port}"
       """;
 
-  /** Defines {@code redis}, and counts the runs on this cluster in {@code $runs}. */
+  /**
+   * Defines {@code redis}, and counts the runs on this cluster in {@code $runs}. It sleeps because
+   * mqctl repeats it at once, which would keep a core busy.
+   */
   private static final String PRELUDE =
       """
       set -e
+      sleep 0.2
       redis() { timeout 20 redis-cli -e -h "$MQ_N1_HOST" -p "$MQ_N1_PORT" "$@"; }
       echo >> "${0%/*}/$MQ_CLUSTER.log"
       runs=$(wc -l < "${0%/*}/$MQ_CLUSTER.log")

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.evidence.FaultOutcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -168,8 +169,7 @@ class SqsIT {
                 + " --runs "
                 + runs);
 
-    assertEquals(0, run.status(), run.toString());
-    assertTrue(run.out().contains("all linearizable; effective faults: "), run.toString());
+    LiveRun.ok(run, runs).hasSeen(FaultOutcome.class, it -> it.problem().isEmpty());
     assertEquals("[]", mqctl.run("topic list -o json").done(), "the queues of the run are deleted");
   }
 

@@ -22,14 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class SuiteAndServicesIT {
 
-  private static final String ASK =
-      "python3 -c \"import urllib.request as r; r.urlopen('http://n1:7000', timeout=30)\"";
+  private static final String ASK = "curl -fsS -m 30 -o /dev/null http://n1:7000";
 
   @TempDir Path folder;
 
   /** Searches nodes that serve HTTP after a prelude. */
   private Ended search(int nodes, String prelude, String cell, String test) throws Exception {
-    RequiredProgram.find("python3");
+    Stream.of("python3", "curl").forEach(RequiredProgram::find);
     Files.writeString(folder.resolve("node.sh"), prelude + "\nexec python3 -m http.server 7000\n");
     Files.writeString(folder.resolve("test.sh"), test);
     Path file =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
@@ -44,8 +45,7 @@ class SystemsIT {
 
     Ended run = judge(cluster.toString(), "lin-kv", schedule("isolate", "leader", "8s", "11s"));
 
-    assertEquals(0, run.status(), run.toString());
-    assertTrue(run.out().contains("all linearizable; effective faults: 1 isolate"), run.toString());
+    LiveRun.ok(run, folder).hasEffective(1, "isolate").isRecordedAs("linearizable");
     assertTrue(logs().contains("stepped down to follower since quorum is not active"), this::logs);
   }
 
@@ -57,8 +57,7 @@ class SystemsIT {
 
     Ended run = judge("etcd/cluster.yaml", "g-set", "-c 3 " + schedule("wipe", "n2", "1s", "4s"));
 
-    assertEquals(0, run.status(), run.toString());
-    assertTrue(run.out().contains("no element lost; effective faults: 1 wipe"), run.toString());
+    LiveRun.ok(run, folder).hasEffective(1, "wipe");
     assertTrue(logs().contains("removed member"), this::logs);
   }
 
@@ -73,8 +72,7 @@ class SystemsIT {
             "lin-kv",
             "-c 3 " + schedule("isolate", "leader", "4s", "6s"));
 
-    assertEquals(0, run.status(), run.toString());
-    assertTrue(run.out().contains("all linearizable; effective faults: 1 isolate"), run.toString());
+    LiveRun.ok(run, folder).hasEffective(1, "isolate");
     History history = HistoryReader.read(folder.resolve("latest/history.jsonl"));
     // The last reads, which the standbys refuse, have gone to the primary.
     assertTrue(
@@ -150,8 +148,7 @@ class SystemsIT {
 
     Ended run = judge(cluster.toString(), "g-set", schedule("kill", "leader", "1s", "10s"));
 
-    assertEquals(0, run.status(), run.toString());
-    assertTrue(run.out().contains("no element lost; effective faults: 1 kill"), run.toString());
+    LiveRun.ok(run, folder).hasEffective(1, "kill");
   }
 
   @Test
@@ -184,8 +181,7 @@ class SystemsIT {
     Ended run =
         judge(cluster.toString(), "lin-kv", "--faults partition --interval 4s --duration 15s");
 
-    assertEquals(4, run.status(), run.toString());
-    assertTrue(run.out().contains("STALE_READ in k"), run.toString());
+    LiveRun.violation(run, folder, Symptom.Kind.WRONG_RESULT).hasFound("STALE_READ");
   }
 
   @Test
@@ -197,8 +193,7 @@ class SystemsIT {
     Ended run =
         judge("etcd/cluster.yaml", "lock", "--faults client-pause --interval 8s --duration 40s");
 
-    assertEquals(4, run.status(), run.toString());
-    assertTrue(run.out().contains("HELD_TWICE in k"), run.toString());
+    LiveRun.violation(run, folder, Symptom.Kind.WRONG_RESULT).hasFound("HELD_TWICE");
   }
 
   @Test
@@ -219,8 +214,9 @@ class SystemsIT {
               "--runs",
               folder.toString());
 
-      assertEquals(4, run.status(), run.toString());
-      assertTrue(run.out().contains("STALE_READ in k"), run.toString());
+      LiveRun.violation(run, folder, Symptom.Kind.WRONG_RESULT)
+          .hasFound("STALE_READ")
+          .isRecordedAs("stale-read");
     }
   }
 

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.evidence.Course;
+import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import java.nio.file.Files;
@@ -56,8 +58,9 @@ class YourTestsIT {
               "chaos run -f %s --runs %s --faults kill --interval 1500ms --duration 6s -- sh %s"
                   .formatted(cluster, folder, test));
 
-      assertSays(4, "VIOLATION During kill of n1", run);
-      assertSays(4, "(exit code 1). A run without faults passed.", run);
+      LiveRun.violation(run, folder, Symptom.Kind.TEST_FAILS)
+          .hasSeen(Course.Control.class, Course.Control::hasPassed)
+          .isRecordedAs("test-fails-during-kill");
       assertSays(4, " is gone", mqctl.run("chaos check " + latest.resolve("history.jsonl")));
       Files.delete(latest.resolve("report.html"));
       mqctl.run("chaos report " + latest).done();
@@ -93,8 +96,9 @@ class YourTestsIT {
               "-c",
               test);
 
-      assertSays(4, "VIOLATION No fault needed", run);
-      assertSays(4, "It also fails without faults", run);
+      LiveRun.of(4, run, folder)
+          .hasSeen(Course.Control.class, it -> !it.hasPassed())
+          .isRecordedAs("test-fails-without-faults");
       assertSays(4, "| <b>twice", run);
       assertFalse(Files.readString(folder.resolve("latest/report.html")).contains("<b>twice"));
       assertEquals(2, mqctl.run("chaos run -f " + cluster).status(), "it has no client");
