@@ -15,6 +15,11 @@
   <name>page</name>
   <description>The playground: the simulator in a web page.</description>
 
+  <properties>
+    <!-- -Dpage.skip keeps the playground of the last build. -->
+    <page.skip>false</page.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.mq</groupId>
@@ -80,6 +85,7 @@
             </goals>
             <configuration>
               <executable>java</executable>
+              <skip>${page.skip}</skip>
               <!-- With TeaVM, which is only there to compile. -->
               <classpathScope>compile</classpathScope>
               <arguments>
