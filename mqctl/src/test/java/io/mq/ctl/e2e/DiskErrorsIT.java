@@ -170,7 +170,7 @@ class DiskErrorsIT {
     Ended run = shell("mqctl chaos run -f cluster.yaml --schedule s.yaml --topics 1 --converge 1h");
 
     LiveRun.undecided(run, runs())
-        .hasSeen(Cued.FaultMissed.class, it -> it.index() == 1)
+        .hasSeen(Cued.FaultMissed.class, it -> it.index() == 1 && it.wasArmed())
         .hasSeen(NodeWitness.MissingNode.class, it -> it.node().equals("n2"))
         .isRecordedAs("point-of-node-that-stays-down");
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -103,6 +104,7 @@ class OperatorTest {
   }
 
   @Test
+  @Tag("e2e") // It takes more seeds than all the others together.
   void an_offline_backup_that_mixes_two_foundings_lacks_messages() {
     assertBreaks(
         OperatorInvariants.WHOLE_BACKUP,

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.Cases;
 import io.mq.ctl.chaos.search.loop.Finding;
 import io.mq.ctl.chaos.search.loop.Heuristic;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
@@ -12,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -71,15 +71,10 @@ class SimulationTest {
     }
   }
 
-  private static Figures figures;
-
-  @BeforeAll
-  static void search() {
-    figures = Figures.of(Models.all(), SEEDS);
-  }
-
   @Test
   void nine_of_ten_bugs_are_found_within_ten_minutes() {
+    Figures figures = Figures.of(Models.all(), Math.max(1, Cases.of(SEEDS)));
+
     figures.millis().forEach((name, millis) -> System.out.println(Figures.line(name, millis)));
     System.out.println(Figures.line("all", figures.all()));
 
@@ -95,7 +90,7 @@ class SimulationTest {
               || model.collisions > 0
               || model.otherLoad > 0
               || model.noticeMillis > 0;
-      for (long seed = 0; seed < (isHard ? 6 * SEEDS : Math.ceilDiv(SEEDS, 5)); seed++) {
+      for (long seed = 0; seed < (isHard ? Cases.of(6 * SEEDS) : Math.ceilDiv(SEEDS, 5)); seed++) {
         SimulatedSearch search =
             new SimulatedSearch(model.fixed(), seed, SimulatedSearch.options("", ""));
         Status status = search.call(TIME_MILLIS).status();
@@ -110,7 +105,7 @@ class SimulationTest {
 
   @Test
   void each_heuristic_finds_some_kind_of_bug_sooner() {
-    for (Heuristic heuristic : Heuristic.values()) {
+    for (Heuristic heuristic : Cases.of(List.of(Heuristic.values()))) {
       Model model = Models.named(witness(heuristic));
       // This one helps only the unlucky searches, about one in ten.
       int seeds = heuristic == Heuristic.RETRY_SINGLE_FAILURE ? Math.max(SEEDS, 40) : SEEDS;

@@ -51,11 +51,13 @@ class RecordedRunsTest {
           new Words("detached-server", "^UNDECIDED .*is unproven: the server of n1 kept running"),
           new Words(
               "detached-maelstrom-node", "^UNDECIDED .*is unproven: the server of n0 kept running"),
-          new Words("point-never-came", "^UNDECIDED kill of all before \"unlink x\" never struck"),
+          new Words(
+              "point-never-came",
+              "^UNDECIDED kill of all before \"unlink x\" never struck, because the point did not"
+                  + " come"),
           new Words(
               "point-of-node-that-stays-down",
-              "^UNDECIDED (?=.*FATAL it has run before).*never struck, because the point did not"
-                  + " come"),
+              "^UNDECIDED n2 refuses to start .*FATAL it has run before"),
           new Words("clock-never-read", "^UNDECIDED .*n0 read its clock during 0 of 1 faults"),
           new Words(
               "exit-for-good",
