@@ -78,11 +78,11 @@
     <share>none</share>
     <!-- Tests with very many cases try one in five. -Pe2e and -Psoak try all. -->
     <cases.stride>5</cases.stride>
-    <!-- End-to-end tests often wait, so more run at a time than there are cores. -->
+    <!-- End-to-end tests often wait, so more run at a time than there are cores. Most of their nodes run for
+         seconds: too short for the second compiler. Compiling later than usual makes a start cheaper, but the work
+         after it costs as much more. -->
     <e2e.forks>3</e2e.forks>
-    <!-- They start about a thousand JVMs, most of them for seconds. Compiling less and later, and sharing the pages of
-         the start-up cache, saves a third of the processor time of each start. -->
-    <e2e.java.options>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=6 -XX:CompileThresholdScaling=5 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0</e2e.java.options>
+    <e2e.java.options>-XX:TieredStopAtLevel=1</e2e.java.options>
     <test.jvm>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
     <!-- Tests that mostly wait are marked CONCURRENT and run beside the others of their class. -->
     <test.concurrency>

@@ -37,7 +37,6 @@ final class Supervisor implements AutoCloseable {
         new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
-            "-XX:CompileThresholdScaling=5",
             "-XX:+UseSerialGC",
             "-Xmx256m",
             "-cp",
