@@ -1,5 +1,6 @@
 /**
- * Job: injects faults into a system while clients use it, and judges the recorded history.
+ * Job: the wing that runs trials and judges them. This package injects faults into a system while
+ * clients use it, and judges the recorded history.
  *
  * <p>Import rule: the JDK, {@code shared} and the services of {@code ctl}; never picocli, JLine or
  * OkHttp. It knows neither clusters nor particular systems; {@code ctl.chaos.launch} does.
