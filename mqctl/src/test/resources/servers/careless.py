@@ -42,6 +42,12 @@ def add_segment(name: str) -> None:
             append(name, "header")
         except OSError:
             append(name, "header")
+    elif MISTAKE == "indexes-unsaved":
+        try:
+            append(name, "header")
+        except OSError:
+            print("FATAL the segment is not saved", flush=True)
+        append("index", f" {name} ")
     elif MISTAKE == "removes-indexed":
         append(name, "header")
         try:

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -38,24 +39,9 @@ class ChaosMutantsIT {
   }
 
   private static final Bug TWICE = new Bug("puts-twice", "none", "5s", 4, List.of("DUPLICATE"));
-  private static final Bug HASTY =
-      new Bug("answers-before-commit", "isolate", "2s", 14, List.of("LOST", "FALSE_EMPTY"));
 
   private static final Bug FORGETFUL =
       new Bug("forgets-deletes", "none --workload sqs", "5s", 8, List.of("DUPLICATE"));
-
-  /** Shows only if the clients share requests, and retry those that were half applied. */
-  private static final Bug HALF =
-      new Bug(
-          "forgets-half-applied",
-          "none -c 16 --sessions all --rate 50",
-          "5s",
-          8,
-          List.of("DUPLICATE", "LOST"));
-
-  static Stream<Bug> quick() {
-    return Stream.of(HASTY, HALF);
-  }
 
   /** These show without any fault. */
   static Stream<Bug> plain() {
@@ -80,10 +66,31 @@ class ChaosMutantsIT {
         new Bug("writes-later", "kill", "2s", 60, List.of("LOST", "DUPLICATE")));
   }
 
-  @ParameterizedTest
-  @MethodSource("quick")
-  void planted_bugs_are_found(Bug bug) throws Exception {
-    find(bug);
+  @Test
+  void a_leader_that_answers_before_the_commit_is_found() throws Exception {
+    find(new Bug("answers-before-commit", "isolate", "2s", 14, List.of("LOST", "FALSE_EMPTY")));
+  }
+
+  /**
+   * It shows only if the clients share requests, and retry those that were half applied. That takes
+   * a number of operations, however long a busy machine needs for them. The fault only ends the
+   * run.
+   */
+  @Test
+  void a_node_that_forgets_half_applied_requests_is_found() throws Exception {
+    Path schedule =
+        Files.writeString(
+            folder.resolve("schedule.yaml"),
+            """
+            duration: 5m
+            linger: 0s
+            faults: [{when: commit > 300, kind: pause, nodes: n1, for: 10ms}]
+            """);
+
+    find(
+        "forgets-half-applied",
+        "-n 1 -c 16 --sessions all --rate 50 --schedule " + schedule,
+        List.of("DUPLICATE", "LOST"));
   }
 
   @ParameterizedTest
@@ -106,30 +113,28 @@ class ChaosMutantsIT {
     if (bug.equals(FORGETFUL)) {
       RequiredProgram.requirePythonModule("boto3");
     }
+    find(
+        bug.mutant(),
+        "-n 3 --faults %s --interval %s --duration %ds"
+            .formatted(bug.faults(), bug.interval(), bug.seconds()),
+        bug.kinds());
+  }
+
+  private void find(String mutant, String options, List<String> kinds) throws IOException {
     long begun = System.nanoTime();
-    try (Tool mqctl = new Tool(MutantProgram.environment(folder, bug.mutant()))) {
-      Ended run =
-          mqctl.run(
-              "chaos run -n 3 --faults "
-                  + bug.faults()
-                  + " --interval "
-                  + bug.interval()
-                  + " --duration "
-                  + bug.seconds()
-                  + "s --runs "
-                  + folder);
+    try (Tool mqctl = new Tool(MutantProgram.environment(folder, mutant))) {
+      Ended run = mqctl.run("chaos run " + options + " --runs " + folder);
 
       assertEquals(4, run.status(), run.toString());
       List<String> found =
           Json.parse(Files.readString(folder.resolve("latest/verdict.json"))).texts("kinds");
       System.out.printf(
           Locale.ROOT,
-          "| %-22s | %-20s | %-44s | %4.0f s |%n",
-          bug.mutant(),
-          bug.faults(),
+          "| %-22s | %-44s | %4.0f s |%n",
+          mutant,
           String.join(" ", found),
           (System.nanoTime() - begun) / 1e9);
-      assertTrue(!Collections.disjoint(found, bug.kinds()), bug + ": " + found + "\n" + run);
+      assertTrue(!Collections.disjoint(found, kinds), mutant + ": " + found + "\n" + run);
     }
   }
 }

@@ -108,6 +108,17 @@ class DiskErrorsIT {
   }
 
   @Test
+  void a_server_that_takes_a_failed_sync_for_undone_trips_over_its_cached_bytes() throws Exception {
+    Ended run =
+        run(
+            "removes-indexed",
+            "kind: disk-fail, bytes: cached, before: sync index after write, until: repeated,"
+                + " for: 100s");
+
+    LiveRun.violation(run, runs(), Symptom.Kind.EXIT).isRecordedAs("cached-bytes");
+  }
+
+  @Test
   void other_threads_answer_before_a_kill_but_do_not_write() throws Exception {
     // On a busy machine the answer may come too late, but the write never comes.
     var _ = run("answers-early", "kind: kill, before: write log, times: 2");
@@ -191,18 +202,19 @@ class DiskErrorsIT {
   @Test
   void a_finding_tells_its_fault_and_one_command_starts_the_server_on_a_copy_of_its_data()
       throws Exception {
+    // The first form of the error shows this mistake, and lets the server run until its next sync.
+    // Other forms restart it after 50 ms, in which a busy machine may not get to the error handler.
     Ended search =
         shell(
-            "MISTAKE=removes-indexed mqctl chaos search -f cluster.yaml --only 'disk-fail before"
-                + " sync index after write' --confirm 1 --jobs 1"
+            "MISTAKE=indexes-unsaved mqctl chaos search -f cluster.yaml --only 'disk-fail before"
+                + " sync #.segment after write' --confirm 1 --jobs 1"
                 + TEST);
 
     // The headline quotes why the new start failed, and not what the one before it complained of.
     assertSays(4, "stayed down: \"ERROR ", search);
     assertSays(4, "has no header", search);
-    assertSays(4, "sync index  <- failed", search);
-    assertSays(
-        4, "As can happen on ext4 or XFS, a sync fails, and its bytes stay readable", search);
+    assertSays(4, ".segment  <- failed", search);
+    assertSays(4, "a sync fails, and its bytes are gone", search);
     String command =
         (search.out() + search.err()).replaceFirst("(?s).*?start on its data: ([^\n]*).*", "$1");
     Path data = folder.resolve(command.substring(command.lastIndexOf(' ') + 1));

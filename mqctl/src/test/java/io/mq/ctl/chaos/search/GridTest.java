@@ -10,6 +10,7 @@ import io.mq.ctl.chaos.search.loop.Cell;
 import io.mq.ctl.chaos.search.loop.Lanes;
 import io.mq.ctl.chaos.search.loop.Layout;
 import io.mq.ctl.chaos.search.loop.Loop;
+import io.mq.ctl.chaos.search.loop.Manner;
 import io.mq.ctl.chaos.search.loop.Move;
 import io.mq.ctl.chaos.search.loop.Options;
 import io.mq.ctl.chaos.search.loop.Outage;
@@ -133,6 +134,18 @@ class GridTest {
             .map(fault -> fault.name() + " " + fault.nodes())
             .toList());
     assertEquals(List.of(0, 0, 1), plan.moves());
+  }
+
+  @Test
+  void the_form_of_a_disk_error_reaches_its_fault() {
+    assertFalse(failedSync(Manner.DROPS_BYTES).contains("cached"));
+    assertTrue(failedSync(Manner.KEEPS_BYTES).contains("bytes=cached"));
+  }
+
+  private static String failedSync(Manner manner) {
+    Move.Aim aim = new Move.Aim("sync log", 1, 0, 1_000, manner);
+    Move move = new Move(Outage.DISK_FAIL, "db", false, 0, Optional.of(aim), 50, Move.Form.PLAIN);
+    return faults(grid(1, SANDBOX, true), move).getFirst();
   }
 
   private static Move cell(Outage outage, String nodes) {

@@ -48,6 +48,10 @@ class RecordedRunsTest {
               "^VIOLATION .*no node starts again after a power loss.*the last log line of n1:"
                   + " cannot recover"),
           new Words("retried-sync", "^VIOLATION .*a sync fails, and its bytes are gone"),
+          new Words(
+              "cached-bytes",
+              "^VIOLATION .*has no header.*As can happen on ext4 or XFS, a sync fails, and its"
+                  + " bytes stay readable"),
           new Words("detached-server", "^UNDECIDED .*is unproven: the server of n1 kept running"),
           new Words(
               "detached-maelstrom-node", "^UNDECIDED .*is unproven: the server of n0 kept running"),
