@@ -152,7 +152,13 @@
             <!-- The tests find the launchers there. -->
             <mq.home>${maven.multiModuleProjectDirectory}</mq.home>
             <mq.soak.messages>${soak.messages}</mq.soak.messages>
+            <!-- The runs and logs of a test that has failed are its only evidence. -->
+            <junit.jupiter.tempdir.cleanup.mode.default>ON_SUCCESS</junit.jupiter.tempdir.cleanup.mode.default>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- A launcher that saw a source newer than the jars would delete and rebuild them under the tests. -->
+            <MQ_BUILT>${maven.multiModuleProjectDirectory}</MQ_BUILT>
+          </environmentVariables>
         </configuration>
         <executions>
           <execution>

@@ -54,7 +54,7 @@ class NodeCrashIT {
   private Ended crash(String arguments, String... options) throws IOException {
     Path data = Files.createDirectory(folder.resolve("data"));
     List<String> words = new ArrayList<>(List.of("chaos", "crash", "--data", data.toString()));
-    words.addAll(List.of("--runs", folder.resolve("runs").toString(), "--time", "6m"));
+    words.addAll(List.of("--runs", folder.resolve("runs").toString(), "--time", "8m"));
     words.addAll(List.of("--check-stays", "--check", NODE + " check", "--check-timeout", "1m"));
     words.addAll(List.of(options));
     words.addAll(List.of("--", "sh", "-c", "exec " + NODE + " " + arguments));

@@ -4,6 +4,7 @@ import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.output.Terminals;
+import io.mq.ctl.os.linux.Linux;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.ByteArrayInputStream;
@@ -24,6 +25,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * The tool as a person has it, with a state folder of its own. {@link #close} ends whatever nodes
@@ -31,7 +33,16 @@ import java.util.stream.Stream;
  */
 final class Tool implements AutoCloseable {
 
-  private static final long TIMEOUT_SECONDS = 400;
+  private static final long TIMEOUT_SECONDS = 540;
+
+  static {
+    // Linux may divide the processors among sessions first (autogroup), and each node has its own.
+    // In Maven's session, the clients of a run would have to split the share of one node with all
+    // other test JVMs and their browsers, and could time out although the nodes are well.
+    if (OS.LINUX.isCurrentOs()) {
+      var _ = Linux.call("setsid"); // Fails if this JVM leads a process group, as under a shell.
+    }
+  }
 
   private final Path state;
   private final Path launcher;
