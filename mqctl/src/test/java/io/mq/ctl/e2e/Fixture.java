@@ -2,6 +2,7 @@ package io.mq.ctl.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.Zips;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -15,8 +16,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 
 /**
  * The files that a release wrote, unpacked into the state of a tool; see {@code scripts/fixtures}.
@@ -48,14 +47,7 @@ record Fixture(Tool mqctl, Path folder) {
   /** Returns the folder {@code fixture} in the tool's state. */
   static Path unpackFiles(String release, Tool mqctl) throws IOException {
     Path folder = mqctl.state().resolve("fixture");
-    try (ZipInputStream in =
-        new ZipInputStream(Files.newInputStream(ARCHIVES.resolve(release + ".zip")))) {
-      for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
-        Path file = folder.resolve(entry.getName());
-        Files.createDirectories(file.getParent());
-        Files.copy(in, file);
-      }
-    }
+    Zips.unpack(ARCHIVES.resolve(release + ".zip"), folder);
     return folder;
   }
 

@@ -170,6 +170,7 @@ class SqsIT {
                 + runs);
 
     LiveRun.ok(run, runs).hasSeen(FaultOutcome.class, it -> it.problem().isEmpty());
+    assertTrue(run.out().contains("all linearizable"), "no checker has judged it: " + run);
     assertEquals("[]", mqctl.run("topic list -o json").done(), "the queues of the run are deleted");
   }
 

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.verdict;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mq.ctl.Zips;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -42,11 +43,6 @@ public final class RecordedRuns {
   }
 
   static void unpack(String name, Path folder) throws IOException {
-    try (FileSystem zip = FileSystems.newFileSystem(ARCHIVES.resolve(name + ".zip"));
-        Stream<Path> files = Files.list(zip.getPath("/"))) {
-      for (Path file : files.toList()) {
-        Files.copy(file, folder.resolve(file.getFileName().toString()));
-      }
-    }
+    Zips.unpack(ARCHIVES.resolve(name + ".zip"), folder);
   }
 }
