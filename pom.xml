@@ -79,10 +79,10 @@
     <!-- Tests with very many cases try one in five. -Pe2e and -Psoak try all. -->
     <cases.stride>5</cases.stride>
     <!-- End-to-end tests often wait, so more run at a time than there are cores. Most of their nodes run for
-         seconds: too short for the second compiler. Compiling later than usual makes a start cheaper, but the work
-         after it costs as much more. -->
-    <e2e.forks>3</e2e.forks>
-    <e2e.java.options>-XX:TieredStopAtLevel=1</e2e.java.options>
+         seconds: too short for the second compiler. The first one still takes almost a third of their processor time, so
+         it inlines only trivial methods. A start-up cache at a fixed address needs no relocation. -->
+    <e2e.forks>4</e2e.forks>
+    <e2e.java.options>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=6 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0</e2e.java.options>
     <test.jvm>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
     <!-- Tests that mostly wait are marked CONCURRENT and run beside the others of their class. -->
     <test.concurrency>
@@ -369,7 +369,7 @@
               <include>**/*Test.java</include>
             </includes>
             <excludedGroups>${tests.left.out}</excludedGroups>
-            <forkCount>3</forkCount>
+            <forkCount>2</forkCount>
             <!-- Most tests end before the second compiler pays. -->
             <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
             <trimStackTrace>false</trimStackTrace>

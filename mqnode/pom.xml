@@ -173,8 +173,9 @@
                   <failIfNoTests>true</failIfNoTests>
                   <!-- One JVM compiles the simulator once, with both compilers. The tests use all cores. -->
                   <forkCount>1</forkCount>
-                  <!-- With less inlining, the simulator reaches its full speed much sooner. -->
-                  <argLine>${test.jvm} -XX:FreqInlineSize=50 -XX:InlineSmallCode=1000</argLine>
+                  <!-- With less inlining, the simulator reaches its full speed much sooner. With a large young
+                       generation, most runs end before a collection would copy them. -->
+                  <argLine>${test.jvm} -Xmn512m -XX:FreqInlineSize=50 -XX:InlineSmallCode=1000</argLine>
                 </configuration>
               </execution>
             </executions>

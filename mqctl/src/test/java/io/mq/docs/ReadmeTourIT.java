@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ class ReadmeTourIT {
   }
 
   @Test
+  @Tag("e2e")
   void the_message_of_the_tutorials_first_chapter_survives() throws Exception {
     String tutorial = Files.readString(root().resolve("docs/start/tutorial.md"));
     List<String> printed = new ArrayList<>();
@@ -56,6 +58,7 @@ class ReadmeTourIT {
   }
 
   @Test
+  @Tag("e2e")
   void the_scripts_in_the_manual_pass() throws Exception {
     List<String> scripts =
         Pattern.compile("```mq\n(.*?)```", Pattern.DOTALL)

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeSearchIT {
 
   private static final Path EXAMPLE = Tool.root().resolve("examples/clusters/sandbox.yaml");
-  private static final int MAX_RUNS = 60;
 
   @TempDir Path folder;
 
@@ -32,21 +31,18 @@ class NodeSearchIT {
         folder.resolve("one.yaml"), Files.readString(EXAMPLE).replace("nodes: 3", "nodes: 1"));
   }
 
-  /**
-   * Continues a search, ten seconds at a time, until it has a verdict. So a slow machine gets the
-   * time that it needs, and a fast one stops early.
-   */
+  /** Lets a search run out of time once, and then continues it to its verdict. */
   private Ended search(Tool mqctl) throws Exception {
+    Ended begun = search(mqctl, "10s");
+    return begun.status() == 5 ? search(mqctl, "1h") : begun;
+  }
+
+  private Ended search(Tool mqctl, String time) throws Exception {
     List<String> words = new ArrayList<>(List.of("chaos", "search", "-f", oneNode().toString()));
-    words.addAll(List.of("--runs=" + folder.resolve("runs"), "--time=10s", "--confirm=1"));
+    words.addAll(List.of("--runs=" + folder.resolve("runs"), "--time=" + time, "--confirm=1"));
     words.addAll(List.of("--rate=100", "--clients=2"));
     words.addAll(List.of("--only=kill before rename *.snap.*", "--skip=restart"));
-    Ended run;
-    int runs = 0;
-    do {
-      run = mqctl.runProgram(mqctl.launcher(), words.toArray(String[]::new));
-    } while (run.status() == 5 && ++runs < MAX_RUNS);
-    return run;
+    return mqctl.runProgram(mqctl.launcher(), words.toArray(String[]::new));
   }
 
   @Test

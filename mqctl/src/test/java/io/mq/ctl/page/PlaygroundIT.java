@@ -144,20 +144,24 @@ class PlaygroundIT {
     open("seed=7&ticks=600&at=0.7");
     Object before = browser.evaluate(PICTURE);
 
-    for (int i = 0; i < 100; i++) {
-      browser.key("ArrowRight");
-    }
+    pressAHundredTimes("ArrowRight");
     assertNotEquals(before, browser.evaluate(PICTURE));
-    for (int i = 0; i < 100; i++) {
-      browser.key("ArrowLeft");
-    }
+    pressAHundredTimes("ArrowLeft");
     Object moment = browser.evaluate("playground.player.t");
     browser.key("ArrowRight");
+    assertNotEquals(moment, browser.evaluate("playground.player.t"));
     browser.key("ArrowLeft");
 
     assertEquals(moment, browser.evaluate("playground.player.t"));
     browser.evaluate("playground.player.seek(700)");
     assertEquals(before, browser.evaluate(PICTURE));
+  }
+
+  /** In one script, because the browser would paint the window after each real key. */
+  private static void pressAHundredTimes(String key) throws Exception {
+    browser.evaluate(
+        "for (let i = 0; i < 100; i++) dispatchEvent(new KeyboardEvent('keydown', {key: '%s'}))"
+            .formatted(key));
   }
 
   @Test
