@@ -16,6 +16,11 @@ public final class NoResponseException extends IOException {
     this.timeout = timeout;
   }
 
+  /** Returns true if the request timed out. */
+  public boolean isTimeout() {
+    return timeout;
+  }
+
   /** Returns true if the node accepted the connection, and was then silent for too long. */
   boolean isHanging() {
     return timeout && connected;
