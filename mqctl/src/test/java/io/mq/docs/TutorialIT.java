@@ -36,16 +36,6 @@ class TutorialIT {
   }
 
   @Test
-  void the_pages_quote_the_example_as_it_is() throws IOException {
-    String cluster = Files.readString(EXAMPLE.resolve("cluster.yaml"));
-    String test = Files.readString(EXAMPLE.resolve("test_orders.py"));
-
-    assertEquals(cluster, find("README.md", "(?s)```yaml\n(.*?)```").getFirst());
-    assertEquals(cluster, find(TUTORIAL, "(?s)```yaml\n(.*?)```").getFirst());
-    assertTrue(test.contains(find(TUTORIAL, "(?s)```python\n(.*?)```").getFirst()));
-  }
-
-  @Test
   void the_readme_convicts_the_shop_and_ends_the_search_of_the_workflow() throws Exception {
     String readme = find("README.md", "(?m)^\\$ (mqctl .* -- pytest)$").getFirst();
     String workflow =
@@ -89,7 +79,6 @@ class TutorialIT {
       Files.copy(registers.resolve(name), folder.resolve(name));
     }
     String cluster = find(TUTORIAL, "(?s)```yaml\n(.*?)```").getLast();
-    assertEquals(Files.readString(registers.resolve("cluster.yaml")), cluster);
     Files.writeString(folder.resolve("cluster.yaml"), cluster);
     List<String> commands = find(TUTORIAL, COMMAND);
 

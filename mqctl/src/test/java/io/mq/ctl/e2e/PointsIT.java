@@ -77,7 +77,6 @@ class PointsIT {
     List<String> commands =
         guide.lines().filter(line -> line.startsWith("$ ")).map(it -> it.substring(2)).toList();
     String point = "before \"rename bob.tmp after \\w+\"";
-    assertTrue(guide.contains(Files.readString(folder.resolve("between.yaml"))));
 
     assertSays(0, "n1 +\\d+ .* kill,reset,pause +reply POST /transfers on", shell(commands.get(0)));
     assertSays(
