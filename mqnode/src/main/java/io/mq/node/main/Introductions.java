@@ -49,6 +49,8 @@ final class Introductions implements Greeter, FoundingPort, AutoCloseable {
   private final ExecutorService recorder =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("admission").factory());
 
+  private boolean isClosed;
+
   Introductions(
       DataDirectory data,
       NodeLoop loop,
@@ -118,14 +120,21 @@ final class Introductions implements Greeter, FoundingPort, AutoCloseable {
         .orElseThrow(() -> ApiException.badRequest("cannot read the greeting of the peer"));
   }
 
-  private void meet(NodeId peer, Greeting greeting, boolean reportsStranger) throws ApiException {
-    KnownPeers.Meeting meeting;
+  private synchronized KnownPeers.Meeting store(NodeId peer, Greeting greeting)
+      throws ApiException {
+    if (isClosed) {
+      throw new ApiException(ErrorCode.STOPPING, "this node is stopping");
+    }
     try {
-      meeting = data.peers().meet(peer, greeting, loop.status().raft());
+      return data.peers().meet(peer, greeting, loop.status().raft());
     } catch (IOException e) {
       onDiskFailure.accept(e);
       throw new ApiException(ErrorCode.STOPPING, "the disk of this node has failed");
     }
+  }
+
+  private void meet(NodeId peer, Greeting greeting, boolean reportsStranger) throws ApiException {
+    KnownPeers.Meeting meeting = store(peer, greeting);
     checkForRival(peer, greeting);
     Input.Met met = meeting.met();
     if (reportsStranger || !met.isStranger()) {
@@ -198,9 +207,15 @@ final class Introductions implements Greeter, FoundingPort, AutoCloseable {
     }
   }
 
-  /** Waits for what is still to be stored. Comes after the replica has stopped. */
+  /**
+   * Waits for what is still to be stored, and refuses further greetings: the threads of the links
+   * may outlive the lock on the data directory. Comes after the replica has stopped.
+   */
   @Override
   public void close() {
     recorder.close();
+    synchronized (this) {
+      isClosed = true;
+    }
   }
 }

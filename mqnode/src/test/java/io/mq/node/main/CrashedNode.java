@@ -52,9 +52,9 @@ public final class CrashedNode implements AutoCloseable {
   private final CompletableFuture<Void> failure = new CompletableFuture<>();
   private final DataDirectory data;
   private final NodeLoop loop;
-  private final Introductions introductions;
+  final Introductions introductions;
 
-  private CrashedNode(Path folder, boolean mustExist, UnaryOperator<Disk> disk)
+  CrashedNode(Path folder, boolean mustExist, UnaryOperator<Disk> disk)
       throws StartFailedException {
     data =
         DataDirectory.open(

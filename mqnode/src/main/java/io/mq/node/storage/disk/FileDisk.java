@@ -168,6 +168,9 @@ public final class FileDisk implements Disk, Closeable {
     if (lock.isEmpty()) {
       throw new IOException("the directory " + directory + " is open read-only");
     }
+    if (!lock.get().isOpen()) {
+      throw new IOException("the directory " + directory + " is closed, and may have a new owner");
+    }
   }
 
   /** Releases the lock. */

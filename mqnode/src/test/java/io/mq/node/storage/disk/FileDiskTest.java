@@ -37,6 +37,18 @@ final class FileDiskTest {
   @TempDir Path directory;
 
   @Test
+  void a_directory_whose_lock_is_released_is_not_changed(@TempDir Path data) throws IOException {
+    FileDisk disk = FileDisk.open(data);
+    disk.create("kept").close();
+    disk.close();
+
+    assertThrows(IOException.class, () -> disk.create("late"));
+    assertThrows(IOException.class, () -> disk.rename("kept", "moved"));
+    assertThrows(IOException.class, () -> disk.delete("kept"));
+    assertEquals(List.of("kept"), disk.list());
+  }
+
+  @Test
   void givenADirectoryInUse_whenOpenedAgain_thenItIsRefused() throws IOException {
     Path data = directory.resolve("a/b");
     FileDisk disk = FileDisk.open(data);
