@@ -369,7 +369,7 @@
               <include>**/*Test.java</include>
             </includes>
             <excludedGroups>${tests.left.out}</excludedGroups>
-            <forkCount>2</forkCount>
+            <forkCount>3</forkCount>
             <!-- Most tests end before the second compiler pays. -->
             <argLine>${test.jvm} -XX:TieredStopAtLevel=1</argLine>
             <trimStackTrace>false</trimStackTrace>

@@ -1,6 +1,7 @@
 package io.mq.ctl.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 
 /**
  * Nothing disappears from the interface. With {@code -Dinterface.add=true}, adds what is new to the
@@ -44,6 +46,7 @@ class InterfaceIT {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void the_example_of_the_java_client_compiles_and_runs() throws Exception {
     String page = Files.readString(Tool.root().resolve("docs/queue/java-client.md"));
     try (Tool mqctl = new Tool()) {
