@@ -3,6 +3,9 @@
 # JVM's flags: $collector and $flags. POSIX sh. Starts almost no processes before java, because each one
 # delays the program.
 
+# A launcher may set these after it has sourced this file.
+diagnostic_flags=
+
 # Resolves the symbolic links of $1 into $followed. The launchers do the same to find this file.
 follow() {
   followed=$1
@@ -20,7 +23,7 @@ fail() {
   exit "$1"
 }
 
-# Sets $java_home to folder $1 if its release file says 25 or later.
+# Sets $java_home to folder $1, and $java_major, if its release file says 25 or later.
 try_jdk() {
   [ -n "$1" ] && [ -x "$1/bin/java" ] && [ -r "$1/release" ] || return 1
   while IFS= read -r release_line || [ -n "$release_line" ]; do
@@ -30,7 +33,7 @@ try_jdk() {
         release_line=${release_line#\"}
         release_line=${release_line%%[!0-9]*}
         [ "${release_line:-0}" -ge 25 ] || return 1
-        java_home=$1
+        java_home=$1 java_major=$release_line
         return 0
         ;;
     esac
@@ -170,6 +173,8 @@ launch() {
   # -AOTAdapterCaching: keeps machine code out of the cache, because an older CPU may not run it.
   # -Xlog:disable: hides the warning about an unusable cache, which only costs time.
   cache_flags="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -Xlog:disable"
+  # A later JDK may drop a diagnostic flag without notice, and would then refuse to start.
+  [ "$java_major" -ne 25 ] || flags="$flags $diagnostic_flags"
   # Otherwise picocli searches every jar for Groovy.
   set -- -Dpicocli.disable.closures=true "-Dmq.home=$root" -jar "$jar" "$@"
   if [ -n "${MQ_AOT_TRAIN-}" ]; then

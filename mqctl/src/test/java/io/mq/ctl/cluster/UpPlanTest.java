@@ -122,6 +122,8 @@ class UpPlanTest {
             UpPlan.SECRET,
             "MQ_BOOTSTRAP",
             "new",
+            "MQ_TUNING",
+            "startup",
             "MQ_HEAP",
             "64m",
             "MQ_JAVA_OPTS",

@@ -156,7 +156,10 @@ public final class ChaosLauncher {
   private static List<String> texts(Trial trial, Optional<OtherProgram> program) {
     return program
         .map(OtherProgram::texts)
-        .orElse(trial.system().isTemporary() ? List.of("MQNODE MQ_HEAP MQ_JAVA_OPTS") : List.of());
+        .orElse(
+            trial.system().isTemporary()
+                ? List.of("MQNODE MQ_HEAP MQ_TUNING MQ_JAVA_OPTS")
+                : List.of());
   }
 
   /** Returns the environment variables on which a trial on a temporary cluster depends. */

@@ -39,6 +39,8 @@ final class Syntaxes {
       matching("[1-9][0-9]*[kmgKMG]", "expected a size such as 512m or 2g");
   static final Syntax<String> RESTART =
       matching("no|always|on-failure", "expected no, always or on-failure");
+  static final Syntax<String> TUNING =
+      matching("startup|throughput", "expected startup or throughput");
   static final Syntax<String> USER_NAME =
       matching("[A-Za-z_][A-Za-z0-9._-]{0,31}", "expected the name of a user");
   static final Syntax<String> MOUNT_POINT =

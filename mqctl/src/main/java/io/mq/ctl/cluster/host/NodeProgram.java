@@ -170,6 +170,9 @@ public interface NodeProgram {
       }
       // With --existing or MQ_DATA_MARK, only a node that has never run starts without data.
       variables.put("MQ_BOOTSTRAP", "new");
+      if (toolEnvironment.getOrDefault("MQ_TUNING", "").isEmpty()) {
+        variables.putIfAbsent("MQ_TUNING", "startup");
+      }
       variables.putAll(state.jvmVariables(node));
       return variables;
     }
@@ -189,7 +192,7 @@ public interface NodeProgram {
 
     @Override
     public List<String> inherited() {
-      return List.of("MQ_JAVA_HOME", "JAVA_HOME", "MQ_HEAP", "MQ_JAVA_OPTS");
+      return List.of("MQ_JAVA_HOME", "JAVA_HOME", "MQ_HEAP", "MQ_TUNING", "MQ_JAVA_OPTS");
     }
   }
 

@@ -206,6 +206,7 @@ public record ClusterState(
   public Map<String, String> jvmVariables(NodeRecord node) {
     Map<String, String> variables = new LinkedHashMap<>();
     heap(node).ifPresent(size -> variables.put("MQ_HEAP", size));
+    description().find(Fields.TUNING).ifPresent(goal -> variables.put("MQ_TUNING", goal));
     List<String> options = jvmOptions(node);
     if (!options.isEmpty()) {
       variables.put("MQ_JAVA_OPTS", String.join(" ", options));

@@ -21,7 +21,8 @@ public record NodeSetup(Description description, Map<String, String> environment
   public static final NodeSetup NONE = new NodeSetup(Description.DEFAULT, Map.of());
 
   public static final String SQS_VARIABLE = "MQ_SQS_CREDENTIALS";
-  private static final List<String> REMEMBERED = List.of("MQ_HEAP", "MQ_JAVA_OPTS", SQS_VARIABLE);
+  private static final List<String> REMEMBERED =
+      List.of("MQ_HEAP", "MQ_TUNING", "MQ_JAVA_OPTS", SQS_VARIABLE);
 
   /**
    * The fields that only matter while a cluster is created. Its name and TLS are saved elsewhere,
