@@ -1,4 +1,7 @@
 import io.mq.shared.client.ClientSettings;
+import io.mq.shared.client.ConsumerSettings;
+import org.HdrHistogram.Recorder;
+import java.util.concurrent.CountDownLatch;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
@@ -48,7 +51,7 @@ import org.HdrHistogram.Histogram;
  *
  * <ul>
  *   <li>{@code renew} replaces the queue with an empty one.
- *   <li>{@code put SECONDS THREADS}, {@code get SECONDS THREADS PREFETCH} and {@code async SECONDS}
+ *   <li>{@code put SECONDS THREADS}, {@code get SECONDS THREADS PREFETCH}, {@code loop SECONDS UNACKNOWLEDGED} and {@code async SECONDS}
  *       print the acknowledged messages, the seconds, and the 99th percentile in microseconds.
  * </ul>
  */
@@ -78,6 +81,9 @@ final class Load {
     Worker consumer(String queue, int prefetch) throws Exception;
 
     CompletableFuture<?> putAsync(String queue) throws Exception;
+
+/** Starts the client's own consumer loop, which acknowledges a message when the handler returns. */
+AutoCloseable loop(String queue, int maxUnacknowledged, Runnable handler) throws Exception;
   }
 
   private final Side side;
@@ -127,7 +133,8 @@ final class Load {
     if (words[0].equals("async")) {
       return putAsync(nanos);
     }
-    int threads = Integer.parseInt(words[2]);
+    if (words[0].equals("loop")) { return loop(nanos, Integer.parseInt(words[2])); }
+int threads = Integer.parseInt(words[2]);
     if (words[0].equals("put")) {
       return inThreads(threads, nanos, 1, () -> side.producer(queue));
     }
@@ -178,7 +185,25 @@ final class Load {
     return micros;
   }
 
-  private String putAsync(long nanos) throws Exception {
+  /** The percentile is that of the time between two messages. */
+private String loop(long nanos, int maxUnacknowledged) throws Exception {
+Recorder micros = new Recorder(2);
+CountDownLatch nearlyEmpty = new CountDownLatch(1);
+AtomicLong last = new AtomicLong(System.nanoTime());
+Runnable handler = () -> {
+long now = System.nanoTime();
+micros.recordValue((now - last.getAndSet(now)) / 1_000);
+if (ready.decrementAndGet() <= maxUnacknowledged) { nearlyEmpty.countDown(); }
+};
+try (AutoCloseable _ = side.loop(queue, maxUnacknowledged, handler)) {
+micros.reset();
+long start = System.nanoTime();
+var _ = nearlyEmpty.await(nanos, TimeUnit.NANOSECONDS);
+return figures(micros.getIntervalHistogram(), start);
+}
+}
+
+private String putAsync(long nanos) throws Exception {
     Histogram micros = new Histogram(2);
     Queue<CompletableFuture<Long>> open = new ArrayDeque<>();
     long start = System.nanoTime();
@@ -253,7 +278,12 @@ final class Load {
       return main.putAsync(queue, TEXT).thenApply(MqSide::require);
     }
 
-    /** Takes over the session of an earlier turn, as a long-lived thread would keep its own. */
+    @Override
+public AutoCloseable loop(String queue, int maxUnacknowledged, Runnable handler) {
+return client.consume(queue, ConsumerSettings.DEFAULT.withMaxUnacknowledged(maxUnacknowledged), _ -> handler.run());
+}
+
+/** Takes over the session of an earlier turn, as a long-lived thread would keep its own. */
     private abstract class InSession implements Worker {
       final MqSession session = idle.isEmpty() ? client.session() : idle.remove();
 
@@ -324,6 +354,10 @@ final class Load {
       connection.close();
       // The servers are named by their index.
       connect(urls.get(Integer.parseInt(leader.substring(1))));
+limitUnacknowledged(queue, 100_000);
+}
+
+private void limitUnacknowledged(String queue, int max) throws Exception {
       connection
           .jetStreamManagement()
           .addOrUpdateConsumer(
@@ -331,7 +365,7 @@ final class Load {
               ConsumerConfiguration.builder()
                   .durable(CONSUMER)
                   .ackPolicy(AckPolicy.Explicit)
-                  .maxAckPending(100_000)
+                  .maxAckPending(max)
                   .build());
     }
 
@@ -386,7 +420,13 @@ final class Load {
       return acknowledging(() -> messages.nextMessage(TIMEOUT), messages);
     }
 
-    private static Worker acknowledging(Callable<Message> next, AutoCloseable subscription) {
+    @Override
+public AutoCloseable loop(String queue, int maxUnacknowledged, Runnable handler) throws Exception {
+limitUnacknowledged(queue, maxUnacknowledged);
+return stream.getConsumerContext(queue, CONSUMER).consume(message -> { handler.run(); message.ack(); });
+}
+
+private static Worker acknowledging(Callable<Message> next, AutoCloseable subscription) {
       return new Worker() {
         @Override
         public void step() throws Exception {

@@ -34,7 +34,7 @@ class DeadCodeTest {
   /** Users call these, or the JVM does. */
   private static final Pattern CALLED_FROM_OUTSIDE =
       Pattern.compile(
-          "io/mq/shared/client/(Mq|NoResponseException).*|.*/(MqCtl|MqNode|package-info)"
+          "io/mq/shared/client/(Mq|ConsumerSettings|NoResponseException).*|.*/(MqCtl|MqNode|package-info)"
               + "|.*\\.(main|values|valueOf|<clinit>)\\(.*");
 
   private final Map<String, ClassModel> classes = new TreeMap<>();

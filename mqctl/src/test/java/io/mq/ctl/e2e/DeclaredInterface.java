@@ -42,7 +42,15 @@ import picocli.CommandLine.Model.OptionSpec;
 final class DeclaredInterface implements AutoCloseable {
 
   private static final List<String> JAVA_API =
-      List.of("MqClient", "MqSession", "ClientSettings", "Credentials", "Outcome");
+      List.of(
+          "MqClient",
+          "MqSession",
+          "ConsumerSettings",
+          "MqConsumer",
+          "MqMessage",
+          "ClientSettings",
+          "Credentials",
+          "Outcome");
   private static final Pattern OWN_TYPE = Pattern.compile("io\\.mq\\.[\\w.$]+");
 
   private final URLClassLoader jars;

@@ -10,14 +10,15 @@ import java.util.Map;
  *
  * @param request for a request of its own
  * @param operation the fields of its JSON in a shared request; null if it must travel alone
+ * @param piggyback what travels in the same request, or null
  */
-record Change(HttpRequest request, String operation) {
+record Change(HttpRequest request, String operation, Piggyback piggyback) {
 
   /** A larger operation travels alone, so that it delays no other. */
   private static final int MAX_SHARED_CHARS = 16 << 10;
 
   static Change alone(HttpRequest request) {
-    return new Change(request, null);
+    return new Change(request, null, null);
   }
 
   /**
@@ -29,7 +30,12 @@ record Change(HttpRequest request, String operation) {
     return fields.length() + topic.length() > MAX_SHARED_CHARS
         ? alone(request)
         : new Change(
-            request, "\"op\":\"" + kind + "\",\"topic\":" + Json.quote(topic) + "," + fields);
+            request, "\"op\":\"" + kind + "\",\"topic\":" + Json.quote(topic) + "," + fields, null);
+  }
+
+  /** Returns this command with another one in its request, unless one of them must travel alone. */
+  Change carrying(Piggyback other) {
+    return other.change.operation() == null ? this : new Change(request, operation, other);
   }
 
   /** Returns this command in a session. It confirms the responses to all commands before it. */
@@ -48,6 +54,7 @@ record Change(HttpRequest request, String operation) {
                 + ",\"sequence\":"
                 + number
                 + ",\"confirmed\":"
-                + confirmed);
+                + confirmed,
+        piggyback);
   }
 }

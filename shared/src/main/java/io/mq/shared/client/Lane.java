@@ -119,6 +119,22 @@ final class Lane {
     return !underWay.isEmpty();
   }
 
+  /** Makes one attempt at an operation of a session, together with its piggyback if it has one. */
+  Reply send(Change change, long timeoutMillis) throws NoResponseException {
+    Piggyback piggyback = change.piggyback();
+    if (piggyback == null || piggyback.isAnswered()) {
+      return send(change.request(), change.operation(), timeoutMillis);
+    }
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    Waiter carried = new Waiter(piggyback.change.request(), piggyback.change.operation(), deadline);
+    Waiter own = new Waiter(change.request(), change.operation(), deadline);
+    deliver(List.of(carried, own));
+    if (carried.end instanceof Answered(Reply reply)) {
+      piggyback.received(reply);
+    }
+    return reply(own, own.end);
+  }
+
   /**
    * Makes one attempt at an operation of a session.
    *
@@ -140,10 +156,14 @@ final class Lane {
         sendInBackground(next(own));
       }
     }
-    return switch (await(waiter, timeoutMillis)) {
+    return reply(waiter, await(waiter, timeoutMillis));
+  }
+
+  private Reply reply(Waiter waiter, End end) throws NoResponseException {
+    return switch (end) {
       case Answered(Reply reply) -> reply;
       case Lost(NoResponseException failure) -> throw failure;
-      case SendAlone() -> http.send(url, request, millisUntil(waiter.deadline));
+      case SendAlone() -> http.send(url, waiter.request, millisUntil(waiter.deadline));
     };
   }
 

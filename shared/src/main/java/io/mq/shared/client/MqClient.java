@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,8 @@ public final class MqClient implements AutoCloseable {
   private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
   private final Set<PutBuffer> sendingBuffers = ConcurrentHashMap.newKeySet();
   private final Set<Callbacks> runningCallbacks = ConcurrentHashMap.newKeySet();
+  private final Set<MqConsumer> consumers = ConcurrentHashMap.newKeySet();
+  private boolean takesConsumers = true;
   private volatile boolean isClosed;
   private Executor senders;
 
@@ -80,6 +83,33 @@ public final class MqClient implements AutoCloseable {
   @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of every client.
   public void ask(List<String> newUrls) {
     setUrls(newUrls);
+  }
+
+  /** Starts a consumer with the default settings. */
+  public MqConsumer consume(String topic, MqConsumer.Handler handler) {
+    return consume(topic, ConsumerSettings.DEFAULT, handler);
+  }
+
+  /**
+   * Starts to pass the messages of a topic to a handler, in the background.
+   *
+   * @throws IllegalStateException if this client is closed
+   */
+  public synchronized MqConsumer consume(
+      String topic, ConsumerSettings how, MqConsumer.Handler handler) {
+    if (!takesConsumers) {
+      throw new IllegalStateException("the client is closed");
+    }
+    MqConsumer consumer =
+        new MqConsumer(this, Objects.requireNonNull(topic), how, Objects.requireNonNull(handler));
+    consumers.add(consumer);
+    consumer.start();
+    return consumer;
+  }
+
+  /** Returns the consumers that have not ended. */
+  Set<MqConsumer> consumers() {
+    return consumers;
   }
 
   /** Returns a session, whose requests take effect exactly once. */
@@ -217,12 +247,18 @@ public final class MqClient implements AutoCloseable {
   }
 
   /**
-   * Waits for the asynchronous puts of all sessions, as {@link MqSession#flush} does. Then closes
-   * the sessions, without waiting for slow nodes, and the connections. Any number of threads and
-   * callbacks may call it.
+   * Closes the consumers, and waits for the asynchronous puts of all sessions, as {@link
+   * MqSession#flush} does. Then closes the sessions, without waiting for slow nodes, and the
+   * connections. Any number of threads and callbacks may call it.
    */
   @Override
   public void close() {
+    synchronized (this) {
+      takesConsumers = false;
+    }
+    // First, because their handlers may still put messages.
+    consumers.forEach(MqConsumer::stop);
+    consumers.forEach(MqConsumer::close);
     isClosed = true;
     boolean canAwaitFutures = Callbacks.tryStepAside();
     sendingBuffers.forEach(buffer -> buffer.awaitOutcomes(Long.MAX_VALUE));

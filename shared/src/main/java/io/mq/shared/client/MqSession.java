@@ -294,9 +294,7 @@ public final class MqSession {
   /** Leases messages as above, and leaves those that are no text unchanged. */
   public Outcome<List<LeasedBytes>> leaseBytes(
       String topic, int max, long leaseMillis, long waitMillis) {
-    String path = messagesPath(topic) + "/lease?max=" + max + "&leaseMillis=" + leaseMillis;
-    String fields = "\"max\":" + max + ",\"leaseMillis\":" + leaseMillis;
-    Change lease = Change.shared(HttpRequest.of("POST", path), "lease", topic, fields);
+    Change lease = leaseOf(topic, max, leaseMillis);
     long start = System.nanoTime();
     // A request that may wait travels alone, so a busy consumer first asks without waiting.
     long left = expectsMessages ? 0 : waitMillis;
@@ -318,7 +316,13 @@ public final class MqSession {
     return leased;
   }
 
-  private static boolean isRefused(Outcome<?> outcome, ErrorCode code) {
+  static Change leaseOf(String topic, int max, long leaseMillis) {
+    String path = messagesPath(topic) + "/lease?max=" + max + "&leaseMillis=" + leaseMillis;
+    String fields = "\"max\":" + max + ",\"leaseMillis\":" + leaseMillis;
+    return Change.shared(HttpRequest.of("POST", path), "lease", topic, fields);
+  }
+
+  static boolean isRefused(Outcome<?> outcome, ErrorCode code) {
     return outcome instanceof Outcome.Refused<?> refused && refused.code() == code;
   }
 
@@ -347,11 +351,16 @@ public final class MqSession {
 
   private Outcome<List<String>> settle(
       String how, String query, String queryAsFields, String topic, List<String> receipts) {
+    Change settle = settlementOf(how, query, queryAsFields, topic, receipts);
+    return change(settle, response -> response.json().texts("stale"), new Backoff(timeoutMillis));
+  }
+
+  static Change settlementOf(
+      String how, String query, String queryAsFields, String topic, List<String> receipts) {
     String fields = "\"receipts\":" + Json.write(receipts);
     HttpRequest request =
         HttpRequest.json("POST", messagesPath(topic) + "/" + how + query, "{" + fields + "}");
-    Change settle = Change.shared(request, how, topic, fields + queryAsFields);
-    return change(settle, response -> response.json().texts("stale"), new Backoff(timeoutMillis));
+    return Change.shared(request, how, topic, fields + queryAsFields);
   }
 
   /** Returns the first messages, up to {@code max}, without removing them. */
@@ -408,7 +417,7 @@ public final class MqSession {
     }
     RetryingCall<T> attempts =
         new RetryingCall<>(client, buffer, Retry.IDEMPOTENT, reader, backoff);
-    return buffer.inTurn(null, backoff.leftMillis(), () -> run(attempts, request, null));
+    return buffer.inTurn(null, backoff.leftMillis(), () -> run(attempts, Change.alone(request)));
   }
 
   private Outcome<Boolean> putInTurn(String topic, Change put) {
@@ -421,7 +430,7 @@ public final class MqSession {
     return change(Change.alone(request), reader, new Backoff(timeoutMillis));
   }
 
-  private <T> Outcome<T> change(Change change, Reader<T> reader, Backoff backoff) {
+  <T> Outcome<T> change(Change change, Reader<T> reader, Backoff backoff) {
     return buffer.inTurn(null, backoff.leftMillis(), () -> send(change, reader, backoff, false));
   }
 
@@ -451,7 +460,7 @@ public final class MqSession {
       }
       Change sent =
           supported ? change.numbered(session, ++sequence) : Change.alone(change.request());
-      Outcome<T> outcome = run(attempts, sent.request(), sent.operation());
+      Outcome<T> outcome = run(attempts, sent);
       if (!attempts.needsNewSession() || backoff.isOver()) {
         return outcome;
       }
@@ -498,7 +507,7 @@ public final class MqSession {
             response -> response.json().number("session"),
             backoff);
     attempts.neverWait();
-    Outcome<Long> outcome = run(attempts, HttpRequest.of("POST", "/v1/sessions"), null);
+    Outcome<Long> outcome = run(attempts, Change.alone(HttpRequest.of("POST", "/v1/sessions")));
     if (outcome instanceof Outcome.Done<Long>(Long id)) {
       session = id;
       sequence = 0;
@@ -509,8 +518,8 @@ public final class MqSession {
     return outcome;
   }
 
-  private <T> Outcome<T> run(RetryingCall<T> attempts, HttpRequest request, String operation) {
-    Outcome<T> outcome = attempts.run(request, operation);
+  private <T> Outcome<T> run(RetryingCall<T> attempts, Change change) {
+    Outcome<T> outcome = attempts.run(change);
     lastNode = attempts.lastNode();
     return outcome;
   }

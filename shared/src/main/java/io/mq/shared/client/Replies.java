@@ -44,7 +44,7 @@ final class Replies {
         : new String(bytes(message), StandardCharsets.UTF_8);
   }
 
-  private static byte[] bytes(JsonObject message) throws IOException {
+  static byte[] bytes(JsonObject message) throws IOException {
     return message.has("message")
         ? message.text("message").getBytes(StandardCharsets.UTF_8)
         : Base64.getDecoder().decode(message.text("messageBase64"));

@@ -141,12 +141,9 @@ final class RetryingCall<T> {
     mayWait = false;
   }
 
-  /**
-   * Sends a request.
-   *
-   * @param operation the same as JSON for a shared request; null if it must travel alone
-   */
-  Outcome<T> run(HttpRequest request, String operation) {
+  /** Sends a request. */
+  Outcome<T> run(Change change) {
+    HttpRequest request = change.request();
     do {
       if (!client.findLeader(backoff.leftMillis())) {
         lastError = "no node reports to be the leader";
@@ -162,9 +159,9 @@ final class RetryingCall<T> {
         // Without retries there is no reason to give up early.
         long timeout = retry == Retry.NEVER ? left : Math.min(attemptMillis + wait, left);
         Reply reply =
-            wait > 0 || operation == null
+            wait > 0 || change.operation() == null
                 ? client.http().send(target, wait > 0 ? request.waiting(wait) : request, timeout)
-                : client.lane(target).send(request, operation, timeout);
+                : client.lane(target).send(change, timeout);
         outcome = evaluate(target, request, reply);
       } catch (NoResponseException e) {
         if (e.getCause() instanceof TlsFileException) {

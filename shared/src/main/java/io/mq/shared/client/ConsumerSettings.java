@@ -1,0 +1,75 @@
+package io.mq.shared.client;
+
+/** The settings of an {@link MqConsumer}. Immutable. */
+public final class ConsumerSettings {
+
+  /** One thread, 32 unacknowledged messages, leases of 30 s, and 1 s until a retry. */
+  public static final ConsumerSettings DEFAULT = new ConsumerSettings(1, 0, 30_000, 1_000);
+
+  private static final int MAX_THREADS = 1_000;
+
+  /** As many receipts as one request can carry. */
+  private static final int MAX_UNACKNOWLEDGED = 1_000;
+
+  private static final int USUAL_UNACKNOWLEDGED = 32;
+  private static final long MIN_LEASE_MILLIS = 1_000;
+  private static final long MAX_LEASE_MILLIS = 43_200_000;
+
+  final int threads;
+  final long leaseMillis;
+  final long retryDelayMillis;
+
+  /** 0 if it follows the threads. */
+  private final int maxUnacknowledged;
+
+  private ConsumerSettings(
+      int threads, int maxUnacknowledged, long leaseMillis, long retryDelayMillis) {
+    this.threads = threads;
+    this.maxUnacknowledged = maxUnacknowledged;
+    this.leaseMillis = leaseMillis;
+    this.retryDelayMillis = retryDelayMillis;
+  }
+
+  /** Returns a copy that runs the handler on this many threads, from 1 to 1000. */
+  public ConsumerSettings withThreads(int count) {
+    check("threads", count, 1, MAX_THREADS);
+    return new ConsumerSettings(count, maxUnacknowledged, leaseMillis, retryDelayMillis);
+  }
+
+  /**
+   * Returns a copy that holds at most this many messages, from 1 to 1000, including those that are
+   * being handled. The default is 32, or two for each thread if that is more.
+   */
+  public ConsumerSettings withMaxUnacknowledged(int messages) {
+    check("maxUnacknowledged", messages, 1, MAX_UNACKNOWLEDGED);
+    return new ConsumerSettings(threads, messages, leaseMillis, retryDelayMillis);
+  }
+
+  /**
+   * Returns a copy with another length of leases, from a second to 12 hours: the time after which
+   * the messages of a consumer that has died are delivered again. A handler may take longer.
+   */
+  public ConsumerSettings withLeaseMillis(long millis) {
+    check("leaseMillis", millis, MIN_LEASE_MILLIS, MAX_LEASE_MILLIS);
+    return new ConsumerSettings(threads, maxUnacknowledged, millis, retryDelayMillis);
+  }
+
+  /** Returns a copy that waits this long, up to 12 hours, before a failed message comes again. */
+  public ConsumerSettings withRetryDelayMillis(long millis) {
+    check("retryDelayMillis", millis, 0, MAX_LEASE_MILLIS);
+    return new ConsumerSettings(threads, maxUnacknowledged, leaseMillis, millis);
+  }
+
+  int maxUnacknowledged() {
+    return maxUnacknowledged > 0
+        ? maxUnacknowledged
+        : Math.clamp(2L * threads, USUAL_UNACKNOWLEDGED, MAX_UNACKNOWLEDGED);
+  }
+
+  private static void check(String name, long value, long min, long max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(
+          name + " must be from " + min + " to " + max + "; got " + value);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.mq.shared.client;
+
+import io.mq.shared.json.JsonObject;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** A message as the handler of an {@link MqConsumer} gets it. */
+public final class MqMessage {
+
+  final String receipt;
+  private final long id;
+  private final int attempt;
+  private final byte[] bytes;
+  private final Optional<String> group;
+  private final Map<String, String> attributes;
+
+  MqMessage(JsonObject json) throws IOException {
+    this.receipt = json.text("receipt");
+    this.id = json.number("id");
+    this.attempt = (int) json.number("attempt");
+    this.bytes = Replies.bytes(json);
+    this.group = Optional.ofNullable(json.text("group", null));
+    Map<String, String> texts = new HashMap<>();
+    if (json.has("attributes")) {
+      json.object("attributes")
+          .fields()
+          .forEach((name, value) -> texts.put(name, value.toString()));
+    }
+    this.attributes = Map.copyOf(texts);
+  }
+
+  /** Returns the number of the message in its topic, which is the same at each delivery. */
+  public long id() {
+    return id;
+  }
+
+  /** Returns how often the message has been leased, counting this time. */
+  public int attempt() {
+    return attempt;
+  }
+
+  /** Returns the body, decoded as UTF-8. */
+  public String text() {
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  /** Returns a copy of the body. */
+  public byte[] bytes() {
+    return bytes.clone();
+  }
+
+  /** Returns the group that the message was put with. */
+  public Optional<String> group() {
+    return group;
+  }
+
+  /** Returns the attributes that the message was put with. */
+  public Map<String, String> attributes() {
+    return attributes;
+  }
+}
