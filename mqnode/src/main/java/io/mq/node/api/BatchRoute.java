@@ -15,9 +15,7 @@ import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.Batches;
 import io.mq.shared.wire.ErrorCode;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -30,9 +28,6 @@ import java.util.concurrent.CompletableFuture;
  * the outcome and the metrics that it would have in a request of its own. Thread-safe.
  */
 final class BatchRoute {
-
-  /** A response with more bytes of messages is written by a thread, while the client reads it. */
-  private static final int MAX_INLINE_BYTES = 16 << 10;
 
   /** One operation on its way through the node. It ends with a result or a failure. */
   private static final class Operation {
@@ -174,18 +169,11 @@ final class BatchRoute {
       // Nothing took effect, so any HTTP client may repeat the request at the leader.
       throw redirect;
     }
-    if (bytes > MAX_INLINE_BYTES) {
+    if (bytes > Responses.MAX_INLINE_BYTES) {
       // A client that reads results as they arrive need not wait for the large ones of others.
       operations.sort(Comparator.comparingLong(each -> each.messageBytes));
-      return Responses.stream(bytes, out -> write(out, request, operations));
     }
-    ByteArrayOutputStream body = new ByteArrayOutputStream(64 * operations.size() + (int) bytes);
-    try {
-      Json.write(body, out -> write(out, request, operations));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return HttpResponse.of(200, "application/json", body.toByteArray());
+    return Responses.withMessages(bytes, out -> write(out, request, operations));
   }
 
   private static void write(JsonGenerator out, HttpRequest request, List<Operation> operations)

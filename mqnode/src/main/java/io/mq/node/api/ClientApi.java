@@ -106,6 +106,11 @@ public final class ClientApi implements AutoCloseable {
     return server.port();
   }
 
+  /** Returns the limits of the port. */
+  public Limits limits() {
+    return portLimits;
+  }
+
   /** Returns the memory used by request bodies and responses. */
   public long transferBytes() {
     return portLimits.transfers().usedBytes();

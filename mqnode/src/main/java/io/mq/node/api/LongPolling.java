@@ -9,6 +9,7 @@ import io.mq.node.replica.Answer;
 import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -26,6 +27,9 @@ public final class LongPolling {
 
   private static final Answer NO_ANSWER =
       new Answer.Failed(ErrorCode.OUTCOME_UNKNOWN, Optional.empty());
+
+  /** How many waits may end at once before the responders slow down. */
+  private static final int BURST = 64;
 
   /**
    * How many responses are built at once. Some of them wait for a read, so there are a few more
@@ -88,9 +92,19 @@ public final class LongPolling {
           if (disconnected.isDone()) {
             throw new ApiException(ErrorCode.OUTCOME_UNKNOWN, "the client has disconnected");
           }
+          keepPaceWith(request.selector());
           return respond.apply(received);
         },
         responders);
+  }
+
+  /** Each response leaves work for the selector, behind which all other clients would wait. */
+  private void keepPaceWith(Executor selector) {
+    if (responders.getQueue().size() > BURST) {
+      CompletableFuture.runAsync(() -> {}, selector)
+          .completeOnTimeout(null, 1, TimeUnit.SECONDS)
+          .join();
+    }
   }
 
   /** Waits until all requests have their responses. Returns false on timeout. */

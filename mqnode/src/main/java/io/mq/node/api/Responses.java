@@ -12,8 +12,10 @@ import io.mq.node.queue.command.Result.Delivered;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -26,7 +28,26 @@ final class Responses {
   /** Approximate size of the statistics of a topic in memory. */
   private static final long TOPIC_BYTES = 64;
 
+  /** A response with more bytes of messages is written by a thread, while the client reads it. */
+  static final int MAX_INLINE_BYTES = 16 << 10;
+
   private Responses() {}
+
+  /**
+   * Returns JSON with messages of this size. A thread would cost a small one a third of its time.
+   */
+  static HttpResponse withMessages(long bytes, Json.Writer writer) {
+    if (bytes > MAX_INLINE_BYTES) {
+      return stream(bytes, writer);
+    }
+    ByteArrayOutputStream body = new ByteArrayOutputStream(256 + 2 * (int) bytes);
+    try {
+      Json.write(body, writer);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return HttpResponse.of(200, "application/json", body.toByteArray());
+  }
 
   /**
    * Returns JSON of any length, which is written while the client reads it.
@@ -85,7 +106,7 @@ final class Responses {
     if (all.size() == 1 && acceptsRaw(request)) {
       return raw(all.getFirst(), withReceipts);
     }
-    return stream(
+    return withMessages(
         bytes(messages),
         out -> {
           out.writeStartObject();

@@ -137,7 +137,7 @@ final class RrmqRoutes implements Route.Api {
 
   private static HttpResponse taken(Result.Messages taken) {
     byte[] message = taken.messages().getFirst().body().bytes();
-    return Responses.stream(
+    return Responses.withMessages(
         message.length,
         out -> {
           out.writeStartObject();

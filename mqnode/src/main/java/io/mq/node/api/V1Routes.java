@@ -140,8 +140,8 @@ final class V1Routes {
             HOT,
             this::acknowledge,
             V1Descriptions.ACKNOWLEDGE),
-        route(POST, messages + "/return", consume, JAVALIN, this::giveBack, V1Descriptions.RETURN),
-        route(POST, messages + "/extend", consume, JAVALIN, this::extend, V1Descriptions.EXTEND),
+        route(POST, messages + "/return", consume, HOT, this::giveBack, V1Descriptions.RETURN),
+        route(POST, messages + "/extend", consume, HOT, this::extend, V1Descriptions.EXTEND),
         route(
             POST,
             messages + "/redrive",

@@ -161,6 +161,11 @@ public final class PowerLossDisk implements Disk {
   }
 
   @Override
+  public boolean canCreateFiles() throws IOException {
+    return disk.canCreateFiles();
+  }
+
+  @Override
   public long usableBytes() throws IOException {
     return disk.usableBytes();
   }

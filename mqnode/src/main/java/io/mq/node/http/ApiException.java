@@ -18,6 +18,7 @@ public final class ApiException extends CompletionException {
 
   private final ErrorCode code;
   private final String leaderUrl;
+  private boolean isThrottled;
 
   /** An error with one sentence for the caller. */
   public ApiException(ErrorCode code, String detail) {
@@ -39,6 +40,24 @@ public final class ApiException extends CompletionException {
             isKnown ? ErrorCode.FORBIDDEN : ErrorCode.UNAUTHORIZED, cause.getMessage());
     error.initCause(cause);
     return error;
+  }
+
+  /**
+   * Returns the BUSY error of a request that was not admitted, because its client floods the port.
+   */
+  static ApiException throttled() {
+    return throttled("too many such requests are waiting; send them more slowly");
+  }
+
+  static ApiException throttled(String detail) {
+    ApiException error = new ApiException(ErrorCode.BUSY, detail);
+    error.isThrottled = true;
+    return error;
+  }
+
+  /** Returns true if the client must slow down. */
+  public boolean isThrottled() {
+    return isThrottled;
   }
 
   /** Returns a BAD_REQUEST error. */

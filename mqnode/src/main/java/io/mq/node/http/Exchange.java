@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
@@ -49,6 +50,8 @@ final class Exchange {
   private int inFlight;
   private boolean reportsOperations;
   private DisconnectWatch watch;
+  private FairQueue.Ticket bodyTicket;
+  private FairQueue.Ticket threadTicket;
   private Runnable whenEnded = () -> {};
 
   /** Creates an exchange that completes {@code done} at its end. */
@@ -97,13 +100,56 @@ final class Exchange {
               label ->
                   request.warn("used the body as sent, ignoring Content-Encoding", List.of(label)));
     }
-    if (bytes.length > Transfer.STEP_BYTES) {
-      // This may be the selector's thread, and parsing a long body would delay all connections.
-      port.threads().execute(this::handle);
-    } else {
+    if (bytes.length <= Limits.SMALL_BODY_BYTES) {
       handle();
+    } else {
+      handleInTurn();
     }
     return null;
+  }
+
+  /** Comes after the upload, so that a slow client does not use up the turns of others. */
+  private void handleInTurn() {
+    try {
+      int sizeClass = Integer.highestOneBit(body.length);
+      bodyTicket = port.limits().largeBodies().enter(client(), sizeClass, body.length);
+    } catch (ApiException e) {
+      respond(null, e);
+      return;
+    }
+    CompletableFuture<Void> admitted = bodyTicket.admitted();
+    // This may be the selector's thread, and parsing a long body would delay all connections.
+    if (body.length <= Transfer.STEP_BYTES && admitted.state() == Future.State.SUCCESS) {
+      handle();
+    } else {
+      var _ =
+          admitted
+              .thenRunAsync(this::handle, port.threads())
+              .exceptionallyAsync(failure -> respond(null, failure), port.selector());
+    }
+  }
+
+  /** Returns what tells the clients of a {@link FairQueue} apart. */
+  private Object client() {
+    return List.of(Request.getRemoteAddr(jetty), permit.userName());
+  }
+
+  CompletableFuture<Void> awaitTurn(Object kind) throws ApiException {
+    if (threadTicket == null) {
+      threadTicket = port.limits().threads().enter(client(), kind, 1);
+    }
+    return threadTicket.admitted();
+  }
+
+  void endTurn() {
+    if (bodyTicket != null) {
+      bodyTicket.release();
+      bodyTicket = null;
+    }
+    if (threadTicket != null) {
+      threadTicket.release();
+      threadTicket = null;
+    }
   }
 
   private void handle() {
@@ -126,6 +172,7 @@ final class Exchange {
 
   private Void respond(HttpResponse response, Throwable failure) {
     leaveFlight();
+    endTurn();
     try {
       send(failure == null ? response : route.api().error(request, explain(cause(failure))));
     } catch (RuntimeException | Error e) {
@@ -163,6 +210,9 @@ final class Exchange {
     response.headers().forEach(this::setResponseHeader);
     if (!jetty.consumeAvailable()) {
       // The rest of a rejected body is still on its way, and will not be read.
+      out.getHeaders().put(HttpHeader.CONNECTION, "close");
+    } else if (isOverflow() && response.status() != HttpStatus.SWITCHING_PROTOCOLS_101) {
+      whenEnded(this::disconnect); // Jetty would wait for the client to close its half.
       out.getHeaders().put(HttpHeader.CONNECTION, "close");
     }
     ResponseStream stream = new ResponseStream(out, transfer);
@@ -239,7 +289,22 @@ final class Exchange {
     }
   }
 
-  CompletableFuture<Void> startWaiting() {
+  private boolean isOverflow() {
+    return port.limits().connections().isOverflow(jetty.getConnectionMetaData().getConnection());
+  }
+
+  void checkMayWait() throws ApiException {
+    if (isOverflow()) {
+      throw ApiException.throttled(
+          "this node has reached its limit of "
+              + port.limits().maxConnections()
+              + " connections; use fewer, or raise its limit of open files or its heap");
+    }
+  }
+
+  CompletableFuture<Void> startWaiting() throws ApiException {
+    checkMayWait();
+    endTurn();
     leaveFlight();
     body = EMPTY;
     transfer.releaseAll();

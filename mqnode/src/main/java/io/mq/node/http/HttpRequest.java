@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.io.EndPoint;
@@ -282,13 +283,41 @@ public final class HttpRequest implements ReceivedRequest {
   }
 
   /**
+   * Like {@link #onThread}, but first waits for the request's turn, unless it has it. The turn
+   * lasts until the response, {@link #startWaiting} or {@link #endTurn}. A request that gets none
+   * is {@linkplain ApiException#isThrottled throttled}.
+   *
+   * @param kind requests of one client and kind wait behind each other, and others pass them
+   */
+  public <T> CompletableFuture<T> inTurn(Object kind, Supplier<CompletableFuture<T>> task)
+      throws ApiException {
+    // The response ends the turn on the selector's thread. The threads can thus not outrun the
+    // selector, and take the processors that it needs for all other clients.
+    return exchange
+        .awaitTurn(kind)
+        .thenComposeAsync(_ -> task.get(), exchange.port().threads())
+        .whenCompleteAsync((_, _) -> {}, selector());
+  }
+
+  /**
+   * Gives up the turn before a wait that keeps the request's body.
+   *
+   * @throws ApiException BUSY if the port has no connection to spare for a wait
+   */
+  public void endTurn() throws ApiException {
+    exchange.checkMayWait();
+    exchange.endTurn();
+  }
+
+  /**
    * Begins a wait that may be long. From now on the request is not in flight, holds no memory, and
    * ends if the client closes its half of the connection. Call this at most once.
    *
    * @return completes if the client disconnects or loses its rights, on a thread that must not
    *     block
+   * @throws ApiException BUSY if the port has no connection to spare for a wait
    */
-  public CompletableFuture<Void> startWaiting() {
+  public CompletableFuture<Void> startWaiting() throws ApiException {
     return exchange.startWaiting();
   }
 

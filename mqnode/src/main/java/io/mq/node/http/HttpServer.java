@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -54,8 +55,11 @@ public final class HttpServer implements AutoCloseable {
   private final ExecutorService virtualThreads;
   private final int port;
   private final Optional<PortTls> tls;
+  private final Limits limits;
 
-  private HttpServer(Javalin javalin, ExecutorService virtualThreads, ListeningPort port) {
+  private HttpServer(
+      Javalin javalin, ExecutorService virtualThreads, ListeningPort port, Limits limits) {
+    this.limits = limits;
     this.javalin = javalin;
     this.virtualThreads = virtualThreads;
     this.port = port.port();
@@ -93,17 +97,18 @@ public final class HttpServer implements AutoCloseable {
       RequestObserver observer,
       Consumer<String> log) {
     ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
-    ServerThreads threads = new ServerThreads(name, virtualThreads);
+    Executor onThread = task -> ServerThreads.orDie(() -> virtualThreads.execute(task));
+    ServerThreads threads = new ServerThreads(name, onThread);
     RouteTable table = new RouteTable(routes);
     Exchange.Port shared =
-        new Exchange.Port(
-            hostNames, users, limits, virtualThreads, threads::onSelector, observer, log);
+        new Exchange.Port(hostNames, users, limits, onThread, threads::onSelector, observer, log);
     boolean requiresTls = port.tls().filter(PortTls::isRequired).isPresent();
     Javalin javalin =
         Javalin.create(
             config -> {
               configure(config, threads);
-              config.jetty.addConnector((server, http) -> open(server, http, port, port.tls()));
+              config.jetty.addConnector(
+                  (server, http) -> open(server, http, port, port.tls(), limits));
               config.jetty.modifyServer(
                   server -> {
                     server.setDynamic(false); // Or Jetty assumes that handlers block.
@@ -117,7 +122,7 @@ public final class HttpServer implements AutoCloseable {
     Server server = javalin.jettyServer().server();
     threads.useSelectorOf((ServerConnector) server.getConnectors()[0]);
     port.tls().ifPresent(tls -> tls.node().afterGrace(() -> tls.closeUntrusted(server)));
-    return new HttpServer(javalin, virtualThreads, port);
+    return new HttpServer(javalin, virtualThreads, port, limits);
   }
 
   private static void configure(JavalinConfig config, ServerThreads threads) {
@@ -148,12 +153,17 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private static Connector open(
-      Server server, HttpConfiguration http, ListeningPort port, Optional<PortTls> tls) {
+      Server server,
+      HttpConfiguration http,
+      ListeningPort port,
+      Optional<PortTls> tls,
+      Limits limits) {
     HttpConnectionFactory plain = new HttpConnectionFactory(http);
     ConnectionFactory[] protocols =
         tls.isPresent() ? tls.get().around(plain) : new ConnectionFactory[] {plain};
-    ServerConnector connector = new ServerConnector(server, 1, 1, protocols);
+    ServerConnector connector = new FairConnector(server, protocols);
     tls.ifPresent(connector::addBean);
+    connector.addBean(limits.connections());
     connector.setIdleTimeout(IDLE_MILLIS);
     connector.setAcceptedSendBufferSize(SEND_BUFFER_BYTES);
     try {
@@ -176,7 +186,7 @@ public final class HttpServer implements AutoCloseable {
             .getConnectors()[0]
             .getConnectionFactory(HttpConnectionFactory.class)
             .getHttpConfiguration();
-    Connector connector = open(server, http, more, tls);
+    Connector connector = open(server, http, more, tls, limits);
     server.addConnector(connector);
     try {
       connector.start();

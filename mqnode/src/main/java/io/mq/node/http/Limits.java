@@ -1,22 +1,87 @@
 package io.mq.node.http;
 
+import java.time.Duration;
+
 /**
  * The limits that all routes of a port share. Each port has its own, so that clients cannot lock
  * out operators and peers.
  */
-public record Limits(InFlightLimit inFlight, TransferBudget transfers) {
+public final class Limits {
+
+  /** A body up to this size never waits for its turn. */
+  static final int SMALL_BODY_BYTES = 4 << 10;
 
   /**
-   * Returns new limits.
+   * The log is first in, first out, so a small put waits until all bytes that were admitted before
+   * it are replicated. This is as much as a leader sends to a follower without an answer.
+   */
+  private static final long LARGE_BODIES_BYTES = 4 << 20;
+
+  private static final int MIN_THREADS = 128;
+  private static final int IN_FLIGHT_PER_THREAD = 8;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
+  private final InFlightLimit inFlight;
+  private final TransferBudget transfers;
+  private final ConnectionLimit connections;
+  private final FairQueue largeBodies;
+  private final FairQueue threads;
+
+  Limits(int maxInFlight, long transferBytes, int maxConnections, int maxQueued) {
+    this.inFlight = new InFlightLimit(maxInFlight);
+    this.transfers = new TransferBudget(transferBytes);
+    this.connections = new ConnectionLimit(maxConnections);
+    this.largeBodies = new FairQueue(LARGE_BODIES_BYTES, maxQueued, MAX_WAIT);
+    int maxThreads = Math.max(MIN_THREADS, maxInFlight / IN_FLIGHT_PER_THREAD);
+    this.threads = new FairQueue(maxThreads, maxQueued, MAX_WAIT);
+  }
+
+  /**
+   * Returns new limits for the client port.
    *
    * @param transferBytes memory for all request bodies and responses together
    */
   public static Limits of(int maxInFlightRequests, long transferBytes) {
-    return new Limits(new InFlightLimit(maxInFlightRequests), new TransferBudget(transferBytes));
+    // A queued request keeps Jetty's buffers, so their number follows the memory.
+    int maxQueued = Math.toIntExact(transferBytes / SMALL_BODY_BYTES);
+    return new Limits(
+        maxInFlightRequests, transferBytes, ConnectionBudget.OF_PROCESS.clients(), maxQueued);
   }
 
   /** Returns new limits for the peer port, which has few callers and bodies of at most 1 MiB. */
   public static Limits ofPeerPort() {
-    return of(1024, 4 << 20);
+    return new Limits(1024, 4 << 20, ConnectionBudget.OF_PROCESS.peers(), 1024);
+  }
+
+  /** Returns the limit on the requests that wait for the replica. */
+  public InFlightLimit inFlight() {
+    return inFlight;
+  }
+
+  /** Returns the memory for request bodies and responses. */
+  public TransferBudget transfers() {
+    return transfers;
+  }
+
+  /** Returns the number of open connections. */
+  public int openConnections() {
+    return connections.open();
+  }
+
+  /** Returns how many connections may stay open. */
+  public int maxConnections() {
+    return connections.maxLasting();
+  }
+
+  ConnectionLimit connections() {
+    return connections;
+  }
+
+  FairQueue largeBodies() {
+    return largeBodies;
+  }
+
+  FairQueue threads() {
+    return threads;
   }
 }

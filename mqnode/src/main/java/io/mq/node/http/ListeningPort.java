@@ -14,7 +14,8 @@ import java.util.Optional;
  */
 public final class ListeningPort implements AutoCloseable {
 
-  private static final int BACKLOG = 1024;
+  /** The most that Linux allows by default. A connection that finds it full loses a second. */
+  private static final int BACKLOG = 4096;
 
   private final ServerSocketChannel channel;
   private Optional<PortTls> tls = Optional.empty();

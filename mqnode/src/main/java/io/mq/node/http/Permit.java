@@ -100,4 +100,9 @@ final class Permit {
   Optional<DeniedException> revocation() {
     return Optional.ofNullable(revocation);
   }
+
+  /** Returns the name of the user; empty if there is none, or it is not known yet. */
+  String userName() {
+    return caller.flatMap(Caller::name).orElse("");
+  }
 }

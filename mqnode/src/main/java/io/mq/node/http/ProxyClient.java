@@ -6,11 +6,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.client.BytesRequestContent;
 import org.eclipse.jetty.client.CompletableResponseListener;
+import org.eclipse.jetty.client.Connection;
 import org.eclipse.jetty.client.ContentResponse;
+import org.eclipse.jetty.client.Destination;
+import org.eclipse.jetty.client.DuplexConnectionPool;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
@@ -53,6 +57,33 @@ public final class ProxyClient implements AutoCloseable {
 
   private final HttpClient client = new HttpClient(new HttpClientTransportOverHTTP(1));
 
+  private final Map<Connection, NodePool> connections = new ConcurrentHashMap<>();
+
+  /** Makes the limit hold for all nodes together, by closing idle connections to former leaders. */
+  private final class NodePool extends DuplexConnectionPool {
+    NodePool(Destination node) {
+      super(node, client.getMaxConnectionsPerDestination());
+    }
+
+    @Override
+    protected void onCreated(Connection created) {
+      connections.put(created, this);
+      if (connections.size() > getMaxConnectionCount()) {
+        connections.forEach(
+            (connection, pool) -> {
+              if (pool != this && !pool.isActive(connection)) {
+                connection.close();
+              }
+            });
+      }
+    }
+
+    @Override
+    protected void onRemoved(Connection removed) {
+      connections.remove(removed);
+    }
+  }
+
   /**
    * Starts a client. Requests beyond {@code maxConnections} to one node wait for a free one.
    *
@@ -67,6 +98,7 @@ public final class ProxyClient implements AutoCloseable {
     client.setConnectTimeout(CONNECT_MILLIS);
     client.setIdleTimeout(IDLE_MILLIS);
     client.setMaxConnectionsPerDestination(maxConnections);
+    client.getHttpClientTransport().setConnectionPoolFactory(NodePool::new);
     client.setMaxRequestsQueuedPerDestination(MAX_QUEUED_REQUESTS);
     client.setMaxRequestHeadersSize(MAX_HEADER_BYTES);
     client.setUserAgentField(null);

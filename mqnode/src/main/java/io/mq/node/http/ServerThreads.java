@@ -38,6 +38,24 @@ final class ServerThreads extends QueuedThreadPool {
     }
   }
 
+  /** Jetty would log that the host refuses a thread, and drop the connection that needed it. */
+  @Override
+  protected void startThread() {
+    orDie(super::startThread);
+  }
+
+  /** Runs what may start a thread, and reports a refusal as if nothing had caught it. */
+  static void orDie(Runnable start) {
+    try {
+      start.run();
+    } catch (OutOfMemoryError e) {
+      Thread.currentThread()
+          .getUncaughtExceptionHandler()
+          .uncaughtException(Thread.currentThread(), e);
+      throw e;
+    }
+  }
+
   @Override
   public void execute(Runnable task) {
     // After a response, an HTTP connection reads the next request, which does not block.

@@ -13,6 +13,7 @@ import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.ReplicaStatus;
 import io.mq.node.storage.KnownPeers;
 import io.mq.node.storage.Refusal;
+import io.mq.node.storage.disk.DiskFullException;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
@@ -127,6 +128,8 @@ final class Introductions implements Greeter, FoundingPort, AutoCloseable {
     }
     try {
       return data.peers().meet(peer, greeting, loop.status().raft());
+    } catch (DiskFullException e) {
+      throw new ApiException(ErrorCode.DISK_FULL, e.getMessage()); // The peer dials again.
     } catch (IOException e) {
       onDiskFailure.accept(e);
       throw new ApiException(ErrorCode.STOPPING, "the disk of this node has failed");

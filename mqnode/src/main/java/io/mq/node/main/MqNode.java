@@ -87,12 +87,17 @@ public final class MqNode implements Callable<Integer> {
     // uses the number only to pad a queue, and 16 is right for every heap below 32 GiB.
     System.getProperties().putIfAbsent("org.eclipse.jetty.util.referencesPerCacheLine", "16");
     CommandLine command = arguments.length == 0 ? null : subcommand(arguments[0]);
-    System.exit(
+    if (command == null || command.getCommand() instanceof PodCommand) {
+      NodeProcess.prepare();
+    }
+    int exitCode =
         command == null
             ? commandLine(System::getenv).execute(arguments)
             : namingWhatIsMissing(command)
                 .setExpandAtFiles(false)
-                .execute(Arrays.copyOfRange(arguments, 1, arguments.length)));
+                .execute(Arrays.copyOfRange(arguments, 1, arguments.length));
+    NodeProcess.flushLog();
+    System.exit(exitCode);
   }
 
   /** Returns the command that a first argument names, or null if it is a configuration file. */
@@ -330,16 +335,16 @@ public final class MqNode implements Callable<Integer> {
         .start(
             () -> {
               sleep(STOP_MILLIS);
-              Runtime.getRuntime().halt(ExitCode.SOFTWARE);
+              NodeProcess.halt(ExitCode.SOFTWARE);
             });
     try {
       node.stop();
     } catch (IOException | InterruptedException e) {
       System.err.println("mqnode: failed to stop cleanly: " + e.getMessage());
-      Runtime.getRuntime().halt(ExitCode.SOFTWARE);
+      NodeProcess.halt(ExitCode.SOFTWARE);
     }
     // Without this, the JVM would exit with the code of the signal.
-    Runtime.getRuntime().halt(ExitCode.OK);
+    NodeProcess.halt(ExitCode.OK);
   }
 
   static void sleep(long millis) {

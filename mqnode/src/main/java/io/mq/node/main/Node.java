@@ -439,6 +439,7 @@ final class Node {
       failure.complete(reason);
     }
     if (event instanceof ReplicaEvent.RoleChanged changed) {
+      changed.stepDown().ifPresent(reason -> log.accept("stepped down: " + reason));
       sqs.onLeaderChange(changed.role() == RoleName.LEADER);
     }
     if (event instanceof ReplicaEvent.MembersChanged members) {

@@ -47,7 +47,7 @@ final class NodeFaults implements AutoCloseable {
     if (!allowed) {
       return real;
     }
-    disk = new FaultyDisk(table, real, log, () -> Runtime.getRuntime().halt(ExitCode.SOFTWARE));
+    disk = new FaultyDisk(table, real, log, () -> NodeProcess.halt(ExitCode.SOFTWARE));
     return disk;
   }
 

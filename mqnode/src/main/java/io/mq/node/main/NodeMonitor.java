@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Connects the metrics and probes to the parts of a node, and runs their own port. */
@@ -47,6 +48,8 @@ final class NodeMonitor implements AutoCloseable {
   private final List<Route> routes = new ArrayList<>();
   private Probes probes;
   private volatile LongSupplier transferBytes = () -> 0;
+  private volatile Supplier<Resources.Connections> connections =
+      () -> new Resources.Connections(0, 0);
   private Optional<HttpServer> server = Optional.empty();
 
   /** Creates the monitor before the event loop, which reports to it. */
@@ -118,6 +121,9 @@ final class NodeMonitor implements AutoCloseable {
   /** Starts to watch the client port, and to serve the monitor's own port if there is one. */
   void start(ClientApi clients, Optional<ListeningPort> ownPort, Consumer<String> log) {
     transferBytes = clients::transferBytes;
+    Limits limits = clients.limits();
+    connections =
+        () -> new Resources.Connections(limits.openConnections(), limits.maxConnections());
     Set<String> hostNames = options.config().hostNames();
     server =
         ownPort.map(
@@ -134,7 +140,9 @@ final class NodeMonitor implements AutoCloseable {
         memory.queueBytes(),
         new Resources.Memory(transferBytes.getAsLong(), memory.transferBytes()),
         disk(),
-        tls.map(NodeTls::status).map(NodeMonitor::expiries).orElse(Map.of()));
+        tls.map(NodeTls::status).map(NodeMonitor::expiries).orElse(Map.of()),
+        connections.get(),
+        NodeProcess.droppedLogLines());
   }
 
   private static Map<String, Instant> expiries(AdminState.Tls tls) {

@@ -16,7 +16,12 @@ public record Resources(
     long queueLimitBytes,
     Memory transfers,
     Disk disk,
-    Map<String, Instant> certificates) {
+    Map<String, Instant> certificates,
+    Connections connections,
+    long droppedLogLines) {
+
+  /** The connections of clients, and how many may stay open. */
+  public record Connections(int open, int limit) {}
 
   /** What does not change while a node runs. */
   public record Identity(String node, String clusterId, String version, Instant startedAt) {}

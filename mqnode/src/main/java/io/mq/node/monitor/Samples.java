@@ -127,6 +127,16 @@ final class Samples {
     memory("heap", resources.heap());
     memory("queues", new Resources.Memory(queueBytes, resources.queueLimitBytes()));
     memory("transfers", resources.transfers());
+    gauge("mq_connections", "Open connections of clients.", resources.connections().open());
+    gauge(
+        "mq_connections_limit",
+        "Connections of clients that may stay open.",
+        resources.connections().limit());
+    counter(
+        "mq_log_lines_dropped_total",
+        "Lines that were dropped because standard error was not read.",
+        Labels.EMPTY,
+        resources.droppedLogLines());
     Resources.Disk disk = resources.disk();
     gauge("mq_disk_used_bytes", "Size of the files in the data directory.", disk.usedBytes());
     gauge("mq_disk_free_bytes", "Space on the disk that this node can use.", disk.freeBytes());

@@ -212,9 +212,20 @@ final class OutboundLink implements PeerConnector.Events {
       return;
     }
     try {
-      var _ = timer.schedule(this::dial, millis, TimeUnit.MILLISECONDS);
+      var _ = timer.schedule(this::dialOrDie, millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       closed = true; // the links are being closed
+    }
+  }
+
+  /** The timer would swallow the error of a host that refuses a thread, and never dial again. */
+  private void dialOrDie() {
+    try {
+      dial();
+    } catch (OutOfMemoryError e) {
+      Thread.currentThread()
+          .getUncaughtExceptionHandler()
+          .uncaughtException(Thread.currentThread(), e);
     }
   }
 }

@@ -82,6 +82,11 @@ public final class RaftCore {
     return state.out.finish(state);
   }
 
+  /** Returns true if a write has taken so long that this node must not lead. */
+  public boolean diskIsStalled() {
+    return state.diskIsStalled();
+  }
+
   private void tick() {
     state.tick();
     election.tick();

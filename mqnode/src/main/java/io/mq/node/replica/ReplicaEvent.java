@@ -21,8 +21,13 @@ public sealed interface ReplicaEvent {
   /** Returns a short description for logs and traces. */
   String describe();
 
-  /** The role, the term or the known leader changed. */
-  record RoleChanged(RoleName role, Term term, Optional<NodeId> leader) implements ReplicaEvent {
+  /**
+   * The role, the term or the known leader changed.
+   *
+   * @param stepDown the reason, if this node was the leader until now
+   */
+  record RoleChanged(RoleName role, Term term, Optional<NodeId> leader, Optional<String> stepDown)
+      implements ReplicaEvent {
     @Override
     public String describe() {
       String text = role.name().toLowerCase(java.util.Locale.ROOT).replace('_', '-') + " " + term;

@@ -41,7 +41,7 @@ final class RoleChanges {
     this.proposals = proposals;
     this.compaction = compaction;
     this.outcomeTicks = outcomeTicks;
-    this.reported = current();
+    this.reported = current(Optional.empty());
   }
 
   /** Starts a transfer of leadership. Returns what to carry out, if there is another voter. */
@@ -84,7 +84,7 @@ final class RoleChanges {
       return;
     }
     boolean led = reported.role() == RoleName.LEADER;
-    reported = current();
+    reported = current(led ? Optional.of(stepDownReason()) : Optional.empty());
     environment.observe(reported);
     if (led && transferring) {
       // The new leader has all entries of this one and will most likely commit them.
@@ -97,7 +97,23 @@ final class RoleChanges {
     transferring = false;
   }
 
-  private ReplicaEvent.RoleChanged current() {
-    return new ReplicaEvent.RoleChanged(core.role(), core.term(), core.leader());
+  private String stepDownReason() {
+    if (core.term().isAfter(reported.term())) {
+      return transferring
+          ? "it has handed over to another node"
+          : "another node has begun the term " + core.term();
+    }
+    if (core.diskIsStalled()) {
+      return "a write to its log has not finished in time; its disk is full, slow or hung";
+    }
+    RaftStatus status = core.status();
+    return status.configuration().isVoter(status.self())
+        ? "no majority has answered within the election timeout; the other nodes are down or cut"
+            + " off, or a machine is overloaded"
+        : "it is no longer a voter";
+  }
+
+  private ReplicaEvent.RoleChanged current(Optional<String> stepDown) {
+    return new ReplicaEvent.RoleChanged(core.role(), core.term(), core.leader(), stepDown);
   }
 }

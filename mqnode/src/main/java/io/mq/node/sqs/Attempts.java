@@ -44,8 +44,13 @@ final class Attempts {
     };
   }
 
+  /** Runs the request on a thread when its turn has come. Does not block. */
+  CompletableFuture<HttpResponse> start() throws ApiException {
+    return request.inTurn(this::run);
+  }
+
   /** Blocks until the request has a response, waits for messages or is forwarded. */
-  CompletableFuture<HttpResponse> run() throws ApiException {
+  private CompletableFuture<HttpResponse> run() throws ApiException {
     while (true) {
       long leaderChanges = forwarder.leaderChanges();
       inFlight.acquire();
@@ -59,7 +64,7 @@ final class Attempts {
       } finally {
         inFlight.release();
       }
-      boolean isOver = hasTimedOut() || !isTransient(failure.code());
+      boolean isOver = hasTimedOut() || failure.isThrottled() || !isTransient(failure.code());
       if (isOver || Forwarder.isForwarded(request.http())) {
         // A refusal says nothing about an earlier attempt that may have taken effect.
         throw unknown == null ? failure : unknown;
@@ -81,7 +86,6 @@ final class Attempts {
     return System.nanoTime() - endNanos > TimeUnit.MILLISECONDS.toNanos(waitedMillis);
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // thenCompose unwraps the inner future.
   private CompletableFuture<HttpResponse> forward(String leaderUrl, long leaderChanges) {
     long startNanos = System.nanoTime();
     return forwarder
@@ -99,14 +103,11 @@ final class Attempts {
                 request =
                     request.after(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
               }
-              return request
-                  .http()
-                  .onThread(
-                      () -> {
-                        pause();
-                        return run();
-                      })
-                  .thenCompose(response -> response);
+              return request.inTurn(
+                  () -> {
+                    pause();
+                    return run();
+                  });
             });
   }
 

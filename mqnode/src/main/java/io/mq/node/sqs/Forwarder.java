@@ -3,6 +3,7 @@ package io.mq.node.sqs;
 import static io.mq.node.auth.Authenticator.FORWARDED;
 
 import io.mq.node.auth.Authenticator;
+import io.mq.node.http.ConnectionBudget;
 import io.mq.node.http.HttpRequest;
 import io.mq.node.http.HttpResponse;
 import io.mq.node.http.ProxyClient;
@@ -35,7 +36,7 @@ final class Forwarder implements AutoCloseable {
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
   private final int timeoutMillis;
-  private final int maxReceives;
+  private final int maxConnections;
   private final Semaphore receives;
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
   private final AtomicLong leaderChanges = new AtomicLong();
@@ -45,8 +46,11 @@ final class Forwarder implements AutoCloseable {
 
   Forwarder(int timeoutMillis, int maxReceives) {
     this.timeoutMillis = timeoutMillis;
-    this.maxReceives = maxReceives;
-    this.receives = new Semaphore(maxReceives);
+    this.maxConnections =
+        Math.min(maxReceives + CONNECTIONS_OF_OTHERS, ConnectionBudget.OF_PROCESS.forwarded());
+    // Receives may wait for long, so they must leave connections to the other requests.
+    int ofOthers = Math.min(CONNECTIONS_OF_OTHERS, maxConnections / 2);
+    this.receives = new Semaphore(Math.min(maxReceives, maxConnections - ofOthers));
   }
 
   /** Such a request is not forwarded again. */
@@ -88,13 +92,14 @@ final class Forwarder implements AutoCloseable {
     if (!request.isReceive()) {
       return send(request, leaderUrl, seenChanges);
     }
+    request.http().endTurn();
     if (receives.tryAcquire()) {
       return send(request, leaderUrl, seenChanges).whenComplete((_, _) -> receives.release());
     }
     // No connection is left to wait on. A receive may always return early and empty, so this
     // consumer polls once a second instead.
     return CompletableFuture.supplyAsync(() -> request.after(MAX_WAIT_MILLIS), AFTER_A_SECOND)
-        .thenCompose(impatient -> send(impatient, leaderUrl, seenChanges));
+        .thenCompose(impatient -> impatient.inTurn(() -> send(impatient, leaderUrl, seenChanges)));
   }
 
   @SuppressWarnings("UndefinedEquals") // Futures are compared by identity, as intended.
@@ -131,7 +136,7 @@ final class Forwarder implements AutoCloseable {
 
   private synchronized ProxyClient client(HttpRequest http) {
     if (client == null) {
-      client = new ProxyClient(maxReceives + CONNECTIONS_OF_OTHERS, http);
+      client = new ProxyClient(maxConnections, http);
     }
     return client;
   }

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -39,6 +41,17 @@ record Request(
       }
     }
     return UUID.randomUUID().toString();
+  }
+
+  /** Runs a task in this request's turn. Each operation on each queue has a line of its own. */
+  <T> CompletableFuture<T> inTurn(Supplier<CompletableFuture<T>> task) {
+    String queue;
+    try {
+      queue = queueName();
+    } catch (SqsException e) {
+      queue = ""; // The operation reports that, if it needs a queue.
+    }
+    return http.inTurn(List.of(call.operation(), queue), task);
   }
 
   boolean isReceive() {

@@ -57,15 +57,11 @@ public final class SqsApi implements Route.Api, AutoCloseable {
   }
 
   /** Returns the routes. Older SDKs send requests to the URL of the queue; scripts may use GET. */
-  @SuppressWarnings("FutureReturnValueIgnored") // thenCompose unwraps the inner future.
   public List<Route> routes(ReplicaClient replica, LongPolling polling, Authenticator users) {
     Queues queues = new Queues(replica);
     moveTasks.start(replica, queues, users);
     Operations operations = new Operations(replica, polling, queues, moveTasks);
-    Route.Handler handler =
-        http ->
-            http.onThread(() -> handle(http, operations, replica.inFlight()))
-                .thenCompose(response -> response);
+    Route.Handler handler = http -> handle(http, operations, replica.inFlight());
     String queue = "/" + Queue.ACCOUNT + "/{queue}";
     return List.of(
         route(POST, "/", NodeLimits.MAX_BODY_BYTES, handler),
@@ -85,8 +81,8 @@ public final class SqsApi implements Route.Api, AutoCloseable {
   }
 
   /**
-   * Each attempt is admitted instead of the request: SDKs would give up on a busy node. The body
-   * names the operation, so {@link Operations} has the rights.
+   * A request waits for its turn, and each attempt counts as in flight: SDKs would give up on a
+   * busy node. The body names the operation, so {@link Operations} has the rights.
    */
   private Route route(Route.Method method, String path, int maxBodyBytes, Route.Handler handler) {
     return new Route(
@@ -121,7 +117,7 @@ public final class SqsApi implements Route.Api, AutoCloseable {
           new Request(http, protocol, call, Request.idOf(http), Forwarder.waitedMillis(http));
       return new Attempts(
               request, operations.authorize(request), inFlight, forwarder, timeoutMillis)
-          .run();
+          .start();
     } catch (SqsException e) {
       return CompletableFuture.completedFuture(protocol.error(e));
     }
@@ -154,7 +150,8 @@ public final class SqsApi implements Route.Api, AutoCloseable {
           case null, default ->
               e.code() == ErrorCode.TOPIC_UNKNOWN
                   ? Queues.unknown()
-                  : new SqsException(error(e.code()), e.getMessage());
+                  : new SqsException(
+                      e.isThrottled() ? SqsError.THROTTLED : error(e.code()), e.getMessage());
         };
     HttpResponse response = Protocol.of(http).error(error).header(Headers.ERROR, e.code().name());
     // The next attempt opens a connection, at a shared port perhaps to another node.

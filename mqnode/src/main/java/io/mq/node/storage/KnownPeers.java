@@ -13,6 +13,7 @@ import io.mq.node.raft.Storage;
 import io.mq.node.raft.Storage.Sighting;
 import io.mq.node.raft.Storage.Start;
 import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFullException;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
@@ -277,8 +278,12 @@ public final class KnownPeers implements Restorable {
 
   /** Starts only help to detect old copies, and a node with a full disk must run to be emptied. */
   private void writeIfRoom(Contents next) throws IOException {
-    if (disk.usableBytes() >= ROOM_BYTES) {
-      write(next);
+    try {
+      if (disk.usableBytes() >= ROOM_BYTES) {
+        write(next);
+      }
+    } catch (DiskFullException e) {
+      // The disk has space, but no inode.
     }
   }
 

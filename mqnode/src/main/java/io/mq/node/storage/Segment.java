@@ -8,7 +8,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The segment being written: a preallocated file and the offset where its contents end.
@@ -72,7 +71,7 @@ final class Segment implements Closeable {
       file.write(0, List.of(head));
       file.force();
     } catch (DiskFullException e) {
-      disk.delete(temporary);
+      disk.deleteIfExists(temporary);
       throw e;
     }
     disk.rename(temporary, name);
@@ -159,7 +158,7 @@ final class Segment implements Closeable {
     try {
       file.resize(to);
     } catch (IOException e) {
-      if (!isDiskFull(e) && disk.usableBytes() >= to - from) {
+      if (!DiskFullException.isCauseOf(e) && disk.usableBytes() >= to - from) {
         throw e;
       }
       file.resize(from);
@@ -167,11 +166,6 @@ final class Segment implements Closeable {
       full.addSuppressed(e);
       throw full;
     }
-  }
-
-  private static boolean isDiskFull(IOException e) {
-    String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
-    return message.contains("no space left") || message.contains("quota exceeded");
   }
 
   /** Writes at the end. The space must have been reserved. */

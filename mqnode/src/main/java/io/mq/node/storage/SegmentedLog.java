@@ -176,7 +176,7 @@ public final class SegmentedLog implements Closeable {
    * DiskFullException}.
    */
   public boolean hasRoom() throws IOException {
-    return disk.usableBytes() >= minFreeBytes();
+    return disk.usableBytes() >= minFreeBytes() && disk.canCreateFiles();
   }
 
   /** Returns the free space that {@link #hasRoom} requires. Thread-safe. */
@@ -345,7 +345,7 @@ public final class SegmentedLog implements Closeable {
     long size = body + RecordCodec.FENCE_BYTES;
     try {
       if (!segment.isEmpty() && segment.isTooSmallFor(size)) {
-        roll(settings);
+        rollBefore(size, settings);
       }
       // Reserve space for a seal as well.
       segment.reserve(size + RecordCodec.FENCE_BYTES, settings.reserveBytes());
@@ -358,6 +358,17 @@ public final class SegmentedLog implements Closeable {
     nextBatch++;
     unforced = true;
     sealed = false;
+  }
+
+  /** Without an inode, a segment may grow to twice its size, so that consumers can go on. */
+  private void rollBefore(long batchBytes, LogSettings settings) throws IOException {
+    try {
+      roll(settings);
+    } catch (DiskFullException e) {
+      if (disk.canCreateFiles() || segment.isTooSmallFor(batchBytes - settings.segmentBytes())) {
+        throw e;
+      }
+    }
   }
 
   /** Starts a new segment. Everything in the current one has been forced. */
@@ -412,6 +423,15 @@ public final class SegmentedLog implements Closeable {
       return;
     }
     try {
+      if (!end.isUnderRepair()) {
+        RepairMarker.write(disk, "the node stopped while it replaced its damaged log");
+      }
+    } catch (DiskFullException e) {
+      return;
+    } catch (IOException e) {
+      throw failed(e);
+    }
+    try {
       replaceSegments(writes);
     } catch (LogFailedException e) {
       throw e;
@@ -421,9 +441,6 @@ public final class SegmentedLog implements Closeable {
   }
 
   private void replaceSegments(List<Output.Write> writes) throws IOException {
-    if (!end.isUnderRepair()) {
-      RepairMarker.write(disk, "the node stopped while it replaced its damaged log");
-    }
     long first = segment.number() + 1;
     LogRecord.Header header =
         new LogRecord.Header(

@@ -435,7 +435,9 @@ final class AdminApiTest {
           + "\"commitIndex\":null}";
 
   private void publishLeadership() {
-    events.replica(new ReplicaEvent.RoleChanged(RoleName.LEADER, new Term(3), Optional.of(N1)));
+    events.replica(
+        new ReplicaEvent.RoleChanged(
+            RoleName.LEADER, new Term(3), Optional.of(N1), Optional.empty()));
   }
 
   @Test

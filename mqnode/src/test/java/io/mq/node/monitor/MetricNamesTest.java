@@ -48,7 +48,9 @@ class MetricNamesTest {
             2,
             memory,
             new Resources.Disk(1, 2, 3, 4, 5, 6),
-            Map.of("node", Instant.EPOCH)),
+            Map.of("node", Instant.EPOCH),
+            new Resources.Connections(1, 2),
+            0),
         1);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     PrometheusTextFormatWriter.create().write(out, samples.build());

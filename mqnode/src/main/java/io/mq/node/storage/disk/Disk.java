@@ -22,6 +22,7 @@ public interface Disk {
    * after {@link #forceDirectory()} (lesson 13).
    *
    * @throws java.nio.file.FileAlreadyExistsException if it exists
+   * @throws DiskFullException if there is no room for another file
    */
   DiskFile create(String name) throws IOException;
 
@@ -52,4 +53,9 @@ public interface Disk {
 
   /** Returns the approximate number of bytes that can still be written. */
   long usableBytes() throws IOException;
+
+  /** Returns false while the disk is known to have no room for a file, as when it has no inodes. */
+  default boolean canCreateFiles() throws IOException {
+    return true;
+  }
 }

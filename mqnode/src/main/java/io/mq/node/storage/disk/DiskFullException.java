@@ -1,6 +1,7 @@
 package io.mq.node.storage.disk;
 
 import java.io.IOException;
+import java.util.Locale;
 
 /**
  * The disk has no room for a write. Nothing was written, so the log stays usable and the write can
@@ -18,5 +19,20 @@ public final class DiskFullException extends IOException {
             + " bytes are needed, "
             + usableBytes
             + " are free; free some space and try again");
+  }
+
+  /** Creates the exception for a file that could not be created. */
+  public DiskFullException(String file, IOException cause) {
+    super(
+        "the disk is full: it has no space or no inode for the file "
+            + file
+            + "; delete other files and try again",
+        cause);
+  }
+
+  /** Returns true for ENOSPC and EDQUOT, which Java reports only as texts. */
+  public static boolean isCauseOf(IOException e) {
+    String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
+    return message.contains("no space left") || message.contains("quota exceeded");
   }
 }

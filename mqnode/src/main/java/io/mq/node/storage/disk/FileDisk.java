@@ -2,6 +2,7 @@ package io.mq.node.storage.disk;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -32,6 +33,8 @@ import java.util.Set;
 public final class FileDisk implements Disk, Closeable {
 
   private static final String LOCK = "lock";
+  private static final String PROBE = "probe.tmp";
+  private static final long RETRY_MILLIS = 50;
 
   private static final Set<PosixFilePermission> PRIVATE_FILE =
       PosixFilePermissions.fromString("rw-------");
@@ -40,6 +43,7 @@ public final class FileDisk implements Disk, Closeable {
 
   private final Path directory;
   private final Optional<FileChannel> lock;
+  private volatile boolean lacksInodes;
 
   private FileDisk(Path directory, Optional<FileChannel> lock) throws IOException {
     this.directory = directory;
@@ -90,8 +94,39 @@ public final class FileDisk implements Disk, Closeable {
   }
 
   private static FileChannel openPrivately(Path file, OpenOption... options) throws IOException {
-    return FileChannel.open(
-        file, Set.of(options), PosixFilePermissions.asFileAttribute(PRIVATE_FILE));
+    return withDescriptor(
+        () ->
+            FileChannel.open(
+                file, Set.of(options), PosixFilePermissions.asFileAttribute(PRIVATE_FILE)));
+  }
+
+  private interface Opener<T> {
+    T open() throws IOException;
+  }
+
+  /**
+   * Waits while the process or the machine has no file descriptor left. Callers would take that
+   * error for a broken disk or a damaged file; this way, it is only a slow disk.
+   */
+  private static <T> T withDescriptor(Opener<T> opener) throws IOException {
+    for (boolean isFirst = true; ; isFirst = false) {
+      try {
+        return opener.open();
+      } catch (FileSystemException e) {
+        if (!String.valueOf(e.getReason()).startsWith("Too many open files")) {
+          throw e;
+        }
+        if (isFirst) {
+          System.err.println("mqnode: waiting for a file descriptor: " + e.getMessage());
+        }
+      }
+      try {
+        Thread.sleep(RETRY_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted while waiting for a file descriptor");
+      }
+    }
   }
 
   /** Opens a directory read-only, without a lock. It may be in use by a running node. */
@@ -102,7 +137,8 @@ public final class FileDisk implements Disk, Closeable {
   @Override
   public List<String> list() throws IOException {
     List<String> names = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, Files::isRegularFile)) {
+    try (DirectoryStream<Path> files =
+        withDescriptor(() -> Files.newDirectoryStream(directory, Files::isRegularFile))) {
       files.forEach(file -> names.add(file.getFileName().toString()));
     } catch (DirectoryIteratorException e) {
       throw e.getCause();
@@ -110,6 +146,7 @@ public final class FileDisk implements Disk, Closeable {
       throw e.getCause();
     }
     names.remove(LOCK);
+    names.remove(PROBE);
     names.sort(null);
     return names;
   }
@@ -117,21 +154,45 @@ public final class FileDisk implements Disk, Closeable {
   @Override
   public DiskFile create(String name) throws IOException {
     checkWritable();
-    return new RealFile(
-        openPrivately(
-            directory.resolve(name),
-            StandardOpenOption.CREATE_NEW,
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE));
+    try {
+      return new RealFile(
+          openPrivately(
+              directory.resolve(name),
+              StandardOpenOption.CREATE_NEW,
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE));
+    } catch (FileSystemException e) {
+      if (!DiskFullException.isCauseOf(e)) {
+        throw e;
+      }
+      lacksInodes = true;
+      throw new DiskFullException(name, e);
+    }
+  }
+
+  /** Java cannot ask for the number of free inodes, so after a failure this tries to get one. */
+  @Override
+  public synchronized boolean canCreateFiles() throws IOException {
+    if (lacksInodes) {
+      try {
+        deleteIfExists(PROBE);
+        create(PROBE).close();
+        delete(PROBE);
+        lacksInodes = false;
+      } catch (DiskFullException e) {
+        return false;
+      }
+    }
+    return true;
   }
 
   @Override
   public DiskFile open(String name) throws IOException {
     Path file = directory.resolve(name);
     if (lock.isEmpty()) {
-      return new RealFile(FileChannel.open(file, StandardOpenOption.READ));
+      return new RealFile(openPrivately(file, StandardOpenOption.READ));
     }
-    return new RealFile(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE));
+    return new RealFile(openPrivately(file, StandardOpenOption.READ, StandardOpenOption.WRITE));
   }
 
   @Override
@@ -153,7 +214,7 @@ public final class FileDisk implements Disk, Closeable {
   }
 
   private static void forceDirectory(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+    try (FileChannel channel = openPrivately(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }

@@ -49,6 +49,11 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   @Override
+  public boolean canCreateFiles() throws IOException {
+    return disk.canCreateFiles();
+  }
+
+  @Override
   public long usableBytes() throws IOException {
     return disk.usableBytes();
   }

@@ -8,6 +8,7 @@ import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.SmallFile;
 import io.mq.node.storage.StoredFile;
 import io.mq.node.storage.disk.Disk;
+import io.mq.node.storage.disk.DiskFullException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -138,7 +139,11 @@ public final class Scrubber {
   private void beginRound() throws IOException {
     if (disk.usableBytes() >= ROOM_BYTES) {
       for (Restorable file : smallFiles) {
-        restored.addAll(file.restore());
+        try {
+          restored.addAll(file.restore());
+        } catch (DiskFullException e) {
+          // There is no inode. The next round tries again.
+        }
       }
     }
     List<StoredFile> files = files();
