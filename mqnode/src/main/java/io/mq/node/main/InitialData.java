@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
@@ -177,6 +178,14 @@ final class InitialData {
       throws StartFailedException {
     try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
       return BackupReader.read(in, loader);
+    } catch (NoSuchFileException e) {
+      // Operators delete the backup after a restore, while the option stays in the node's files.
+      throw new StartFailedException(
+          "this node has no data, and the backup "
+              + file
+              + " does not exist; if the node has run before, mount its disk or replace it with"
+              + " mqctl node rejoin, and otherwise copy the backup there",
+          e);
     } catch (IOException e) {
       throw new StartFailedException("backup " + file + " cannot be used: " + e.getMessage(), e);
     }

@@ -116,4 +116,11 @@ final class RestoredBackupTest {
       opened.opened().log().close();
     }
   }
+
+  @Test
+  void a_node_without_data_and_backup_is_told_about_its_disk() throws IOException {
+    Files.delete(backup);
+    String message = assertThrows(StartFailedException.class, () -> restore(MUCH)).getMessage();
+    assertTrue(message.contains("mount its disk or replace it"), message);
+  }
 }
