@@ -46,17 +46,22 @@ class ConsumerFaultsIT {
           CompletableFuture.runAsync(() -> produce(one.session()), Thread::startVirtualThread);
       try {
         for (String step :
-            List.of(
-                "kill-leader",
-                "start all",
-                "pause-leader",
-                "resume all",
-                "isolate-leader",
-                "heal")) {
+            List.of("kill-leader", "start all", "pause-leader", "resume all", "isolate-leader")) {
           int before = deliveries.size();
           waitFor("progress before " + step).until(() -> deliveries.size() > before + 500);
           mqctl.run(step).done();
         }
+        waitFor("the old leader to say why it steps down")
+            .until(
+                () ->
+                    Stream.of("n1", "n2", "n3")
+                        .anyMatch(
+                            node ->
+                                mqctl
+                                    .run("logs " + node)
+                                    .done()
+                                    .contains("stepped down: no majority has answered")));
+        mqctl.run("heal").done();
       } finally {
         isOver = true;
       }
@@ -71,13 +76,6 @@ class ConsumerFaultsIT {
     }
     assertEquals(put.get(), deliveries.size());
     assertEquals(Set.of(1), Set.copyOf(deliveries.values()));
-    waitFor("the reason")
-        .until(
-            () ->
-                mqctl
-                    .run("logs all -n 1000")
-                    .out()
-                    .contains("stepped down: no majority has answered"));
   }
 
   private void produce(MqSession session) {

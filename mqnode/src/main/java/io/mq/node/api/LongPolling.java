@@ -14,6 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
@@ -28,8 +29,8 @@ public final class LongPolling {
   private static final Answer NO_ANSWER =
       new Answer.Failed(ErrorCode.OUTCOME_UNKNOWN, Optional.empty());
 
-  /** How many waits may end at once before the responders slow down. */
-  private static final int BURST = 64;
+  /** How many responses may be ahead of the selector, for each responder. */
+  private static final int AHEAD = 4;
 
   /**
    * How many responses are built at once. Some of them wait for a read, so there are a few more
@@ -51,6 +52,7 @@ public final class LongPolling {
           new LinkedBlockingQueue<>(),
           Thread.ofVirtual().name("responder").factory());
 
+  private final AtomicInteger responses = new AtomicInteger();
   private final ReplicaPort replica;
   private final int timeoutMillis;
 
@@ -100,7 +102,7 @@ public final class LongPolling {
 
   /** Each response leaves work for the selector, behind which all other clients would wait. */
   private void keepPaceWith(Executor selector) {
-    if (responders.getQueue().size() > BURST) {
+    if (responses.incrementAndGet() % AHEAD == 0) {
       CompletableFuture.runAsync(() -> {}, selector)
           .completeOnTimeout(null, 1, TimeUnit.SECONDS)
           .join();

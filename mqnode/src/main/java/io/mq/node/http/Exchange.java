@@ -131,7 +131,8 @@ final class Exchange {
 
   /** Returns what tells the clients of a {@link FairQueue} apart. */
   private Object client() {
-    return List.of(Request.getRemoteAddr(jetty), permit.userName());
+    // A connection that was reset at once has no address.
+    return List.of(String.valueOf(Request.getRemoteAddr(jetty)), permit.userName());
   }
 
   CompletableFuture<Void> awaitTurn(Object kind) throws ApiException {

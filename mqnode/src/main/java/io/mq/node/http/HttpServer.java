@@ -9,9 +9,6 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.UriCompliance.Violation;
 import org.eclipse.jetty.server.ConnectionFactory;
@@ -35,30 +32,14 @@ public final class HttpServer implements AutoCloseable {
   /** The difference in size between the buffers of two of Jetty's pools. */
   private static final int POOL_STEP_BYTES = 4 << 10;
 
-  /**
-   * A virtual thread that loads or initializes a class keeps its carrier thread, also while it
-   * waits for a lock. If the first requests of a node fill all carriers in this way, the holder of
-   * that lock never runs again and the ports stay silent. By default there is one carrier per core.
-   */
-  private static final String CARRIER_THREADS = "jdk.virtualThreadScheduler.parallelism";
-
-  private static final int MIN_CARRIER_THREADS = 32;
-
-  static {
-    if (System.getProperty(CARRIER_THREADS) == null) {
-      int cores = Runtime.getRuntime().availableProcessors();
-      System.setProperty(CARRIER_THREADS, Integer.toString(Math.max(cores, MIN_CARRIER_THREADS)));
-    }
-  }
-
   private final Javalin javalin;
-  private final ExecutorService virtualThreads;
+  private final RequestThreads virtualThreads;
   private final int port;
   private final Optional<PortTls> tls;
   private final Limits limits;
 
   private HttpServer(
-      Javalin javalin, ExecutorService virtualThreads, ListeningPort port, Limits limits) {
+      Javalin javalin, RequestThreads virtualThreads, ListeningPort port, Limits limits) {
     this.limits = limits;
     this.javalin = javalin;
     this.virtualThreads = virtualThreads;
@@ -96,12 +77,12 @@ public final class HttpServer implements AutoCloseable {
       Limits limits,
       RequestObserver observer,
       Consumer<String> log) {
-    ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
-    Executor onThread = task -> ServerThreads.orDie(() -> virtualThreads.execute(task));
-    ServerThreads threads = new ServerThreads(name, onThread);
+    RequestThreads virtualThreads = new RequestThreads();
+    ServerThreads threads = new ServerThreads(name, virtualThreads);
     RouteTable table = new RouteTable(routes);
     Exchange.Port shared =
-        new Exchange.Port(hostNames, users, limits, onThread, threads::onSelector, observer, log);
+        new Exchange.Port(
+            hostNames, users, limits, virtualThreads, threads::onSelector, observer, log);
     boolean requiresTls = port.tls().filter(PortTls::isRequired).isPresent();
     Javalin javalin =
         Javalin.create(
@@ -208,6 +189,6 @@ public final class HttpServer implements AutoCloseable {
   @Override
   public void close() {
     javalin.stop();
-    virtualThreads.shutdownNow();
+    virtualThreads.stop();
   }
 }

@@ -14,7 +14,9 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 final class ServerThreads extends QueuedThreadPool {
 
   private static final int MAX_PLATFORM_THREADS = 16;
-  private static final int MIN_PLATFORM_THREADS = 4;
+
+  /** Two ports, each with an acceptor and a selector, leave one for tasks and one in reserve. */
+  private static final int MIN_PLATFORM_THREADS = 6;
 
   private volatile ManagedSelector selector;
 
@@ -38,21 +40,12 @@ final class ServerThreads extends QueuedThreadPool {
     }
   }
 
-  /** Jetty would log that the host refuses a thread, and drop the connection that needed it. */
   @Override
   protected void startThread() {
-    orDie(super::startThread);
-  }
-
-  /** Runs what may start a thread, and reports a refusal as if nothing had caught it. */
-  static void orDie(Runnable start) {
     try {
-      start.run();
+      super.startThread();
     } catch (OutOfMemoryError e) {
-      Thread.currentThread()
-          .getUncaughtExceptionHandler()
-          .uncaughtException(Thread.currentThread(), e);
-      throw e;
+      // The host refuses another thread. The task is queued, and those that exist will run it.
     }
   }
 

@@ -23,7 +23,7 @@ final class BodyReader {
   private volatile Thread.UncaughtExceptionHandler onThreadDeath;
   private volatile boolean isClosed;
 
-  /** Creates the reader. Its thread starts with the first read. */
+  /** Creates the reader. */
   BodyReader(String name, KeptEntries entries) {
     this.entries = entries;
     this.thread =
@@ -33,6 +33,11 @@ final class BodyReader {
               created.setUncaughtExceptionHandler(onThreadDeath);
               return created;
             });
+  }
+
+  /** Starts the thread now, because the host may refuse one later. */
+  void start() {
+    thread.execute(() -> {});
   }
 
   void onThreadDeath(Thread.UncaughtExceptionHandler handler) {

@@ -152,6 +152,7 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     clock = nanoClock;
     writer.start();
     snapshots.start();
+    bodies.start();
     thread.start();
   }
 

@@ -101,6 +101,7 @@ final class HostLimitsTest {
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
             "-XX:-UsePerfData",
+            "-XX:ActiveProcessorCount=2",
             "-Djdk.net.hosts.file=hosts"));
     command.addAll(List.of(MqNode.class.getName(), "c.json", "0", "--data", "disk/data"));
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
@@ -137,14 +138,9 @@ final class HostLimitsTest {
 
   private void addLearner(String host) throws Exception {
     String learner =
-        "{'add': [{'node': 'n2', 'clientUrl': 'http://%1$s:%2$d', 'peerUrl': 'http://%1$s:%3$d'}]}";
-    assertEquals(
-        200,
-        admin(
-            "members",
-            learner
-                .formatted(host, TestCluster.freePort(), TestCluster.freePort())
-                .replace('\'', '"')));
+        "{'add': [{'node': 'n2', 'clientUrl': 'http://%1$s:%2$d', 'peerUrl': 'http://%1$s:%3$d'}]}"
+            .formatted(host, TestCluster.freePort(), TestCluster.freePort());
+    assertEquals(200, admin("members", learner.replace('\'', '"')));
   }
 
   private void sh(String line) throws Exception {
@@ -250,10 +246,22 @@ final class HostLimitsTest {
   }
 
   @Test
-  void a_node_that_gets_no_thread_stops_and_says_why() throws Exception {
+  void a_flood_takes_few_threads_and_a_node_that_gets_none_stops_and_says_why() throws Exception {
     start("exec " + WITHOUT_ROOT + "\"$@\"");
+
+    List<Socket> senders = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      senders.add(send("GET /?Action=SendMessage&QueueUrl=t&MessageBody=x"));
+    }
+    for (Socket sender : senders) {
+      assertEquals(
+          200,
+          HttpTester.parseResponse(HttpTester.from(sender.getInputStream())).getStatus(),
+          log());
+    }
+    sh("test $(ls /proc/" + node.pid() + "/task | wc -l) -le 100");
+
     sh(WITHOUT_ROOT + "prlimit --nproc=1: --pid " + node.pid());
-    fillSomeSegments();
 
     // The first link to a peer needs new threads.
     assertThrows(

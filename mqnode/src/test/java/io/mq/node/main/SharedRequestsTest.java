@@ -1,5 +1,6 @@
 package io.mq.node.main;
 
+import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -11,6 +12,7 @@ import io.mq.node.main.ClusterWithUsers.Call;
 import io.mq.node.queue.command.Command;
 import io.mq.node.replica.Answer;
 import io.mq.shared.client.ClientSettings;
+import io.mq.shared.client.ConsumerSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.MqSession.LeasedMessage;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -133,6 +136,21 @@ final class SharedRequestsTest {
 
     assertEquals(numbers(next.get()).stream().sorted().toList(), all.stream().sorted().toList());
     assertEquals(0, done(session.topic("t")).bytes());
+  }
+
+  @Test
+  void a_consumer_acknowledges_and_leases_in_one_request_and_survives_the_loss_of_half()
+      throws Exception {
+    start(port -> halves = new NodeMutants.HalfApplying(port, command -> command));
+    done(session.putAll("t", numbers(1000)));
+    List<String> seen = new CopyOnWriteArrayList<>();
+    client.consume(
+        "t",
+        ConsumerSettings.DEFAULT.withLeaseMillis(600_000).withMaxUnacknowledged(8),
+        message -> seen.add(message.text()));
+    waitFor("an empty topic").until(() -> done(session.topic("t")).bytes() == 0);
+    assertEquals(numbers(1000), seen);
+    assertTrue(halves.requests.get() >= 10, "shared requests: " + halves.requests);
   }
 
   @Test

@@ -9,7 +9,7 @@ public final class ConsumerSettings {
   private static final int MAX_THREADS = 1_000;
 
   /** As many receipts as one request can carry. */
-  private static final int MAX_UNACKNOWLEDGED = 1_000;
+  static final int MAX_UNACKNOWLEDGED = 1_000;
 
   private static final int USUAL_UNACKNOWLEDGED = 32;
   private static final long MIN_LEASE_MILLIS = 1_000;

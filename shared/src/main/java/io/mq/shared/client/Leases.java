@@ -2,6 +2,7 @@ package io.mq.shared.client;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -221,11 +222,21 @@ final class Leases {
       }
     }
     // All together, so that there are three requests in the length of a lease.
-    return new Update(Step.RENEW, List.copyOf(held.keySet()));
+    return new Update(
+        Step.RENEW,
+        held.values().stream()
+            .sorted(Comparator.comparingLong(lease -> lease.start - now))
+            .limit(ConsumerSettings.MAX_UNACKNOWLEDGED)
+            .map(lease -> lease.message.receipt)
+            .toList());
   }
 
   private Update begin(Step step) {
-    List<Lease> due = held.values().stream().filter(lease -> isDue(lease, step)).toList();
+    List<Lease> due =
+        held.values().stream()
+            .filter(lease -> isDue(lease, step))
+            .limit(ConsumerSettings.MAX_UNACKNOWLEDGED)
+            .toList();
     due.forEach(lease -> lease.isEndUnderWay = true);
     finished -= step == Step.ACKNOWLEDGE ? due.size() : 0;
     return new Update(step, due.stream().map(lease -> lease.message.receipt).toList());

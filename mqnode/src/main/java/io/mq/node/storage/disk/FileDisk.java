@@ -33,7 +33,7 @@ import java.util.Set;
 public final class FileDisk implements Disk, Closeable {
 
   private static final String LOCK = "lock";
-  private static final String PROBE = "probe.tmp";
+  private static final String PROBE = "lock.tmp";
   private static final long RETRY_MILLIS = 50;
 
   private static final Set<PosixFilePermission> PRIVATE_FILE =
@@ -135,6 +135,8 @@ public final class FileDisk implements Disk, Closeable {
   }
 
   @Override
+  @SuppressWarnings(
+      "StreamResourceLeak") // withDescriptor returns the stream, which is closed here.
   public List<String> list() throws IOException {
     List<String> names = new ArrayList<>();
     try (DirectoryStream<Path> files =
