@@ -5,5 +5,3 @@ sandbox: true
 disk_faults: strict
 # Small, so that the nodes take snapshots, send them and delete segments of the log within seconds.
 snapshots: {everyEntries: 100, segmentBytes: 8192}
-# These nodes start often and live briefly, so the optimizing compiler would only cost time.
-jvm_options: [-XX:TieredStopAtLevel=1]

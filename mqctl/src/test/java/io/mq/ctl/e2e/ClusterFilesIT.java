@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,11 +62,12 @@ class ClusterFilesIT {
       mqctl.run("cluster add").done();
       mqctl.run("cluster remove n3").done();
       final List<String> urls = mqctl.clientUrls("demo");
+      assertTrue(sharesItsCache(mqctl, "demo"));
 
       String exported = mqctl.run("cluster export").done() + "\n";
       assertTrue(exported.contains("number their nodes from n1"), exported);
       assertTrue(exported.contains("data: " + disk), exported);
-      Files.writeString(file, exported);
+      Files.writeString(file, exported + "tuning: throughput\n");
       mqctl.run("cluster down --purge").done();
       assertFalse(Files.exists(disk));
       mqctl.run("cluster up --name again -f " + file).done();
@@ -75,7 +77,8 @@ class ClusterFilesIT {
       assertTrue(Files.isDirectory(disk), "the data is where it was");
       assertEquals(
           facts(exported).replace("name: demo", "name: again"),
-          facts(mqctl.run("cluster export").done()));
+          facts(mqctl.run("cluster export").done().replace("tuning: throughput\n", "")));
+      assertFalse(sharesItsCache(mqctl, "again"));
       mqctl.run("topic create t").done();
     }
   }
@@ -151,5 +154,12 @@ class ClusterFilesIT {
       String arguments = command.substring(command.indexOf(" /", command.indexOf("mqnode/bin")));
       assertTrue(running.endsWith(arguments), running + "\n" + arguments);
     }
+  }
+
+  private static boolean sharesItsCache(Tool mqctl, String cluster) throws IOException {
+    return ProcessHandle.of(mqctl.pids(cluster).getFirst())
+        .flatMap(node -> node.info().commandLine())
+        .orElseThrow()
+        .contains("-XX:ArchiveRelocationMode=0");
   }
 }

@@ -37,9 +37,9 @@ public final class Fields {
   public static final Field<NodeSnapshots> SNAPSHOTS =
       optional("snapshots", ANY, Syntaxes.SNAPSHOTS);
   public static final Field<String> HEAP = optional("heap", ANY, Syntaxes.HEAP_SIZE);
+  public static final Field<String> TUNING = optional("tuning", ANY, Syntaxes.TUNING);
   public static final Field<List<String>> JVM_OPTIONS =
       field("jvm_options", ANY, Syntaxes.JVM_FLAGS, List.of());
-  public static final Field<String> TUNING = optional("tuning", ANY, Syntaxes.TUNING);
   public static final Field<String> DATA = optional("data", ANY, Syntaxes.DATA_FOLDER, EXCLUSIVE);
 
   public static final Field<Integer> SHARED_PORT =
