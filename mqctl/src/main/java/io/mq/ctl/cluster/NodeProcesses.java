@@ -10,6 +10,7 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.Host.Signal;
+import io.mq.ctl.cluster.host.KillMark;
 import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -347,6 +348,7 @@ public final class NodeProcesses {
   private List<NodeRecord> doomed(Collection<NodeId> nodes) {
     List<NodeRecord> running = running(nodes);
     running.forEach(node -> new ExitFile(cluster.folder(), node.id()).delete());
+    running.forEach(node -> new KillMark(cluster.folder(), node).set());
     return running;
   }
 

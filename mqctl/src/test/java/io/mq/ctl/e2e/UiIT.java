@@ -151,6 +151,25 @@ class UiIT {
   }
 
   @Test
+  void a_small_window_shows_every_repair_and_the_legend() throws Exception {
+    try (Browser page = Browser.open(link.toString(), 800, 600)) {
+      mqctl.run("fault add block --from n1 --to n2").done();
+      mqctl.run("pause n5").done();
+      page.awaitTrue("/Resume.*Mend/.test(%s)".formatted(TO_MEND));
+      page.awaitTrue(
+          """
+          [...document.querySelectorAll('#mend button, #key span')].filter((each) => {
+            const box = each.getBoundingClientRect();
+            return each.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2));
+          }).length === 9\
+          """);
+    } finally {
+      mqctl.run("resume all").done();
+      mqctl.run("heal").done();
+    }
+  }
+
+  @Test
   void when_the_text_beside_a_button_changes_then_the_button_keeps_the_focus() throws Exception {
     try (Browser page = Browser.open(link.toString(), 1440, 900)) {
       mqctl.run("fault add block --from n1 --to n2").done();

@@ -5,7 +5,7 @@ import {Recording, isDown} from './recording.js';
 import {Ring} from './ring.js';
 import {closeMenu, isMenuOpen, openMenu} from './menu.js';
 import {byId, listenToTheme, showMoment, under} from './controls.js';
-import {escape} from './shapes.js';
+import {contentKey, escape, logKey} from './shapes.js';
 import {linkItem, listenToRing} from './gestures.js';
 
 /** So many events and reasons stand beside the ring. */
@@ -83,6 +83,8 @@ class Live {
       this.names = names;
       this.state = null;
       ring.hasLogs = now.hasLogs;
+      byId('key').hidden = !now.hasLogs;
+      fill('key', `<p>Log entries:${logKey()}</p><p>${contentKey()}</p>`);
       ring.layout(now.nodes, recording.clients);
     }
     const t = this.past === null ? this.end : this.past;
@@ -212,9 +214,9 @@ class Live {
       paused ? item('Resume it', 'R', 'resume', name) : item('Pause it', 'P', 'pause', name),
       item('Kill it', 'K', 'kill', name),
       ...(own && !paused ? [item('Cut its power', 'O', 'power-loss', name)] : []),
-      item('Cut it off from the others', 'C', 'isolate', name),
+      item('Isolate it from the others', 'C', 'isolate', name),
       ...(own && !paused ? [
-        item('Make its disk slow', 'D', 'fault', 'add', 'slow-force', name, '--delay', '200ms'),
+        item('Make its disk slow', 'D', 'fault', 'add', 'disk-slow', name, '--delay', '200ms'),
         node.role === 'leader' ? item('Hand over its leadership', 'H', 'transfer-leader') : item('Make it stand for election', 'E', 'elect', name),
       ] : []),
       linkItem(this.ring, name, x, y, (...all) => this.linkMenu(...all)),

@@ -4,7 +4,7 @@ import {Clock, SECONDS_PER_MILLI} from './clock.js';
 import {Ring} from './ring.js';
 import {Timeline} from './timeline.js';
 import {byId, showMoment, showPlaying} from './controls.js';
-import {escape, logCell} from './shapes.js';
+import {escape, logKey} from './shapes.js';
 import {isMenuOpen} from './menu.js';
 
 /** Time slows down while the pointer is on a message. */
@@ -191,8 +191,7 @@ export class Player {
       clearTimeout(resizing);
       resizing = setTimeout(() => this.layout(), 60);
     });
-    byId('key').innerHTML = ['written', 'on disk', 'safe'].map((word, how) =>
-      `<span><svg viewBox="-10 -10 20 20">${logCell(0, 0, {kind: 'put', term: 1, text: ''}, how, 17)}</svg>${word}</span>`).join('');
+    byId('key').innerHTML = logKey();
   }
 
   listenToTime() {

@@ -163,7 +163,7 @@ class Playground {
         item('Cut its power', `power-loss ${name}`, 'P'),
         item('Pause it for 2 s', `pause ${name} 2s`, 'F'),
         item('Stall its disk for 2 s', `slow-disk ${name} 2s`, 'D'),
-        item('Cut it off from the others', `partition ${name} | ${this.player.ring.nodes.filter((other) => other !== name).join(' ')}`, 'C'),
+        item('Isolate it from the others', `partition ${name} | ${this.player.ring.nodes.filter((other) => other !== name).join(' ')}`, 'C'),
         ...(node.role === 'leader' ? [] : [item('Make it stand for election', `elect ${name}`, 'E')]),
         linkItem(this.player.ring, name, x, y, (...all) => this.linkMenu(...all)),
       ],

@@ -118,3 +118,14 @@ export const lostShape = (message, k, z, size) => {
   return `<g opacity=".35">${messageShape(message, k, z)}</g><path transform="scale(${k})" d="M-13-13l26 26m0-26l-26 26" style="stroke:var(--fault);stroke-width:4;stroke-linecap:round"/><text ${
     place} style="font-size:${size}px;font-style:italic;fill:var(--fault)">lost</text>`;
 };
+
+const keyOf = (word, kind, text, how) =>
+  `<span><svg viewBox="-10 -10 20 20">${logCell(0, 0, {kind, term: 1, text}, how, 17)}</svg>${word}</span>`;
+
+/** Returns the legend of how far the entries of a log have come. */
+export const logKey = () => ['written', 'on disk', 'safe'].map((word, how) => keyOf(word, 'put', '', how)).join('');
+
+/** Returns the legend of what they contain. */
+export const contentKey = () =>
+  [['new term and colour', 'term', '1'], ['put', 'put', 'a'], ['get', 'get', ''], ['other', 'note', '']]
+      .map(([word, kind, text]) => keyOf(word, kind, text, SAFE)).join('');

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
       "Show nodes, links, throughput and events live",
       "",
       "On a terminal, keys select a node and kill, restart, pause, isolate or heal it;",
-      "q quits. Elsewhere, prints one text frame after another."
+      "? explains, q quits. Elsewhere, prints one text frame after another."
     },
     footer = {
       "  mqctl watch",

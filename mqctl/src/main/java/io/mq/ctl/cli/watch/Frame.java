@@ -25,7 +25,41 @@ final class Frame {
   /** The last line of a frame with a selected node. A narrow screen loses the first ones. */
   private static final List<String> KEYS =
       List.of(
-          "1-9 select", "k kill", "r restart", "p pause/resume", "i isolate", "h heal", "q quit");
+          "1-9 select",
+          "k kill",
+          "r restart",
+          "p pause",
+          "i isolate",
+          "h heal",
+          "? help",
+          "q quit");
+
+  private static final String HELP =
+      """
+      KEYS                  Press any key to go back.
+      up, down, 1-9         select a node
+      k                     kill it with SIGKILL
+      r                     restart it with SIGTERM, or start it if it is down
+      p                     pause it, or resume it
+      i                     isolate it from the other nodes
+      h                     heal: clear all faults
+      Page Up, Page Down    scroll the events
+      q                     quit; the cluster keeps running
+      A key that harms a node asks first.
+
+      COLUMNS
+      TERM, VOTE            the latest election, and the node's vote in it
+      LAST                  the last entry in its log
+      COMMIT                the last entry that it knows to be safe on a majority
+      APPLIED, LAG          the last entry in its queues, and how many it is behind
+      QUEUE                 messages in all topics
+      FAULTS                injected faults that are active
+
+      LINKS                 from the node of the row to the node of the column
+      o                     messages pass
+      x                     the link is cut
+      .                     unknown, because one of the two does not answer
+      """;
 
   /** The columns that a narrow screen loses, in this order. A cut number would be a wrong one. */
   private static final List<String> OPTIONAL =
@@ -70,6 +104,11 @@ final class Frame {
   static List<AttributedString> of(Snapshot snapshot, int width, int height) {
     List<AttributedString> lines = new Frame(snapshot, width).lines(height);
     return lines.stream().limit(height).map(line -> cut(line, width)).toList();
+  }
+
+  /** Returns the page that explains the keys, columns and marks. */
+  static List<AttributedString> help(int width, int height) {
+    return HELP.lines().limit(height).map(line -> cut(new AttributedString(line), width)).toList();
   }
 
   private static AttributedString cut(AttributedString line, int width) {
@@ -242,7 +281,16 @@ final class Frame {
       ids.forEach(to -> row.add(link(from, to)));
       rows.add(row);
     }
-    return align(rows);
+    List<AttributedString> lines = new ArrayList<>(align(rows));
+    AttributedString legend = new AttributedString("o works  x cut  . unknown", DIM);
+    AttributedString beside =
+        AttributedString.join(new AttributedString("    "), lines.getFirst(), legend);
+    if (beside.columnLength() <= width) {
+      lines.set(0, beside);
+    } else {
+      lines.add(legend);
+    }
+    return lines;
   }
 
   private Cell link(NodeId from, NodeId to) {

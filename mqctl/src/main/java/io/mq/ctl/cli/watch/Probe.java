@@ -151,11 +151,11 @@ public final class Probe implements AutoCloseable {
         .orElse(List.of());
   }
 
-  /** Returns true if the node was paused when the probe last asked. */
-  boolean isPaused(NodeId node) {
+  /** Returns true if the node was in that condition when the probe last asked. */
+  boolean is(NodeId node, Condition condition) {
     return found.stream()
         .flatMap(last -> last.health().nodes().stream())
-        .anyMatch(each -> each.id().equals(node) && each.condition() == Condition.PAUSED);
+        .anyMatch(each -> each.id().equals(node) && each.condition() == condition);
   }
 
   /** Returns the current frame as plain text; empty once the cluster is removed. */

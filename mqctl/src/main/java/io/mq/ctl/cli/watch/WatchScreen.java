@@ -1,6 +1,7 @@
 package io.mq.ctl.cli.watch;
 
 import io.mq.ctl.cli.shell.Tty;
+import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,7 @@ public final class WatchScreen {
     ISOLATE,
     HEAL,
     REDRAW,
+    HELP,
     QUIT,
     DIGIT,
     OTHER
@@ -55,6 +57,10 @@ public final class WatchScreen {
   private String message = "";
   private Optional<Future<String>> running = Optional.empty();
   private volatile boolean over;
+  private boolean showsHelp;
+
+  /** The command that waits for a yes; empty if there is no question. */
+  private List<String> asked = List.of();
 
   /** Whether the screen may hold what the display does not know of, as after a resize. */
   private final AtomicBoolean isDirty = new AtomicBoolean(true);
@@ -108,7 +114,13 @@ public final class WatchScreen {
       if (selected.filter(nodes::contains).isEmpty()) {
         selected = nodes.stream().findFirst();
       }
-      Optional<Snapshot> snapshot = probe.snapshot(selected, scrolledBack, message);
+      Optional<Snapshot> snapshot =
+          probe.snapshot(
+              selected,
+              scrolledBack,
+              asked.isEmpty()
+                  ? message
+                  : String.join(" ", asked) + "? y does it, any other key cancels");
       if (snapshot.isEmpty() || selected.isEmpty()) {
         return;
       }
@@ -131,7 +143,10 @@ public final class WatchScreen {
     if (mustClear) {
       display.clear();
     }
-    List<AttributedString> lines = Frame.of(snapshot, size.getColumns(), size.getRows());
+    List<AttributedString> lines =
+        showsHelp
+            ? Frame.help(size.getColumns(), size.getRows())
+            : Frame.of(snapshot, size.getColumns(), size.getRows());
     display.update(coloured ? lines : lines.stream().map(WatchScreen::plain).toList(), -1);
   }
 
@@ -149,6 +164,7 @@ public final class WatchScreen {
     bind(map, Key.BACK, Capability.key_ppage, "\u001b[5~");
     bind(map, Key.FORTH, Capability.key_npage, "\u001b[6~");
     map.bind(Key.REDRAW, KeyMap.ctrl('L'));
+    map.bind(Key.HELP, "?");
     map.bind(Key.KILL, "k");
     map.bind(Key.RESTART, "r", "s");
     map.bind(Key.PAUSE, "p");
@@ -169,6 +185,16 @@ public final class WatchScreen {
   }
 
   private void press(Key key, String typed, ExecutorService worker) {
+    if (showsHelp || !asked.isEmpty()) {
+      message = "";
+      if (!asked.isEmpty() && "y".equalsIgnoreCase(typed)) {
+        act(worker, asked.toArray(String[]::new));
+      }
+      showsHelp = false;
+      asked = List.of();
+      over |= key == Key.QUIT && !"q".equalsIgnoreCase(typed);
+      return;
+    }
     String node = selected.orElseThrow().toString();
     switch (key) {
       case UP -> select(nodes.indexOf(selected.orElseThrow()) - 1);
@@ -176,10 +202,23 @@ public final class WatchScreen {
       case DIGIT -> select(Integer.parseInt(typed) - 1);
       case BACK -> scrolledBack = Math.min(Probe.MAX_EVENTS, scrolledBack + PAGE);
       case FORTH -> scrolledBack = Math.max(0, scrolledBack - PAGE);
-      case KILL -> act(worker, "kill", node);
-      case RESTART -> act(worker, "restart", node);
-      case PAUSE -> act(worker, probe.isPaused(selected.orElseThrow()) ? "resume" : "pause", node);
-      case ISOLATE -> act(worker, "isolate", node);
+      case KILL -> asked = List.of("kill", node);
+      case RESTART -> {
+        if (probe.is(selected.orElseThrow(), Condition.DOWN)) {
+          act(worker, "restart", node);
+        } else {
+          asked = List.of("restart", node);
+        }
+      }
+      case PAUSE -> {
+        if (probe.is(selected.orElseThrow(), Condition.PAUSED)) {
+          act(worker, "resume", node);
+        } else {
+          asked = List.of("pause", node);
+        }
+      }
+      case ISOLATE -> asked = List.of("isolate", node);
+      case HELP -> showsHelp = true;
       case HEAL -> act(worker, "heal");
       case REDRAW -> isDirty.set(true);
       case QUIT -> over = true;

@@ -114,6 +114,12 @@ public record NodeHealth(
     state
         .map(AdminState::divergence)
         .ifPresent(finding -> findings.add("%s has diverged: %s.".formatted(id(), finding)));
+    if (hasDiverged()) {
+      // On a server, node rejoin cannot itself give the node a new name and an empty disk.
+      findings.add(
+          "To replace %1$s on a server, first give it a new name in the cluster file, run mqctl cluster configure, and restart it with its new files and an empty data directory; then run mqctl node rejoin %1$s."
+              .formatted(id()));
+    }
     state
         .map(AdminState::damage)
         .ifPresent(

@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.host.KillMark;
 import io.mq.ctl.cluster.host.PortOwners.Owner;
 import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.host.ThisMachine;
@@ -172,7 +173,8 @@ final class ClusterChecks {
       try {
         Host.load(folder)
             .ifPresentOrElse(
-                state -> addCrashed(state, failures), () -> failures.add(withoutState(folder)));
+                state -> addCrashed(folder, state, failures),
+                () -> failures.add(withoutState(folder)));
       } catch (ClusterException e) {
         failures.add(unreadable(folder, e.getMessage()));
       }
@@ -181,11 +183,12 @@ final class ClusterChecks {
         failures, "states", "the states of all clusters are correct (" + folders.size() + ")");
   }
 
-  private static void addCrashed(ClusterState state, List<CheckResult> failures) {
+  private static void addCrashed(
+      ClusterFolder folder, ClusterState state, List<CheckResult> failures) {
     Host host = Host.of(state);
     for (NodeRecord node : state.nodes()) {
       node.process()
-          .filter(_ -> !host.isAlive(node))
+          .filter(_ -> !host.isAlive(node) && !new KillMark(folder, node).isSet())
           .ifPresent(gone -> failures.add(crashed(state.name(), node.id().toString(), gone.pid())));
     }
     state

@@ -129,7 +129,7 @@ class FrameTest {
 
         puts/s    100 ▁▅█                              gets/s      8 █
 
-        FROM \\ TO  n1  n2  n3
+        FROM \\ TO  n1  n2  n3    o works  x cut  . unknown
         n1             x   .
         n2         o       .
         n3         .   .
@@ -147,7 +147,7 @@ class FrameTest {
     assertTrue(lines.get(3).startsWith("   n1"), lines.get(3));
     assertEquals("Killed n3.", lines.get(28));
     assertEquals(
-        "1-9 select  k kill  r restart  p pause/resume  i isolate  h heal  q quit", lines.get(29));
+        "1-9 select  k kill  r restart  p pause  i isolate  h heal  ? help  q quit", lines.get(29));
   }
 
   @Test

@@ -149,6 +149,7 @@ class DiagnosisTest {
     assertEquals("n2 leads term 4 and can commit.", diagnosis.verdict());
     String reasons = diagnosis.reasons().toString();
     assertTrue(reasons.contains("n1 has diverged: it is in a second cluster."), reasons);
+    assertTrue(reasons.contains("run mqctl cluster configure"), reasons);
     assertTrue(reasons.contains("own messages: n1 (founding b2), n2 (founding a1)."), reasons);
     assertFalse(reasons.contains("cannot talk") || reasons.contains("does not reach"), reasons);
   }
