@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.Setting;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
@@ -61,7 +62,7 @@ class FaultTablesTest {
             .map(
                 kind ->
                     row(
-                        code(Stream.concat(Stream.of(kind.name()), kind.aliases().stream())),
+                        code(Stream.of(kind.name())),
                         kind.summary(),
                         kind.needs().stream()
                             .sorted()
@@ -69,6 +70,15 @@ class FaultTablesTest {
                             .collect(joining(", ")),
                         code(kind.settings().stream().map(Setting::name)))),
         table("| kind |"));
+  }
+
+  @Test
+  void the_table_of_other_names_lists_them_all() throws IOException {
+    assertRows(
+        FaultCatalog.scheduled().stream()
+            .filter(kind -> !FaultNames.others(kind).isEmpty())
+            .map(kind -> row(code(Stream.of(kind.name())), code(FaultNames.others(kind).stream()))),
+        table("| fault | other names |"));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.mq.ctl.cli;
 
+import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.cli.base.Commands;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ErrorHandler;
@@ -48,6 +49,7 @@ import io.mq.ctl.cli.observe.PlaygroundCommand;
 import io.mq.ctl.cli.observe.StatusCommand;
 import io.mq.ctl.cli.observe.UiCommand;
 import io.mq.ctl.cli.observe.WatchCommand;
+import io.mq.ctl.cli.output.ReaderWatch;
 import io.mq.ctl.cli.output.Style;
 import io.mq.ctl.cli.queue.BenchCommand;
 import io.mq.ctl.cli.queue.ConsumeCommand;
@@ -76,6 +78,7 @@ import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -184,7 +187,24 @@ public final class CommandTree implements Commands {
   }
 
   @Override
-  public int run(List<String> words, PrintWriter out, PrintWriter err) {
+  public boolean isUnread(PrintWriter out) {
+    return ReaderWatch.hasEnded(out);
+  }
+
+  @Override
+  public Optional<String> mistake(List<String> words, boolean isWhole) {
+    List<String> line = usualForm(words);
+    try {
+      built.computeIfAbsent(branch(line), this::build).parseArgs(line.toArray(String[]::new));
+      return Optional.empty();
+    } catch (ParameterException e) {
+      return isWhole || e instanceof UnmatchedArgumentException
+          ? Optional.of(ErrorHandler.message(e))
+          : Optional.empty();
+    }
+  }
+
+  private List<String> usualForm(List<String> words) {
     List<String> line = new ArrayList<>(words);
     if (line.isEmpty()) {
       line.add(context.terminals().in() && context.terminals().out() ? "repl" : "--help");
@@ -194,8 +214,23 @@ public final class CommandTree implements Commands {
       line.removeFirst();
     }
     if (line.isEmpty() || line.equals(List.of("--version"))) {
-      line = List.of(line.isEmpty() ? "--help" : "version");
+      return List.of(line.isEmpty() ? "--help" : "version");
     }
+    int first = line.contains("fault") ? skipGlobalOptions(line) : line.size();
+    if (first + 2 < line.size() && line.subList(first, first + 2).equals(List.of("fault", "add"))) {
+      FaultNames.ownCommand(line.get(first + 2))
+          .ifPresent(
+              command -> {
+                line.subList(first, first + 3).clear();
+                line.add(first, command);
+              });
+    }
+    return line;
+  }
+
+  @Override
+  public int run(List<String> words, PrintWriter out, PrintWriter err) {
+    List<String> line = usualForm(words);
     if (!context.enterCommand()) {
       err.println(
           "mqctl: commands are nested more than "

@@ -5,59 +5,25 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.RequestException;
-import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.wire.ErrorCode;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Command lines that need no cluster. */
-class CommandLineTest {
-
-  @TempDir Path temporary;
-
-  private final StringWriter out = new StringWriter();
-  private final StringWriter err = new StringWriter();
-
-  private int mqctl(String... words) {
-    return mqctl(InputStream.nullInputStream(), words);
-  }
-
-  private int mqctl(InputStream in, String... words) {
-    out.getBuffer().setLength(0);
-    err.getBuffer().setLength(0);
-    try (Context context =
-        new Context(
-            Map.of("XDG_STATE_HOME", temporary.toString()),
-            in,
-            new PrintWriter(out),
-            new PrintWriter(err),
-            Terminals.NONE)) {
-      return new CommandTree(context).run(List.of(words));
-    }
-  }
-
-  private static InputStream input(String text) {
-    return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
-  }
+class CommandLineTest extends CommandLineFixture {
 
   @Test
   void help_lists_every_exit_code() {
@@ -148,9 +114,9 @@ class CommandLineTest {
           "fault add reorder",
           "fault add bandwidth",
           "fault add reset",
-          "fault add slow-force",
-          "fault add fail-force",
-          "fault add full-disk",
+          "fault add disk-slow",
+          "fault add disk-fail",
+          "fault add disk-full",
           "fault add bit-flip",
           "fault add torn-tail",
           "fault add clock-drift",
@@ -412,35 +378,6 @@ class CommandLineTest {
     }
   }
 
-  private Path script(String... lines) throws Exception {
-    return Files.writeString(temporary.resolve("story.mq"), String.join("\n", lines));
-  }
-
-  @Test
-  void failed_expectation_reports_file_line_expected_and_actual() throws Exception {
-    Path story = script("say Once upon a time.", "", "expect contains 9999 version");
-
-    assertEquals(1, mqctl("run", story.toString()));
-
-    assertEquals("Once upon a time.\n", out.toString());
-    assertTrue(
-        err.toString()
-            .contains(
-                "mqctl: " + story + ":3: expected output that contains \"9999\", got \"mqctl "),
-        err.toString());
-  }
-
-  @Test
-  void step_waits_before_each_command_and_stops_at_q() throws Exception {
-    Path story = script("say One.", "let v version", "say Two.", "let w version", "say Three.");
-
-    assertEquals(0, mqctl(input("\nq\n"), "run", "--step", story.toString()));
-
-    assertEquals("One.\nTwo.\n", out.toString());
-    assertEquals(
-        "> let v version\n> let w version\nStopped before " + story + ":4.\n", err.toString());
-  }
-
   private void assertRefused(String line, String message) {
     assertEquals(2, mqctl(line.split(" ")), line);
     assertEquals("mqctl: " + message, err.toString().lines().findFirst().orElseThrow());
@@ -485,46 +422,14 @@ class CommandLineTest {
   }
 
   @Test
-  void several_scripts_run_in_turn_and_a_table_says_which_passed() throws Exception {
-    Path a = Files.writeString(temporary.resolve("a.mq"), "expect no version\necho never");
-    Path b = Files.writeString(temporary.resolve("b.mq"), "echo second");
-    String results = "second\nscript\tresult\n%s\tfailed\n%s\tpassed\n".formatted(a, b);
-
-    assertEquals(1, mqctl("run", "-o", "tsv", a.toString(), b.toString()));
-    assertEquals(results, out.toString());
-    assertTrue(err.toString().endsWith("1 of 2 scripts passed.\n"), err.toString());
-    assertEquals(1, mqctl(input("run -o tsv " + temporary + "/*.mq"), "repl"));
-    assertEquals(results, out.toString());
-    assertEquals(0, mqctl("run", b.toString(), b.toString()));
-
-    assertEquals(2, mqctl("run", b.toString(), temporary + "/typo.mq"));
-    assertEquals("", out.toString(), "nothing has run");
-  }
-
-  @Test
-  void a_script_warns_of_a_redirection_but_passes_it_on_as_before() throws Exception {
-    assertEquals(0, mqctl("-q", "run", script("expect fail put t a > f").toString()));
-    assertTrue(err.toString().contains("story.mq:1: scripts have no pipes"), err.toString());
-  }
-
-  @Test
-  void scripts_and_the_shell_stop_when_their_reader_has_ended() throws Exception {
-    for (String lines : List.of("echo a\nsleep 1h", "repeat 999999999 echo a")) {
-      for (List<String> command : List.of(List.of("run", "-"), List.of("repl"))) {
-        Writer closed = Writer.nullWriter();
-        closed.close();
-        StringWriter said = new StringWriter();
-        try (Context context =
-            new Context(
-                Map.of(),
-                input(lines),
-                new PrintWriter(closed),
-                new PrintWriter(said),
-                Terminals.NONE)) {
-          assertEquals(1, new CommandTree(context).run(command));
-        }
-        assertTrue(said.toString().contains("stdout was closed"), said.toString());
-      }
+  void fault_add_takes_the_names_of_other_commands() {
+    for (String line :
+        List.of(
+            "cut-off n1", "terminate n1", "slow --delay 1.5s", "failed-sync n1", "full-disk n1")) {
+      mqctl(("fault add " + line).split(" "));
+      assertTrue(err.toString().contains("there is no cluster yet"), line + ": " + err);
     }
+    assertEquals(2, mqctl("fault", "add", "vanish", "n1"));
+    assertTrue(err.toString().contains("did you mean chaos run --faults vanish?"), err.toString());
   }
 }

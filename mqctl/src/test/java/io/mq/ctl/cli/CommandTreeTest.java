@@ -107,7 +107,15 @@ class CommandTreeTest {
                 Arrays.stream(Effect.Type.values())
                     .flatMap(
                         type -> Stream.concat(Stream.of(type.toString()), type.aliases().stream())),
-                Stream.of("truncate", "client-cut", "client-delay", "client-drop", "lost-reply"))
+                Stream.of(
+                    "slow",
+                    "slow-disk",
+                    "failed-sync",
+                    "truncate",
+                    "client-cut",
+                    "client-delay",
+                    "client-drop",
+                    "lost-reply"))
             .sorted()
             .toList(),
         add.subcommands().keySet().stream().sorted().toList());

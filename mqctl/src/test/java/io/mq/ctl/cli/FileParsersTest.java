@@ -170,7 +170,7 @@ class FileParsersTest {
 
   @Test
   void damaged_schedules() throws Exception {
-    damage("s.yaml", SCHEDULE, ScheduleFile::read);
+    damage("s.yaml", SCHEDULE, file -> ScheduleFile.read(file, _ -> {}));
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.mq.ctl.e2e;
 import io.javalin.Javalin;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
-import io.mq.shared.fault.Effect;
+import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.AdminState;
 import java.io.IOException;
@@ -177,12 +177,14 @@ final class DeclaredInterface implements AutoCloseable {
       }
     }
     names("schedule", "ctl.chaos.schedule.ScheduleFile", "KNOWN");
-    names("schedule faults", "ctl.chaos.schedule.ScheduleFile", "KNOWN_OF_FAULT");
+    names("schedule faults", "ctl.chaos.faults.PlannedFault", "FIELDS");
     names("node configuration", "shared.config.NodeConfigReader", "FIELDS");
     names("node configuration addresses", "shared.config.NodeConfigReader", "ADDRESS_FIELDS");
     List<String> kinds =
         new ArrayList<>(FaultCatalog.scheduled().stream().map(FaultKind::name).toList());
-    Stream.of(Effect.Type.values()).forEach(effect -> kinds.addAll(effect.aliases()));
+    FaultCatalog.scheduled().forEach(kind -> kinds.addAll(FaultNames.others(kind)));
+    // The option takes these too, although it completes only one name for each fault.
+    kinds.forEach(kind -> entries.add("option mqctl chaos run --faults VALUE " + kind));
     kinds.forEach(kind -> entries.add("input schedule kind: " + kind));
     names("topic settings", "node.api.SettingsJson", "NAMES");
     names("message options", "node.api.Requests", "MESSAGE_FIELDS");

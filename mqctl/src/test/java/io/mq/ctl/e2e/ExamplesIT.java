@@ -74,7 +74,12 @@ class ExamplesIT {
     assertTrue(demos.size() >= 2, demos.toString());
     try (Tool mqctl = new Tool()) {
       for (Path demo : demos) {
-        mqctl.run("", "run", demo.toString()).done();
+        Tool.Ended ended = mqctl.run("", "run", demo.toString());
+        assertTrue(
+            ended.done().lines().allMatch(line -> line.length() <= 80 || line.contains("http")),
+            ended.out());
+        assertTrue(
+            ended.err().contains("\nok: ") && ended.err().contains("\nPASSED: "), ended.err());
       }
       assertEquals(1, mqctl.run("cluster list").done().lines().count(), "no cluster is left");
     }

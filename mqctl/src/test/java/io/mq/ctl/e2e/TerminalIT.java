@@ -87,6 +87,9 @@ class TerminalIT {
         second.type("Up", "Up", "Up", "Up", "Up", "Up");
         second.await("> kill followers");
         second.type("C-c");
+        second.awaitAtEnd(")>");
+        second.type("history 4", "Enter");
+        second.await("  sleep 300ms");
         endSession(second);
       }
       assertEquals("two\nlines", mqctl.run("get orders").done());
@@ -175,7 +178,14 @@ class TerminalIT {
       screen.await("FROM \\ TO");
       screen.type(old.substring(1));
       screen.await(">  " + old);
-      screen.type("k");
+      screen.await("o works  x cut  . unknown");
+      screen.type("?");
+      screen.await("A key that harms a node asks first.");
+      screen.type("k", "k");
+      screen.await("kill " + old + "?");
+      screen.type("k", "p");
+      screen.await("pause " + old + "?");
+      screen.type("n", "k", "y");
       screen.await("Killed " + old + ".");
       screen.await("2 of 3 nodes up");
       mqctl.run("wait leader 20s").done();
@@ -185,6 +195,7 @@ class TerminalIT {
       // The events of an election with several rounds fill a small window.
       screen.resize(80, 60);
       screen.await("no longer answers");
+      assertFalse(mqctl.run("doctor").out().contains("was not stopped"));
       screen.type("r");
       screen.await("Restarted " + old + ".");
       screen.await("3 of 3 nodes up");
@@ -195,6 +206,16 @@ class TerminalIT {
     String frame = mqctl.run("watch --frames 1").done();
     assertTrue(frame.startsWith("default   n") && frame.contains("EVENTS"), frame);
     assertFalse(frame.contains("\u001b"), "no codes off a terminal");
+  }
+
+  @Test
+  void lines_that_are_typed_while_the_shell_starts_are_run() throws Exception {
+    try (Tool mqctl = new Tool();
+        Screen screen = sh(mqctl, "exec \"$0\"")) {
+      screen.type("echo 'fir'st", "Enter", "echo 'sec'ond", "Enter");
+      screen.await("first");
+      screen.await("second");
+    }
   }
 
   /** Runs a line of the system's shell, in which $0 is mqctl. */

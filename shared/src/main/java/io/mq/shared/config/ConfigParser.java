@@ -23,9 +23,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -113,6 +115,31 @@ final class ConfigParser {
       throw new ConfigException(e.getMessage());
     }
     return root;
+  }
+
+  /** See {@link ConfigValue#checkRest}. */
+  static void checkRest(
+      String written, boolean json, Collection<String> known, Consumer<String> warnings)
+      throws ConfigException {
+    String found = "";
+    try (JsonParser in = parser(withoutByteOrderMark(written), json)) {
+      in.nextToken();
+      in.skipChildren();
+      for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+        if (found.isEmpty() && token != JsonToken.VALUE_NULL && !in.getText().isEmpty()) {
+          found =
+              "line " + in.currentTokenLocation().getLineNr() + ": the file has a second document";
+        }
+        if (token == JsonToken.FIELD_NAME && known.contains(in.currentName())) {
+          throw new ConfigException(found + "; move its content into the first");
+        }
+      }
+    } catch (IOException e) {
+      found = "the file has invalid text after its first document";
+    }
+    if (!found.isEmpty()) {
+      warnings.accept(found + ", ignored.");
+    }
   }
 
   private static String withoutByteOrderMark(String text) {

@@ -39,6 +39,17 @@ public record ConfigValue(String path, int line, Object value, String written) {
     return ConfigParser.parse(text, json, ifEmpty);
   }
 
+  /**
+   * Warns of anything after the first document of a file, which {@link #parse} does not read.
+   *
+   * @throws ConfigException if it has one of the {@code known} fields, and so was meant to count
+   */
+  public static void checkRest(
+      String text, boolean json, Collection<String> known, Consumer<String> warnings)
+      throws ConfigException {
+    ConfigParser.checkRest(text, json, known, warnings);
+  }
+
   /** Returns a field of this object, if present and not null. */
   public Optional<ConfigValue> field(String name) throws ConfigException {
     return Optional.ofNullable(fields().get(name)).filter(found -> found.value() != null);

@@ -74,6 +74,8 @@ public final class NodeConfigReader {
   public NodeConfig parse(String text, int index) throws ConfigException {
     ConfigValue root = ConfigValue.parse(text, true, "addresses is required");
     root.reportUnknown(FIELDS, warnings);
+    // Never a refusal: a server must start after an upgrade.
+    ConfigValue.checkRest(text, true, List.of(), warnings);
     List<NodeAddress> addresses = addresses(root);
     if (index < 0 || index >= addresses.size()) {
       throw new ConfigException(

@@ -29,7 +29,7 @@ final class Effects {
           .orElse(0L)
           .withOption("--jitter", Unit.TIME, "Maximum deviation from the delay");
 
-  static final Setting<Double> RATE = Setting.decimal("rate").orElse(1.0);
+  static final Setting<Double> RATE = Setting.share("rate").orElse(1.0);
 
   static final Setting<Direction> DIRECTION =
       Setting.choice("direction", List.of(Direction.BOTH, Direction.IN, Direction.OUT));
@@ -46,9 +46,6 @@ final class Effects {
   /** 0 stands for all traffic. */
   static final Setting<Integer> PORT = Setting.number("port", 1, FaultSpec.MAX_PORT).orElse(0);
 
-  /** Fields of the admin API. A schedule may have them, but the run chooses their values. */
-  private static final List<String> IGNORED = List.of("seed", "leaseMillis");
-
   private Effects() {}
 
   /**
@@ -60,15 +57,9 @@ final class Effects {
     return RATE.withDivergingOption("--rate", Unit.RATE, byDefault, description);
   }
 
-  /** Throws an {@link IllegalArgumentException} for unknown settings and values out of range. */
+  /** Throws an {@link IllegalArgumentException} for values out of range. */
   static void check(FaultKind kind, Settings settings) {
     var _ = spec(kind, settings);
-    Set<String> unknown = new TreeSet<>(settings.written().keySet());
-    kind.settings().forEach(setting -> unknown.remove(setting.name()));
-    IGNORED.forEach(unknown::remove);
-    if (!unknown.isEmpty()) {
-      throw new IllegalArgumentException(kind + " has no field " + String.join(", ", unknown));
-    }
   }
 
   private static FaultSpec spec(FaultKind kind, Settings settings) {

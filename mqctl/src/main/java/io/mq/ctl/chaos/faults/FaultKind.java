@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -99,7 +100,10 @@ public record FaultKind(
 
   /** Begins the definition of a fault that has the names of an effect in the admin API. */
   static Builder named(Effect.Type type, String summary) {
-    return new Builder(type.toString(), type.aliases(), summary);
+    // People know disk-full. The API keeps full-disk, which nodes of all releases understand.
+    List<String> names = new ArrayList<>(type.aliases());
+    names.add(type.toString());
+    return new Builder(names.removeFirst(), List.copyOf(names), summary);
   }
 
   /** Returns true if this is its name or an alias. */
@@ -112,12 +116,18 @@ public record FaultKind(
     return impacts.contains(impact);
   }
 
+  /** Reads settings whose names do not come from a user. */
+  public Settings read(Map<String, String> written) {
+    return read(written, _ -> {});
+  }
+
   /**
    * Reads the settings that a user has given.
    *
    * @throws IllegalArgumentException if they are invalid
    */
-  public Settings read(Map<String, String> written) {
+  public Settings read(Map<String, String> written, Consumer<String> warnings) {
+    UnknownSettings.check(this, written.keySet(), warnings);
     Settings values = new Settings(written);
     settings.forEach(values::get);
     if (effect.isPresent()) {

@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.cluster.trigger.Condition;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -24,6 +25,12 @@ public record PlannedFault(
     Settings settings,
     long forMillis,
     Cue cue) {
+
+  /** The fields that every fault of a schedule may have, besides its settings. */
+  public static final List<String> FIELDS =
+      List.of(
+          "at when after during before times unsyncedBytes within threads until kind nodes for"
+              .split(" "));
 
   /** Creates a fault that waits neither for other faults nor for a point. */
   public PlannedFault(
@@ -69,6 +76,11 @@ public record PlannedFault(
   public <T> PlannedFault with(Setting<T> setting, T value) {
     return new PlannedFault(
         atMillis, trigger, kind, name, nodes, settings.with(setting, value), forMillis, cue);
+  }
+
+  /** Returns the same fault with another duration. */
+  public PlannedFault lasting(long millis) {
+    return new PlannedFault(atMillis, trigger, kind, name, nodes, settings, millis, cue);
   }
 
   /** Returns the same fault on other nodes. */

@@ -23,7 +23,7 @@ final class ProcessFaults {
           .build();
 
   static final FaultKind RESTART =
-      stopping("restart", "Kill nodes and start them again at once")
+      stopping("restart", "Kill nodes with SIGKILL and start them again at once")
           .planner(random -> random.instant(random.processes()))
           .injector(KILL.injector())
           .build();

@@ -59,6 +59,18 @@ public record Setting<T>(
                 .orElseThrow(IllegalArgumentException::new));
   }
 
+  /** Returns a setting that is a number or a percentage. */
+  static Setting<Double> share(String name) {
+    return of(name, "a number such as 0.25 or 25%", Setting::parseShare);
+  }
+
+  /** Parses {@code 0.25} or {@code 25%}, or throws a {@link NumberFormatException}. */
+  public static double parseShare(String text) {
+    return text.endsWith("%")
+        ? Double.parseDouble(text.substring(0, text.length() - 1)) / 100
+        : Double.parseDouble(text);
+  }
+
   /** Returns a setting that is any number. */
   public static Setting<Double> decimal(String name) {
     return of(name, "a number", Double::valueOf);

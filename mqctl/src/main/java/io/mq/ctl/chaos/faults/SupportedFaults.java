@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.system.Members;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Suggestions;
 import io.mq.shared.fault.MessageType;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,11 @@ public record SupportedFaults(Traits traits) {
    * @throws ClusterException if the system does not support it
    */
   public FaultKind named(String name) {
-    Optional<FaultKind> kind = FaultCatalog.find(name);
+    Optional<FaultKind> kind = FaultNames.find(name);
+    if (kind.isEmpty() && !FaultNames.similar(name).isEmpty()) {
+      throw ClusterException.usage(
+          "there is no fault \"" + name + "\"" + Suggestions.ending(FaultNames.similar(name)));
+    }
     Optional<String> refusal =
         kind.isPresent() ? traits.offers().refusal(kind.get().needs()) : Optional.of("");
     if (refusal.isPresent()) {

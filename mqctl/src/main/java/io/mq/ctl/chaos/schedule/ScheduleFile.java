@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.schedule;
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
 import io.mq.ctl.chaos.faults.Settings;
@@ -17,13 +18,16 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads and writes schedules as YAML:
@@ -49,21 +53,7 @@ import java.util.stream.Collectors;
 public final class ScheduleFile {
 
   private static final Set<String> KNOWN = Set.of("seed", "duration", "linger", "faults");
-  private static final Set<String> KNOWN_OF_FAULT =
-      Set.of(
-          "at",
-          "when",
-          "after",
-          "during",
-          "before",
-          "times",
-          "unsyncedBytes",
-          "within",
-          "threads",
-          "until",
-          "kind",
-          "nodes",
-          "for");
+
   private static final String REPEATED = "repeated";
   private static final int MAX_TIMES = 1_000_000;
   private static final int MAX_UNSYNCED_BYTES = 1 << 30;
@@ -75,9 +65,9 @@ public final class ScheduleFile {
    *
    * @throws ConfigException if it cannot be read or is invalid
    */
-  public static Schedule read(Path file) throws ConfigException {
+  public static Schedule read(Path file, Consumer<String> warnings) throws ConfigException {
     try {
-      return parse(ConfigValue.read(file));
+      return parse(ConfigValue.read(file), warning -> warnings.accept(file + ", " + warning));
     } catch (NoSuchFileException e) {
       throw new ConfigException("schedule " + file + " does not exist");
     } catch (IOException e) {
@@ -92,8 +82,10 @@ public final class ScheduleFile {
    *
    * @throws ConfigException if it is invalid
    */
-  public static Schedule parse(String text) throws ConfigException {
+  public static Schedule parse(String text, Consumer<String> warnings) throws ConfigException {
     ConfigValue root = ConfigValue.parse(text, false, "the field duration is required");
+    ConfigValue.checkRest(
+        text, false, Stream.concat(KNOWN.stream(), Stream.of("kind")).toList(), warnings);
     for (Map.Entry<String, ConfigValue> field : root.fields().entrySet()) {
       if (!KNOWN.contains(field.getKey())) {
         throw field.getValue().wrong("unknown field; expected seed, duration, linger or faults");
@@ -106,10 +98,15 @@ public final class ScheduleFile {
     ConfigValue duration =
         root.field("duration").orElseThrow(() -> root.wrong("the field duration is required"));
     List<PlannedFault> faults = new ArrayList<>();
+    Set<String> remarks = new HashSet<>();
     Optional<ConfigValue> list = root.field("faults");
     if (list.isPresent()) {
       for (ConfigValue each : list.get().elements()) {
-        faults.add(fault(each));
+        faults.add(fault(each, warnings));
+        String remark = FaultNames.meaning(each.fields().get("kind").text()).remark();
+        if (!remark.isEmpty() && remarks.add(remark)) {
+          warnings.accept(each.place() + remark);
+        }
       }
     }
     return new Schedule(
@@ -121,15 +118,20 @@ public final class ScheduleFile {
         optionalMillis(root, "linger"));
   }
 
-  private static PlannedFault fault(ConfigValue fault) throws ConfigException {
+  private static PlannedFault fault(ConfigValue fault, Consumer<String> warnings)
+      throws ConfigException {
     ConfigValue name =
         fault.field("kind").orElseThrow(() -> fault.wrong("the field kind is required"));
     FaultKind kind = kind(name);
     Optional<ConfigValue> nodes = fault.field("nodes");
     Optional<ConfigValue> when = fault.field("when");
-    Map<String, String> settings = new LinkedHashMap<>();
+    FaultNames.Meaning meaning = FaultNames.meaning(name.text());
+    Map<String, String> settings = new LinkedHashMap<>(meaning.settings());
     for (Map.Entry<String, ConfigValue> field : fault.fields().entrySet()) {
-      if (!KNOWN_OF_FAULT.contains(field.getKey()) && field.getValue().value() != null) {
+      rejectStray(field.getKey(), field.getValue(), nodes.map(ConfigValue::line).orElse(0));
+      if (field.getValue().value() == null) {
+        warnings.accept(field.getValue().place() + "no value, ignored.");
+      } else if (!PlannedFault.FIELDS.contains(field.getKey())) {
         settings.put(field.getKey(), text(field.getValue()));
       }
     }
@@ -137,11 +139,47 @@ public final class ScheduleFile {
         millis(fault, "at"),
         when.isPresent() ? Optional.of(trigger(when.get())) : Optional.empty(),
         kind,
-        name.text(),
-        nodes.isPresent() ? nodes.get().text() : anyNode(fault),
-        settings(fault, kind, settings),
-        millis(fault, "for"),
-        cue(fault));
+        meaning.name(),
+        nodes.isPresent() ? selectors(nodes.get()) : anyNode(fault),
+        settings(fault, kind, settings, warnings),
+        optionalMillis(fault, "for").orElse(meaning.forMillis()),
+        cue(fault, warnings));
+  }
+
+  /**
+   * Within braces, YAML reads {@code nodes: n1, n2} and {@code for:1s} as fields without a value.
+   */
+  private static void rejectStray(String field, ConfigValue value, int nodesLine)
+      throws ConfigException {
+    if (!"".equals(value.value())) {
+      return;
+    }
+    if (field.contains(":")) {
+      throw new ConfigException(value.place() + "a space must follow the colon");
+    }
+    if (value.line() == nodesLine && !PlannedFault.FIELDS.contains(field)) {
+      throw new ConfigException(
+          value.place()
+              + "this is a field without a value; give it one, or write a list in brackets, as in"
+              + " [n1, n2]");
+    }
+  }
+
+  /** A list names nodes, and a list of lists the groups of a partition. */
+  private static String selectors(ConfigValue nodes) throws ConfigException {
+    if (!(nodes.value() instanceof List)) {
+      return nodes.text();
+    }
+    if (nodes.elements().isEmpty()) {
+      throw new ConfigException(nodes.place() + "the list is empty; name at least one node");
+    }
+    List<String> parts = new ArrayList<>();
+    for (ConfigValue element : nodes.elements()) {
+      parts.add(text(element));
+    }
+    return String.join(
+        nodes.elements().stream().anyMatch(each -> each.value() instanceof List) ? " | " : " ",
+        parts);
   }
 
   /** A fault at a point takes whichever node gets there first. */
@@ -149,7 +187,7 @@ public final class ScheduleFile {
     return fault.field("before").isPresent() ? "all" : "random";
   }
 
-  private static Cue cue(ConfigValue fault) throws ConfigException {
+  private static Cue cue(ConfigValue fault, Consumer<String> warnings) throws ConfigException {
     OptionalLong after = optionalMillis(fault, "after");
     OptionalLong during = optionalMillis(fault, "during");
     OptionalLong within = optionalMillis(fault, "within");
@@ -163,6 +201,13 @@ public final class ScheduleFile {
         if (fault.field(field).isPresent()) {
           throw new ConfigException(fault.place() + field + " requires the field before");
         }
+      }
+      if (times.isPresent()) {
+        if (!times.get().wholeNumber().equals(Optional.of(1L))) {
+          throw new ConfigException(
+              fault.place() + "times requires the field before; to repeat a fault, list it again");
+        }
+        warnings.accept(fault.place() + "times has no effect without the field before.");
       }
       var _ = unsyncedBytes(fault, false);
       return new Cue(after, during, Optional.empty());
@@ -222,17 +267,21 @@ public final class ScheduleFile {
     String text = name.text();
     String known =
         FaultCatalog.scheduled().stream().map(FaultKind::name).collect(Collectors.joining(", "));
-    return FaultCatalog.find(text)
+    List<String> near = FaultNames.similar(text);
+    String expected =
+        near.isEmpty() ? "one of " + known : "a fault such as " + String.join(" or ", near);
+    return FaultNames.find(text)
         .orElseThrow(
             () ->
                 new ConfigException(
-                    name.place() + "expected one of " + known + "; got \"" + text + "\""));
+                    name.place() + "expected " + expected + "; got \"" + text + "\""));
   }
 
-  private static Settings settings(ConfigValue fault, FaultKind kind, Map<String, String> written)
+  private static Settings settings(
+      ConfigValue fault, FaultKind kind, Map<String, String> written, Consumer<String> warnings)
       throws ConfigException {
     try {
-      return kind.read(written);
+      return kind.read(written, warning -> warnings.accept(fault.place() + warning));
     } catch (IllegalArgumentException e) {
       throw new ConfigException(fault.place() + e.getMessage());
     }
@@ -263,8 +312,9 @@ public final class ScheduleFile {
   }
 
   private static long millis(ConfigValue time) throws ConfigException {
+    String text = time.scalar();
     try {
-      return Durations.parseMillis(time.text());
+      return Durations.parseMillis(text);
     } catch (ConfigException e) {
       throw new ConfigException(time.place() + e.getMessage());
     }

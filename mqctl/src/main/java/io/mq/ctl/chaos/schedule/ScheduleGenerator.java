@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.schedule;
 
+import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.RandomFault;
 import io.mq.ctl.chaos.faults.SupportedFaults;
@@ -81,10 +82,13 @@ public final class ScheduleGenerator {
 
   private static PlannedFault plan(
       String kind, Random random, Traits system, long at, long longestMillis) {
-    return new SupportedFaults(system)
-        .named(kind)
-        .planner()
-        .orElseThrow()
-        .apply(new RandomFault(kind, random, system, at, longestMillis));
+    FaultNames.Meaning meaning = FaultNames.meaning(kind);
+    PlannedFault fault =
+        new SupportedFaults(system)
+            .named(kind)
+            .planner()
+            .orElseThrow()
+            .apply(new RandomFault(meaning.name(), random, system, at, longestMillis));
+    return meaning.forMillis() > 0 ? fault.lasting(meaning.forMillis()) : fault;
   }
 }

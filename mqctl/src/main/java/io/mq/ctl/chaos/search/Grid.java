@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
@@ -106,6 +107,17 @@ record Grid(Layout layout, Traits traits) {
         .toList();
   }
 
+  /** Returns the name of the first outage that has a fault, or else the word itself. */
+  static String outageWith(String fault) {
+    return Stream.of(Outage.values())
+        .filter(
+            outage ->
+                outage.faults().stream().anyMatch(its -> FaultNames.areSame(its.kind(), fault)))
+        .map(Outage::word)
+        .findFirst()
+        .orElse(fault);
+  }
+
   private static FaultKind kind(Outage.Fault fault) {
     return FaultCatalog.find(fault.kind()).orElseThrow();
   }
@@ -116,7 +128,7 @@ record Grid(Layout layout, Traits traits) {
    * @throws ClusterException if it names something else, or leaves nothing to try
    */
   Selection check(Selection typed) {
-    Selection selection = typed.among(layout.targets());
+    Selection selection = typed.among(layout.targets(), Grid::outageWith);
     Optional<String> mistake = selection.mistake(layout.targets());
     if (mistake.isPresent()) {
       throw ClusterException.usage(mistake.get());

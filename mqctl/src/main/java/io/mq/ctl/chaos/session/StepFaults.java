@@ -4,8 +4,10 @@ import io.mq.ctl.chaos.faults.AimedFault;
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.Injected;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.Settings;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.system.SystemUnderTest;
@@ -21,6 +23,7 @@ import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -171,10 +174,13 @@ final class StepFaults {
                     nodes.select(word.group()).stream()
                         .map(NodeId::toString)
                         .collect(Collectors.joining(" ")));
+    FaultNames.Meaning meaning = FaultNames.meaning(name);
+    Map<String, String> all = new LinkedHashMap<>(meaning.settings());
+    all.putAll(settings);
     PlannedFault fault;
     try {
-      fault =
-          new PlannedFault(0, Optional.empty(), kind, name, resolved, kind.read(settings), 0, cue);
+      Settings values = kind.read(all, warning -> System.err.println("mqctl: " + warning));
+      fault = new PlannedFault(0, Optional.empty(), kind, meaning.name(), resolved, values, 0, cue);
     } catch (IllegalArgumentException e) {
       throw ClusterException.usage(name + ": " + e.getMessage() + ".");
     }

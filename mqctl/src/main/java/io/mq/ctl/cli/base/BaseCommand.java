@@ -1,6 +1,5 @@
 package io.mq.ctl.cli.base;
 
-import io.mq.ctl.cli.complete.Suggestions;
 import io.mq.ctl.cli.output.Printer;
 import io.mq.ctl.cli.output.ReaderWatch;
 import io.mq.ctl.cli.output.Style;
@@ -17,6 +16,7 @@ import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
+import io.mq.ctl.support.Suggestions;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.id.NodeId;
 import java.io.PrintWriter;
@@ -206,8 +206,18 @@ public abstract class BaseCommand implements Callable<Integer> {
 
   private void say(String message) {
     out().flush(); // A terminal shows both streams.
-    err().println(Style.escaped(message));
+    err().println(forAudience(Style.escaped(message)));
     err().flush();
+  }
+
+  /**
+   * Breaks the long lines of a script at spaces. Elsewhere they stay whole, so that a command in
+   * them can be copied.
+   */
+  protected String forAudience(String message) {
+    return context().terminals().err() && context().scriptCluster().isPresent()
+        ? message.lines().map(line -> style().wrapped(line, 0)).collect(Collectors.joining("\n"))
+        : message;
   }
 
   protected Progress progress() {

@@ -1,6 +1,6 @@
 package io.mq.ctl.cli.base;
 
-import io.mq.ctl.cli.complete.Suggestions;
+import io.mq.ctl.support.Suggestions;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.wire.ErrorCode;
 import java.util.List;

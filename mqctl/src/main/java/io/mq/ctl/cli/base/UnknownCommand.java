@@ -1,11 +1,14 @@
 package io.mq.ctl.cli.base;
 
-import io.mq.ctl.cli.complete.Suggestions;
+import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.cluster.script.Keywords;
+import io.mq.ctl.support.Suggestions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -68,6 +71,19 @@ public final class UnknownCommand {
     String unknown = "unknown command \"" + group + words.getFirst() + "\"";
     if (group.isEmpty() && words.getFirst().equals("mqnode")) {
       return unknown + "; it is another program, so run it in the shell of your system.";
+    }
+    Optional<FaultKind> fault = FaultNames.find(words.getFirst());
+    if (fault.isPresent() && (group.isEmpty() || group.equals("fault add "))) {
+      String word = words.getFirst();
+      boolean canBeAdded =
+          fault.get().effect().isPresent()
+              || fault.get().damage().isPresent()
+              || word.equals("block");
+      return unknown
+          + Suggestions.ending(
+              List.of(
+                  FaultNames.ownCommand(word)
+                      .orElse((canBeAdded ? "fault add " : "chaos run --faults ") + word)));
     }
     List<String> meant = meant(parent, words.getFirst().toLowerCase(Locale.ROOT));
     // In "list topics", the next word says which one.

@@ -141,12 +141,18 @@ final class ChaosCrashCommand extends BaseCommand {
 
   @Option(
       names = "--only",
+      converter = EventName.class,
       paramLabel = "EVENT",
       split = ",",
       description = "Events to test: ${COMPLETION-CANDIDATES} (default: all)")
   List<Event> only = new ArrayList<>();
 
-  @Option(names = "--skip", paramLabel = "EVENT", split = ",", description = "Events to leave out")
+  @Option(
+      names = "--skip",
+      converter = EventName.class,
+      paramLabel = "EVENT",
+      split = ",",
+      description = "Events to leave out")
   List<Event> skip = new ArrayList<>();
 
   @Option(

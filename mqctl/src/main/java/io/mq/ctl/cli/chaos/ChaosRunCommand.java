@@ -3,6 +3,7 @@ package io.mq.ctl.cli.chaos;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.load.Connector;
@@ -176,11 +177,16 @@ final class ChaosRunCommand extends JudgingCommand {
     choices.minimum = Optional.ofNullable(minimum);
     choices.faults =
         Optional.ofNullable(faults).map(kinds -> kinds.equals(List.of("none")) ? List.of() : kinds);
+    choices.faults.orElse(List.of()).stream()
+        .map(name -> FaultNames.meaning(name).remark())
+        .filter(remark -> !remark.isEmpty())
+        .distinct()
+        .forEach(this::note);
     choices.intervalMillis = Optional.ofNullable(interval).map(TimeSpan::millis);
     choices.longestMillis = Optional.ofNullable(longest).map(TimeSpan::millis);
     choices.durationMillis = Optional.ofNullable(duration).map(TimeSpan::millis);
     if (schedule != null) {
-      choices.schedule = Optional.of(ScheduleFile.read(schedule));
+      choices.schedule = Optional.of(ScheduleFile.read(schedule, this::warn));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.chaos;
 
+import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.report.JunitFile;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -140,6 +142,10 @@ final class ChaosSearchCommand extends BaseCommand {
     requireRange("--confirm", confirmations, 1, MAX_CONFIRMATIONS);
     if (jobs != null) {
       requireRange("--jobs", jobs, 1, MAX_JOBS);
+    }
+    if (Stream.concat(only.stream(), skip.stream())
+        .anyMatch(word -> word.matches("(.*:)?restart"))) {
+      note(FaultNames.RESTART);
     }
     Choices choices = choices();
     boolean hasOwnLimit = choices.backWithinMillis.isPresent();

@@ -3,6 +3,7 @@ package io.mq.ctl.cli.fault;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.Setting;
 import io.mq.ctl.chaos.faults.Setting.Unit;
 import io.mq.ctl.cli.base.BaseCommand;
@@ -52,7 +53,7 @@ import picocli.CommandLine.Parameters;
       "  mqctl fault add delay --delay 200ms --from leader --types append --lease 30s",
       "  mqctl fault add block --from n1 --to n2,n3",
       "  mqctl fault add drop --rate 20%% --shape bridge",
-      "  mqctl fault add slow-force leader --delay 500ms"
+      "  mqctl fault add disk-slow leader --delay 500ms"
     })
 final class FaultAddCommand extends CommandGroup {
 
@@ -86,7 +87,7 @@ final class FaultAddCommand extends CommandGroup {
     spec.usageMessage()
         .description(description.toArray(String[]::new))
         .footer("  mqctl fault add " + kind + " " + escaped(kind.example()));
-    spec.aliases(kind.aliases().toArray(String[]::new));
+    spec.aliases(FaultNames.others(kind).toArray(String[]::new));
     kind.settings()
         .forEach(setting -> setting.option().ifPresent(own -> spec.addOption(option(own))));
     if (kind.name().equals(Effect.Type.CLOCK_JUMP.toString())) {
@@ -121,10 +122,7 @@ final class FaultAddCommand extends CommandGroup {
                 ? -Durations.parseMillis(text.substring(1))
                 : Durations.parseMillis(text);
         case BYTES, N -> Long.parseLong(text);
-        case RATE ->
-            text.endsWith("%")
-                ? Double.parseDouble(text.substring(0, text.length() - 1)) / 100
-                : Double.parseDouble(text);
+        case RATE -> Setting.parseShare(text);
       };
     } catch (NumberFormatException e) {
       String expected = option.unit() == Unit.RATE ? "a rate such as 10% or 0.1" : "a whole number";

@@ -87,7 +87,7 @@ public record Style(boolean colored, boolean terminal, IntSupplier columns) {
 
   /** Formats the text of a script's {@code say}. */
   public String narration(String text) {
-    return color("[36m", text);
+    return color("[36m", wrapped(text, 0));
   }
 
   /** Colors words that describe the state of a node or check. */

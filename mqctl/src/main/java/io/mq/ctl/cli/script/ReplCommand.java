@@ -43,7 +43,7 @@ public final class ReplCommand extends BaseCommand {
       runOnTerminal(commands);
       return ExitCode.OK;
     }
-    try (LineReader lines = new TextLines(context().in(), "")) {
+    try (LineReader lines = new TextLines(context().in(), "", this::warn)) {
       return ExitCode.of(run(commands, lines));
     }
   }

@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.PatternSyntaxException;
 import picocli.CommandLine.Command;
@@ -40,8 +41,10 @@ import picocli.CommandLine.Parameters;
     description = {
       "Run scripts of commands",
       "",
-      "Stops at the first command that fails and prints its line, what was expected and",
-      "what happened. Besides commands, a script may contain:",
+      "Checks a file for typos first. Stops at the first command that fails, and prints",
+      "its line, what was expected and what happened.",
+      "",
+      "Besides commands, a script may contain:",
       "",
       "  say TEXT, echo TEXT, sleep TIME     # starts a comment",
       "  let NAME COMMAND                    sets {NAME} to the output of the command;",
@@ -160,7 +163,6 @@ public final class RunCommand extends BaseCommand {
           ErrorHandler.print(e, err());
           result = "failed";
           hasFailed = true;
-          isStopped = out().checkError();
         }
       }
       table.add(script, result);
@@ -175,18 +177,32 @@ public final class RunCommand extends BaseCommand {
       throws IOException {
     InputStream file =
         script.equals(STDIN) ? context().in() : Files.newInputStream(requireFile(Path.of(script)));
-    Optional<PrintWriter> echo = isQuiet() && !step ? Optional.empty() : Optional.of(err);
+    Consumer<String> echo =
+        line -> {
+          if (step || !isQuiet()) {
+            err.println(forAudience(Style.escaped(line)));
+            err.flush();
+          }
+        };
     Script.Pause pause = line -> !step || waitForEnter(keys, err, line);
     // Scripts run without confirmation.
     Function<String, Optional<String>> outerPrompt = context().setPrompt(Context.UNATTENDED);
     Optional<ScriptCluster> outerCluster = context().scriptCluster();
     try (ScriptCluster cluster = new ScriptCluster(context());
-        LineReader lines = new TextLines(file, script);
+        LineReader lines = new TextLines(file, script, this::warn);
         Interpreter interpreter =
             new Interpreter(commands(context()), out, err, style()::narration)) {
       context().setScriptCluster(Optional.of(cluster));
       interpreter.set("here", folder(script));
-      return new Script(interpreter, echo, pause).run(lines);
+      Script whole = new Script(interpreter, echo, pause);
+      // A pipe can be read only once, and its writer may wait for the results of its first lines.
+      if (!script.equals(STDIN) && Files.isRegularFile(Path.of(script))) {
+        try (LineReader ahead =
+            new TextLines(Files.newInputStream(Path.of(script)), script, _ -> {})) {
+          whole.check(ahead);
+        }
+      }
+      return whole.run(lines);
     } finally {
       context().setScriptCluster(outerCluster);
       context().setPrompt(outerPrompt);

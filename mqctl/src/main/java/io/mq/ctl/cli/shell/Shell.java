@@ -4,7 +4,7 @@ import io.mq.ctl.cluster.script.Interpreter;
 import io.mq.ctl.cluster.script.Keywords;
 import io.mq.ctl.cluster.script.LineReader;
 import io.mq.ctl.cluster.script.LineReader.Line;
-import io.mq.ctl.cluster.script.Operators;
+import io.mq.ctl.cluster.script.Pitfalls;
 import io.mq.ctl.cluster.script.ScriptException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -73,10 +73,7 @@ public final class Shell {
       if (List.of("exit", "quit", "\\q", ":q").contains(text)) {
         break;
       }
-      if (interpreter.isUnread()) {
-        err.println("mqctl: stdout was closed; the remaining lines were not run.");
-        return FAILED;
-      }
+
       remember(text);
       int exitCode = run(next.get().text(), lines);
       out.flush();
@@ -114,7 +111,9 @@ public final class Shell {
 
   private int run(String text, LineReader lines) {
     try {
-      Operators.first(text)
+      // A person can type the line again, but a program relies on what earlier releases did.
+      Pitfalls.operator(text)
+          .filter(_ -> lines.isTyped())
           .ifPresent(
               word -> {
                 throw new ScriptException(
@@ -122,6 +121,7 @@ public final class Shell {
                         + "Run the line in your system's shell, or quote \"%s\" if it is text."
                             .formatted(word));
               });
+      Pitfalls.of(text).forEach(interpreter::warn);
       String[] words = text.strip().split("\\s+", 2);
       String rest = words.length == 1 ? "" : words[1];
       switch (words[0]) {

@@ -208,7 +208,13 @@ public final class TerminalLines implements io.mq.ctl.cluster.script.LineReader 
   }
 
   @Override
+  public boolean isTyped() {
+    return true;
+  }
+
+  @Override
   public List<String> history() {
+    reader.getHistory().attach(reader); // JLine would read the file only at the first prompt.
     List<String> lines = new ArrayList<>();
     reader.getHistory().forEach(entry -> lines.add(entry.line()));
     return lines;

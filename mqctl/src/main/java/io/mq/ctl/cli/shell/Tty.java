@@ -19,7 +19,9 @@ public final class Tty implements AutoCloseable {
   public static Tty open() throws IOException {
     // Otherwise JLine delivers one Ctrl-C twice: as a key and as a signal.
     System.setProperty(TerminalBuilder.PROP_SOFTWARE_SIGNALS, "false");
-    return new Tty(TerminalBuilder.builder().system(true).dumb(true).build(), true);
+    // The probe for grapheme clusters would discard all that was typed or pasted so far.
+    return new Tty(
+        TerminalBuilder.builder().system(true).dumb(true).graphemeCluster(false).build(), true);
   }
 
   /** Returns the same terminal for another user, whose {@link #close} has no effect. */

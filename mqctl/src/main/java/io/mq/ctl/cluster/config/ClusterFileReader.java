@@ -2,6 +2,7 @@ package io.mq.ctl.cluster.config;
 
 import io.mq.ctl.cluster.config.ClusterFile.Node;
 import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.support.Suggestions;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import io.mq.shared.config.InitialState;
@@ -90,8 +91,10 @@ public final class ClusterFileReader {
     return parse(json, true).at(folder, warnings);
   }
 
-  private static ConfigValue root(String text, boolean json) throws ConfigException {
-    return ConfigValue.parse(text, json, "nodes is required");
+  private ConfigValue root(String text, boolean json) throws ConfigException {
+    ConfigValue root = ConfigValue.parse(text, json, "nodes is required");
+    ConfigValue.checkRest(text, json, FIELDS, warnings);
+    return root;
   }
 
   private ClusterFile cluster(ConfigValue root) throws ConfigException {
@@ -227,7 +230,8 @@ public final class ClusterFileReader {
         warnings.accept(
             field.getValue().place()
                 + (forNodes ? "applies to node configuration files only" : "unknown field")
-                + ", ignored.");
+                + ", ignored"
+                + Suggestions.ending(forNodes ? List.of() : Suggestions.of(field.getKey(), known)));
       }
     }
   }

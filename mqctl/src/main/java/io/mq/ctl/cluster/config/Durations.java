@@ -1,13 +1,18 @@
 package io.mq.ctl.cluster.config;
 
 import io.mq.shared.config.ConfigException;
+import java.math.BigDecimal;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations such as {@code 500ms}, {@code 10s}, {@code 2m} and {@code 1h}. */
+/** Durations such as {@code 500ms}, {@code 10s}, {@code 1.5h}, {@code 1m30s} and {@code 0}. */
 public final class Durations {
 
-  private static final Pattern FORM = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
+  private static final String NUMBER = "([0-9]{1,9}(?:\\.[0-9]{1,9})?|\\.[0-9]{1,9}) ?";
+  private static final Pattern FORM =
+      Pattern.compile("(?:Nh ?)?(?:Nm ?)?(?:Ns ?)?(?:Nms)?|0".replace("N", NUMBER));
+  private static final List<Long> UNIT_MILLIS = List.of(3_600_000L, 60_000L, 1_000L, 1L);
 
   private Durations() {}
 
@@ -19,16 +24,22 @@ public final class Durations {
   /** Parses a duration into milliseconds. */
   public static long parseMillis(String text) throws ConfigException {
     Matcher matcher = FORM.matcher(text.strip());
-    if (!matcher.matches()) {
+    if (text.isBlank() || !matcher.matches()) {
       throw new ConfigException(
           "expected a duration such as 500ms, 10s or 2m; got \"" + text + "\"");
     }
-    long number = Long.parseLong(matcher.group(1));
-    return switch (matcher.group(2)) {
-      case "ms" -> number;
-      case "s" -> number * 1_000;
-      case "m" -> number * 60_000;
-      default -> number * 3_600_000;
-    };
+    BigDecimal millis = BigDecimal.ZERO;
+    for (int unit = 0; unit < UNIT_MILLIS.size(); unit++) {
+      String number = matcher.group(unit + 1);
+      if (number != null) {
+        millis =
+            millis.add(new BigDecimal(number).multiply(BigDecimal.valueOf(UNIT_MILLIS.get(unit))));
+      }
+    }
+    try {
+      return millis.longValueExact();
+    } catch (ArithmeticException e) {
+      throw new ConfigException("expected a duration in whole milliseconds; got \"" + text + "\"");
+    }
   }
 }

@@ -12,6 +12,20 @@ public interface CommandRunner {
    */
   int run(List<String> words, PrintWriter out, PrintWriter err);
 
+  /**
+   * Returns what is wrong with a command line, without running it.
+   *
+   * @param isWhole false if these are only its first words
+   */
+  default Optional<String> mistake(List<String> words, boolean isWhole) {
+    return Optional.empty();
+  }
+
+  /** Returns whether the reader of an output has ended, as {@code head} does. */
+  default boolean isUnread(PrintWriter out) {
+    return out.checkError();
+  }
+
   /** Returns a runner for another thread; empty if commands cannot run concurrently. */
   default Optional<CommandRunner> forBackground() {
     return Optional.empty();

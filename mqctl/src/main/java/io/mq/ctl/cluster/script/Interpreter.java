@@ -10,9 +10,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,6 +47,17 @@ public final class Interpreter implements AutoCloseable {
   private static final String COUNTER = "i";
   private static final String SAY = "say ";
   private static final int MAX_KEYWORDS = 32;
+
+  /** In a dry run, the value of a variable that only a real command could tell. */
+  private static final String UNKNOWN = "\0";
+
+  /** Repeating these has no use once nothing reads the output. */
+  private static final Set<String> ONLY_PRINT =
+      Set.of("echo", "say", "status", "peek", "select", "events", "logs", "explain", "version");
+
+  /** A longer output may be a token, which must not end up in the log of a CI job. */
+  private static final int MAX_SHOWN_VALUE = 24;
+
   private static final long RETRY_MILLIS = 50;
   private static final long BACKGROUND_MILLIS = 60_000;
 
@@ -60,6 +72,8 @@ public final class Interpreter implements AutoCloseable {
   private final PrintWriter out;
   private PrintWriter err;
   private int depth;
+  private boolean isDryRun;
+  private Consumer<String> onExpected = _ -> {};
   private final UnaryOperator<String> narration;
   private final Map<String, String> variables = new LinkedHashMap<>();
   private final Background background = new Background();
@@ -81,12 +95,40 @@ public final class Interpreter implements AutoCloseable {
     this.narration = narration;
   }
 
-  /** Returns whether the reader of the output has ended, as {@code head} does. */
-  public boolean isUnread() {
-    return out.checkError();
+  /** Returns an interpreter that runs nothing, and throws for the lines that cannot be run. */
+  Interpreter dryRun() {
+    PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+    Interpreter dry = new Interpreter(runner, nowhere, nowhere);
+    dry.isDryRun = true;
+    dry.variables.putAll(variables);
+    return dry;
   }
 
-  void warn(String message) {
+  /** Reports what each command has answered that met an expectation. */
+  void onExpected(Consumer<String> listener) {
+    onExpected = listener;
+  }
+
+  /** Returns a line with the values of its variables, for people. */
+  String expanded(String line) {
+    return VARIABLE
+        .matcher(line)
+        .replaceAll(
+            found -> {
+              String value = variables.getOrDefault(found.group(1), found.group());
+              boolean isShown =
+                  (value.length() <= MAX_SHOWN_VALUE || found.group(1).equals("here"))
+                      && !line.startsWith("\\", found.start() - 1);
+              return Matcher.quoteReplacement(isShown ? value : found.group());
+            });
+  }
+
+  boolean isUnread() {
+    return runner.isUnread(out);
+  }
+
+  /** Prints a warning. */
+  public void warn(String message) {
     err.println("mqctl: " + message);
     err.flush();
   }
@@ -150,7 +192,24 @@ public final class Interpreter implements AutoCloseable {
   }
 
   private int command(List<Word> words) {
-    return runner.run(substitute(words), out, err);
+    return isDryRun ? checkCommand(substitute(words)) : runner.run(substitute(words), out, err);
+  }
+
+  private int checkCommand(List<String> words) {
+    List<String> known = words.stream().takeWhile(word -> !word.contains(UNKNOWN)).toList();
+    Optional<String> mistake = runner.mistake(known, known.size() == words.size());
+    if (mistake.isPresent()) {
+      throw new ScriptException(mistake.get());
+    }
+    return 0;
+  }
+
+  /**
+   * Returns the argument of a keyword. A dry run takes {@code example} for one that it cannot know.
+   */
+  private String argument(List<Word> words, String example) {
+    String text = words.isEmpty() ? "" : substitute(words.subList(0, 1)).getFirst();
+    return isDryRun && text.contains(UNKNOWN) ? example : text;
   }
 
   private int print(String text) {
@@ -167,9 +226,9 @@ public final class Interpreter implements AutoCloseable {
     return 0;
   }
 
-  private static void pause(long millis) {
+  private void pause(long millis) {
     try {
-      Thread.sleep(millis);
+      Thread.sleep(isDryRun ? 0 : millis);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ScriptException("interrupted");
@@ -179,7 +238,7 @@ public final class Interpreter implements AutoCloseable {
   /** Parses the first word as a time. */
   private long millis(String keyword, List<Word> words) {
     try {
-      return Durations.parseMillis(words.isEmpty() ? "" : substitute(words).getFirst());
+      return Durations.parseMillis(argument(words, "1s"));
     } catch (ConfigException e) {
       throw new ScriptException(keyword + ": " + e.getMessage());
     }
@@ -207,12 +266,15 @@ public final class Interpreter implements AutoCloseable {
   }
 
   private int repeat(List<Word> words) {
-    Matcher range = RANGE.matcher(words.isEmpty() ? "" : substitute(words).getFirst());
+    Matcher range = RANGE.matcher(argument(words, "1"));
     if (!range.matches() || words.size() < 2) {
       throw new ScriptException("usage: repeat N COMMAND, such as: repeat 100 put t m{i}");
     }
     long first = range.group(2) == null ? 1 : Long.parseLong(range.group(1));
     long last = Long.parseLong(range.group(range.group(2) == null ? 1 : 2));
+    if (range.group(2) != null && first > last) {
+      warn("repeat " + range.group() + " runs nothing, because it only counts upwards.");
+    }
     String outerCounter = variables.get(COUNTER);
     try {
       for (long i = first; i <= last; i++) {
@@ -226,8 +288,8 @@ public final class Interpreter implements AutoCloseable {
         if (i < last && Thread.currentThread().isInterrupted()) {
           throw new ScriptException("interrupted");
         }
-        if (i < last && isUnread()) {
-          throw new ScriptException("stdout was closed; stopped after " + i + " of " + last);
+        if (isDryRun || (ONLY_PRINT.contains(words.get(1).text()) && out.checkError())) {
+          break;
         }
       }
       return 0;
@@ -256,7 +318,13 @@ public final class Interpreter implements AutoCloseable {
       throw new ScriptException("usage: expect \"TEXT\" COMMAND");
     }
     Word first = words.getFirst();
-    switch (first.quoted() ? "" : first.text()) {
+    String kind = first.quoted() ? "" : first.text();
+    if (isDryRun
+        && (kind.equals("fail")
+            || (kind.equals("exit") && !words.get(1).text().matches("[01345]")))) {
+      return 0; // A mistake may be just what it expects.
+    }
+    switch (kind) {
       case "fail" -> {
         Result result = capture(words.subList(1, words.size()));
         check(result.exitCode() != 0, "a failure", result);
@@ -270,7 +338,12 @@ public final class Interpreter implements AutoCloseable {
         String text = substitute(words).get(1);
         Result result = capture(words.subList(2, words.size()));
         boolean met = result.exitCode() == 0 && result.out().contains(text);
-        check(met, "output that contains \"" + text + "\"", result);
+        check(
+            met,
+            "output that contains \"" + text + "\"",
+            met && result.out().length() > MAX_SHOWN_VALUE
+                ? new Result(0, "contains " + words.get(1).text(), "")
+                : result);
       }
       default -> {
         String text = substitute(words).getFirst();
@@ -282,10 +355,14 @@ public final class Interpreter implements AutoCloseable {
     return 0;
   }
 
-  private static void check(boolean met, String expected, Result actual) {
-    if (!met) {
+  private void check(boolean met, String expected, Result actual) {
+    if (!met && !isDryRun) {
       throw new ScriptException("expected " + expected + ", got " + actual.describe());
     }
+    onExpected.accept(
+        actual.exitCode() == 0
+            ? actual.out()
+            : "failed as expected: " + actual.err().replaceFirst("^mqctl: ", ""));
   }
 
   private record Result(int exitCode, String out, String err) {
@@ -302,6 +379,9 @@ public final class Interpreter implements AutoCloseable {
     if (words.isEmpty()) {
       throw new ScriptException("missing command");
     }
+    if (isDryRun) {
+      return new Result(command(words), UNKNOWN, "");
+    }
     StringWriter printed = new StringWriter();
     StringWriter messages = new StringWriter();
     int exitCode;
@@ -316,6 +396,9 @@ public final class Interpreter implements AutoCloseable {
   private int within(List<Word> words) {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis("within", words));
     List<Word> command = commandAfterTime("within", words);
+    if (isDryRun) {
+      return run(command);
+    }
     while (true) {
       try {
         StringWriter messages = new StringWriter();
@@ -335,7 +418,11 @@ public final class Interpreter implements AutoCloseable {
 
   private int timeout(List<Word> words) {
     List<Word> command = commandAfterTime("timeout", words);
-    Timeout timeout = new Timeout(millis("timeout", words));
+    long millis = millis("timeout", words);
+    if (isDryRun) {
+      return run(command);
+    }
+    Alarm timeout = new Alarm(millis);
     int exitCode = 0;
     ScriptException failure = null;
     boolean expired;
@@ -356,43 +443,12 @@ public final class Interpreter implements AutoCloseable {
     return exitCode;
   }
 
-  /** Interrupts the thread that created it after a time. */
-  private static final class Timeout {
-
-    private final AtomicBoolean over = new AtomicBoolean();
-    private final Thread timer;
-
-    Timeout(long millis) {
-      Thread watched = Thread.currentThread();
-      timer =
-          Thread.ofVirtual()
-              .start(
-                  () -> {
-                    try {
-                      Thread.sleep(millis);
-                      if (over.compareAndSet(false, true)) {
-                        watched.interrupt();
-                      }
-                    } catch (InterruptedException e) {
-                      Thread.currentThread().interrupt(); // Cancelled.
-                    }
-                  });
-    }
-
-    /** Stops the timer. Returns whether it had expired, and clears its interrupt if so. */
-    boolean cancel() {
-      boolean expired = !over.compareAndSet(false, true);
-      timer.interrupt();
-      if (expired) {
-        var _ = Thread.interrupted();
-      }
-      return expired;
-    }
-  }
-
   private int startInBackground(List<Word> words) {
     if (words.isEmpty()) {
       throw new ScriptException("usage: background COMMAND");
+    }
+    if (isDryRun) {
+      return run(words);
     }
     CommandRunner concurrent =
         runner
@@ -413,6 +469,12 @@ public final class Interpreter implements AutoCloseable {
   }
 
   private int awaitBackground(List<Word> words) {
+    if (words.size() > 2) {
+      warn(
+          "wait background takes only a time; ignored \""
+              + text(words.subList(2, words.size()))
+              + "\".");
+    }
     background.await(
         words.size() > 1 ? millis("wait background", words.subList(1, 2)) : BACKGROUND_MILLIS, out);
     return 0;

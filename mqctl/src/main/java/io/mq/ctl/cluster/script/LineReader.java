@@ -22,6 +22,11 @@ public interface LineReader extends AutoCloseable {
     return List.of();
   }
 
+  /** Returns true if a person types the lines at a terminal. */
+  default boolean isTyped() {
+    return false;
+  }
+
   /** Clears the screen, if the lines come from a terminal. */
   default void clearScreen() {}
 

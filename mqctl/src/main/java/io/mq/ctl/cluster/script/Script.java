@@ -2,15 +2,19 @@ package io.mq.ctl.cluster.script;
 
 import io.mq.ctl.cluster.script.LineReader.Line;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Runs the lines of a script until one fails. */
 public final class Script {
 
   private final Interpreter interpreter;
-  private final Optional<PrintWriter> echo;
+  private final Transcript transcript;
   private final Pause pause;
+
+  /** The first line whose messages nobody read, or null. */
+  private String unread;
 
   /** Called before each command, for {@code --step}. */
   public interface Pause {
@@ -22,16 +26,39 @@ public final class Script {
   /**
    * Creates a script.
    *
-   * @param echo where to print each command before it runs, if anywhere
+   * @param echo prints the lines of the {@link Transcript}
    */
-  public Script(Interpreter interpreter, Optional<PrintWriter> echo, Pause pause) {
+  public Script(Interpreter interpreter, Consumer<String> echo, Pause pause) {
     this.interpreter = interpreter;
-    this.echo = echo;
+    this.transcript = new Transcript(echo);
+    interpreter.onExpected(transcript::expected);
     this.pause = pause;
   }
 
   /**
-   * Runs all lines.
+   * Looks for mistakes without running anything, so that a typo does not leave a cluster half
+   * changed.
+   *
+   * @throws ScriptException for the first one
+   */
+  public void check(LineReader lines) throws IOException {
+    try (Interpreter dry = interpreter.dryRun()) {
+      for (Optional<Line> next = lines.next(); next.isPresent(); next = lines.next()) {
+        try {
+          var _ = dry.run(next.get().text());
+        } catch (ScriptException e) {
+          throw new ScriptException(
+              next.get().place()
+                  + ": nothing was run: "
+                  + e.getMessage()
+                  + Pitfalls.invisibleCause(next.get().text()));
+        }
+      }
+    }
+  }
+
+  /**
+   * Runs all lines, also if nothing reads their output.
    *
    * @return false if {@link Pause} ended the script early
    * @throws ScriptException if a line fails
@@ -45,46 +72,55 @@ public final class Script {
       if (text.isEmpty() || text.startsWith("#")) {
         continue;
       }
-      if (interpreter.isUnread()) {
-        throw new ScriptException("stdout was closed; stopped before " + line.place() + ".");
-      }
-      if (!text.startsWith("echo ") && !text.startsWith("say ")) {
-        echo.ifPresent(
-            to -> {
-              to.println("> " + text);
-              to.flush();
-            });
+      if (text.startsWith("say ")) {
+        transcript.narration();
+      } else if (!text.startsWith("echo ")) {
+        transcript.command(interpreter.expanded(text));
         if (!pause.proceed(line)) {
           return false;
         }
       }
       runLine(line.place().isEmpty() ? "" : line.place() + ": ", line.text());
+      transcript.endLine();
     }
     try {
       interpreter.finish();
     } catch (ScriptException e) {
       throw new ScriptException(end + e.getMessage());
     }
+    if (unread != null) {
+      throw new ScriptException(
+          unread
+              + "stdout was closed, so the messages stay in their topic. The other lines have"
+              + " run.");
+    }
+    transcript.passed();
     return true;
   }
 
   private void runLine(String place, String text) {
-    // Only a warning, because scripts have always got such words as text.
-    Operators.first(text)
-        .ifPresent(
-            word ->
-                interpreter.warn(
-                    "%sscripts have no pipes or redirections, so \"%s\" is an argument; quote it if you mean that."
-                        .formatted(place, word)));
+    Pitfalls.of(text).forEach(warning -> interpreter.warn(place + warning));
     int exitCode;
     try {
       exitCode = interpreter.run(text);
     } catch (ScriptException e) {
       throw new ScriptException(place + e.getMessage());
     }
-    if (exitCode != 0) {
+    if (exitCode == 1 && receives(text) && interpreter.isUnread()) {
+      unread = unread == null ? place : unread;
+    } else if (exitCode != 0) {
       throw new ScriptException(
           place + "expected \"" + text.strip() + "\" to succeed, got exit code " + exitCode);
     }
+  }
+
+  /**
+   * Such a command fails without a reader, because it removes only the messages that it has
+   * printed.
+   */
+  private static boolean receives(String line) {
+    List<String> words = Words.of(line).stream().map(Words.Word::text).toList();
+    int command = Keywords.commandIndex(words);
+    return command < words.size() && List.of("get", "consume").contains(words.get(command));
   }
 }

@@ -32,6 +32,7 @@ public final class Utf8Lines implements Closeable {
   private final InputStream in;
   private final String name;
   private int number;
+  private boolean isAtEnd;
 
   /** Creates a reader whose errors call the input {@code name}. */
   public Utf8Lines(InputStream in, String name) {
@@ -50,6 +51,7 @@ public final class Utf8Lines implements Closeable {
       }
       line.write(next);
     }
+    isAtEnd = next < 0;
     if (next < 0 && line.size() == 0) {
       return Optional.empty();
     }
@@ -74,9 +76,9 @@ public final class Utf8Lines implements Closeable {
     return new InvalidLineException("line " + number + " of " + name + " " + problem);
   }
 
-  /** Returns the number of the last line, from 1. */
-  int number() {
-    return number;
+  /** Returns true if the last line had no line feed. */
+  boolean isAtEnd() {
+    return isAtEnd;
   }
 
   /** Returns true if more input has arrived already. */

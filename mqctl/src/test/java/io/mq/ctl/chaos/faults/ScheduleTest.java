@@ -126,13 +126,13 @@ class ScheduleTest {
   void reads_what_it_writes() throws ConfigException {
     Schedule drawn = ScheduleGenerator.generate(3, KINDS, FIVE, 1_500, 30_000);
 
-    assertEquals(drawn, ScheduleFile.parse(ScheduleFile.write(drawn)));
+    assertEquals(drawn, parse(ScheduleFile.write(drawn)));
   }
 
   @Test
   void faults_can_wait_for_a_condition() throws ConfigException {
     Schedule schedule =
-        ScheduleFile.parse(
+        parse(
             """
             duration: 20s
             faults:
@@ -177,8 +177,7 @@ class ScheduleTest {
       assertTrue(refused.getMessage().contains("got \"" + kind + "\""), refused.getMessage());
     }
     Schedule restricted =
-        ScheduleFile.parse(
-            "duration: 9s\nfaults:\n  - kind: drop\n    rate: 0.5\n    messages: vote\n");
+        parse("duration: 9s\nfaults:\n  - kind: drop\n    rate: 0.5\n    messages: vote\n");
     ClusterException refused =
         assertThrows(
             ClusterException.class,
@@ -192,7 +191,7 @@ class ScheduleTest {
   @Test
   void faults_of_clients_and_ports_reach_the_nodes_as_they_were_written() throws ConfigException {
     Schedule schedule =
-        ScheduleFile.parse(
+        parse(
             """
             duration: 9s
             faults:
@@ -232,8 +231,7 @@ class ScheduleTest {
   void the_documented_fault_drops_one_type_of_messages_from_one_node_to_another() throws Exception {
     String page = Files.readString(Path.of("../docs/testing/maelstrom.md"));
     Schedule schedule =
-        ScheduleFile.parse(
-            page.substring(page.lastIndexOf("```yaml") + 7, page.lastIndexOf("```")));
+        parse(page.substring(page.lastIndexOf("```yaml") + 7, page.lastIndexOf("```")));
     new SupportedFaults(new Traits(3, FakeSystem.OFFERS, false, Selectable.ANY, 0))
         .require(schedule.faults());
     List<FaultPlan> active = new ArrayList<>();
@@ -324,6 +322,10 @@ class ScheduleTest {
   }
 
   private static String error(String text) {
-    return assertThrows(ConfigException.class, () -> ScheduleFile.parse(text)).getMessage();
+    return assertThrows(ConfigException.class, () -> parse(text)).getMessage();
+  }
+
+  private static Schedule parse(String text) throws ConfigException {
+    return ScheduleFile.parse(text, _ -> {});
   }
 }

@@ -29,7 +29,7 @@ class AgendaTest {
         - {kind: power-loss, nodes: same, after: 500ms}
       """;
 
-  private final Agenda agenda = new Agenda(ScheduleFile.parse(SCHEDULE).faults());
+  private final Agenda agenda = new Agenda(parse(SCHEDULE).faults());
   private final List<Agenda.Item> items = agenda.waiting();
 
   AgendaTest() throws ConfigException {}
@@ -73,8 +73,8 @@ class AgendaTest {
 
   @Test
   void cues_survive_being_saved_and_mistakes_in_them_are_named() throws ConfigException {
-    Schedule schedule = ScheduleFile.parse(SCHEDULE);
-    assertEquals(schedule, ScheduleFile.parse(ScheduleFile.write(schedule)));
+    Schedule schedule = parse(SCHEDULE);
+    assertEquals(schedule, parse(ScheduleFile.write(schedule)));
 
     Map.of(
             "before: fsync log",
@@ -88,9 +88,12 @@ class AgendaTest {
         .forEach(
             (fields, expected) -> {
               String text = "duration: 1s\nfaults: [{kind: kill, " + fields + "}]";
-              String message =
-                  assertThrows(ConfigException.class, () -> ScheduleFile.parse(text)).getMessage();
+              String message = assertThrows(ConfigException.class, () -> parse(text)).getMessage();
               assertTrue(message.contains(expected), message);
             });
+  }
+
+  private static Schedule parse(String text) throws ConfigException {
+    return ScheduleFile.parse(text, _ -> {});
   }
 }

@@ -157,4 +157,18 @@ class GridTest {
         .map(PlannedFault::describe)
         .toList();
   }
+
+  @Test
+  void only_and_skip_take_the_names_of_schedules_unless_a_service_has_that_name() {
+    List<Service> services = List.of(new Service("n1", "delay", "delay", "n1", true, Set.of()));
+    Selection typed =
+        new Selection(
+            List.of("isolate", "delay", "delay:terminate", "failed-sync before sync *"),
+            List.of("restart", "long-cut", "client-delay"));
+    assertEquals(
+        new Selection(
+            List.of("cut-off", "delay", "delay:restart", "disk-fail before sync *"),
+            List.of("restart", "long-cut", "slow")),
+        typed.among(services, Grid::outageWith));
+  }
 }

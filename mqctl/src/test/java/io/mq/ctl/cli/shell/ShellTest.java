@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cluster.script.Interpreter;
-import io.mq.ctl.cluster.script.TextLines;
-import java.io.ByteArrayInputStream;
+import io.mq.ctl.cluster.script.LineReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ShellTest {
@@ -19,6 +19,8 @@ class ShellTest {
   private final List<String> ran = new ArrayList<>();
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
+
+  private boolean isTyped = true;
 
   private int session(String... lines) throws IOException {
     PrintWriter to = new PrintWriter(err, true);
@@ -32,9 +34,22 @@ class ShellTest {
             to);
     return new Shell(interpreter, new PrintWriter(out), to)
         .run(
-            new TextLines(
-                new ByteArrayInputStream(String.join("\n", lines).getBytes(StandardCharsets.UTF_8)),
-                ""));
+            new LineReader() {
+              private final Iterator<String> rest = List.of(lines).iterator();
+
+              @Override
+              public Optional<Line> next() {
+                return rest.hasNext() ? Optional.of(new Line("", rest.next())) : Optional.empty();
+              }
+
+              @Override
+              public boolean isTyped() {
+                return isTyped;
+              }
+
+              @Override
+              public void close() {}
+            });
   }
 
   @Test
@@ -96,5 +111,22 @@ class ShellTest {
     List<String> help = out.toString().lines().toList();
     assertTrue(help.size() > 10 && help.size() < 23, out.toString());
     assertTrue(help.stream().allMatch(line -> line.length() <= 80), out.toString());
+  }
+
+  @Test
+  void a_program_gets_its_operators_stored_as_text_with_a_warning() throws IOException {
+    isTyped = false;
+    assertEquals(0, session("put t <5ms", "put t >=1.2"));
+    assertEquals(List.of("put t <5ms", "put t >=1.2"), ran);
+    assertEquals(2, err.toString().lines().count());
+  }
+
+  @Test
+  void json_that_loses_its_quotes_is_stored_as_before_with_a_warning() throws IOException {
+    session("put t '{\"id\":1}' \"{\\\"id\\\":1}\" \"[a b]\" {name}\"s x\" --attribute k=\"a b\"");
+    assertEquals("", err.toString());
+    session("put t [\"a\"]", "put t { \"id\": 1 }", "put t \"{\"id\":1}\"", "put t {\"id\":1}");
+    assertEquals("put t {id:1}", ran.getLast());
+    assertEquals(4, err.toString().lines().filter(line -> line.contains("single quotes")).count());
   }
 }

@@ -18,7 +18,7 @@ class DurationsTest {
 
   @Test
   void anything_else_is_refused_in_a_sentence() {
-    for (String text : new String[] {"", "10", "s", "-1s", "1.5s", "10 seconds"}) {
+    for (String text : new String[] {"", "10", "s", "-1s", "1m30", "1s1m", "1,5s", "10 seconds"}) {
       ConfigException wrong =
           assertThrows(ConfigException.class, () -> Durations.parseMillis(text));
       assertEquals(

@@ -71,13 +71,14 @@ class InterpreterTest {
     PrintWriter out = new PrintWriter(printed);
     PrintWriter err = new PrintWriter(remarked);
     try (Interpreter interpreter = new Interpreter(commands, out, err, text -> "*" + text)) {
-      Script script = new Script(interpreter, Optional.empty(), _ -> true);
+      Script script = new Script(interpreter, _ -> {}, _ -> true);
       assertTrue(
           script.run(
               new TextLines(
                   new ByteArrayInputStream(
                       String.join("\n", lines).getBytes(StandardCharsets.UTF_8)),
-                  "demo.mq")));
+                  "demo.mq",
+                  err::println)));
     }
     out.flush();
     err.flush();
@@ -223,5 +224,26 @@ class InterpreterTest {
         "demo.mq:2: expected \"fail 1\" to succeed, got exit code 1",
         complaint("background hang", "fail 1"));
     assertEquals(0, hanging);
+  }
+
+  @Test
+  void lines_may_end_in_a_carriage_return() throws IOException {
+    run("# it's old\rprint a\r\rsay it's\rprint 'b\rc'\r");
+    run("print d\rprint e");
+    assertEquals(List.of("print,a", "print,b\rc", "print,d", "print,e"), ran);
+    assertTrue(complaint("# one\r\rfail 1\r", "").startsWith("demo.mq:3: "));
+  }
+
+  @Test
+  void what_has_no_effect_gets_a_warning() throws IOException {
+    run(
+        "# C:\\temp\\",
+        "print a",
+        "repeat 3..1 print b",
+        "wait background 1s now",
+        "print c\rd",
+        "");
+    assertEquals(List.of("print,c,d"), ran);
+    assertEquals(4, remarked.toString().lines().count(), remarked.toString());
   }
 }

@@ -101,14 +101,28 @@ public record Selection(List<String> only, List<String> skip) {
             || wanted.contains(new Term(service.group(), fault));
   }
 
-  /** Returns the same values, with a colon after each service that has the name of a fault. */
-  public Selection among(List<Service> all) {
+  /**
+   * Returns the same values, with a colon after each service that has the name of a fault.
+   *
+   * @param outage translates any name of a fault to that of its outage, and keeps other words
+   */
+  public Selection among(List<Service> all, UnaryOperator<String> outage) {
     UnaryOperator<List<String>> marked =
         words ->
             words.stream()
                 .map(word -> names(all).contains(word) && FAULTS.contains(word) ? word + ":" : word)
+                .map(word -> names(all).contains(word) ? word : translated(word, outage))
                 .toList();
     return new Selection(marked.apply(only), marked.apply(skip));
+  }
+
+  private static String translated(String word, UnaryOperator<String> outage) {
+    int end = word.contains(BEFORE) ? word.indexOf(BEFORE) : word.length();
+    int start = word.contains(" ") ? 0 : word.indexOf(':') + 1;
+    String fault = word.substring(start, end);
+    return FAULTS.contains(fault)
+        ? word
+        : word.substring(0, start) + outage.apply(fault) + word.substring(end);
   }
 
   private static List<String> names(List<Service> all) {

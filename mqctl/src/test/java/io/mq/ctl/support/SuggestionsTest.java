@@ -1,4 +1,4 @@
-package io.mq.ctl.cli.complete;
+package io.mq.ctl.support;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package io.mq.ctl.cli.complete;
+package io.mq.ctl.support;
 
 import java.util.Collection;
 import java.util.List;

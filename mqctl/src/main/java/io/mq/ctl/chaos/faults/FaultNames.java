@@ -1,0 +1,142 @@
+package io.mq.ctl.chaos.faults;
+
+import io.mq.ctl.support.Suggestions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The names that searches, crash tests, commands and the playground have for the faults of the
+ * catalog. They are translated where a user types them, so that schedules and results have one
+ * name.
+ */
+public final class FaultNames {
+
+  /** What a user must know who meets the name {@code restart}. */
+  public static final String RESTART =
+      "restart means SIGKILL in schedules and --faults, but SIGTERM in a search and as a command;"
+          + " kill and terminate mean the same everywhere.";
+
+  private static final long LONG_MILLIS = 65_000;
+
+  /**
+   * What a name stands for.
+   *
+   * @param name of a fault in the catalog
+   * @param settings apply unless the user gives others
+   * @param forMillis the same for its duration; 0 if the name does not say
+   * @param remark how it differs from the place where the name comes from; empty if it does not
+   */
+  public record Meaning(String name, Map<String, String> settings, long forMillis, String remark) {
+    private Meaning(String name) {
+      this(name, Map.of(), 0, "");
+    }
+  }
+
+  private static final Map<String, Meaning> OTHERS =
+      Map.ofEntries(
+          Map.entry(
+              "cut-off",
+              new Meaning(
+                  "isolate",
+                  Map.of(),
+                  0,
+                  "cut-off is isolate here; to cut off the clients too, as a search does, add"
+                      + " client-cut.")),
+          Map.entry(
+              "long-cut",
+              new Meaning(
+                  "isolate",
+                  Map.of(),
+                  LONG_MILLIS,
+                  "long-cut is isolate for 65s here; to cut off the clients too, as a search does,"
+                      + " add client-cut.")),
+          Map.entry(
+              "slow",
+              new Meaning(
+                  "delay",
+                  Map.of("delayMillis", "300"),
+                  0,
+                  "slow is delay here; to delay the clients too, as a search does, add"
+                      + " client-delay.")),
+          Map.entry(
+              "long-stop",
+              new Meaning(
+                  "kill",
+                  Map.of(),
+                  LONG_MILLIS,
+                  "long-stop is kill for 65s, or until the run ends.")),
+          Map.entry("restart", new Meaning("restart", Map.of(), 0, RESTART)),
+          Map.entry("block", new Meaning("isolate")),
+          Map.entry("stop", new Meaning("terminate")),
+          Map.entry("elect", new Meaning("election")),
+          Map.entry("transfer-leader", new Meaning("transfer")),
+          Map.entry("failed-sync", new Meaning("disk-fail")),
+          Map.entry("slow-disk", new Meaning("disk-slow")));
+
+  /** The commands that inject a fault by hand, where {@code fault add} has none of its own. */
+  private static final Map<String, String> COMMANDS =
+      Map.of(
+          "kill",
+          "kill",
+          "terminate",
+          "stop",
+          "pause",
+          "pause",
+          "crash-loop",
+          "crash-loop",
+          "power-loss",
+          "power-loss",
+          "isolate",
+          "isolate",
+          "partition",
+          "partition",
+          "election",
+          "elect",
+          "transfer",
+          "transfer-leader");
+
+  private FaultNames() {}
+
+  /** Returns what a word stands for, which is the word itself unless it is another name. */
+  public static Meaning meaning(String word) {
+    return OTHERS.getOrDefault(word, new Meaning(word));
+  }
+
+  /** Returns the fault of schedules that has this name anywhere. */
+  public static Optional<FaultKind> find(String word) {
+    return FaultCatalog.find(meaning(word).name());
+  }
+
+  /** Returns true if two words name the same fault. */
+  public static boolean areSame(String one, String other) {
+    return find(one).isPresent() && find(one).equals(find(other));
+  }
+
+  /** Returns all names of a fault but its own. */
+  public static List<String> others(FaultKind kind) {
+    Stream<String> translated =
+        OTHERS.keySet().stream()
+            .filter(word -> !word.equals(kind.name()) && meaning(word).name().equals(kind.name()));
+    return Stream.concat(kind.aliases().stream(), translated.sorted()).toList();
+  }
+
+  /** Returns the command that {@code fault add} stands for with this name. */
+  public static Optional<String> ownCommand(String word) {
+    Meaning meaning = meaning(word);
+    // A command has no duration, and fault add has a block of its own.
+    return meaning.forMillis() > 0 || word.equals("block")
+        ? Optional.empty()
+        : Optional.ofNullable(COMMANDS.get(meaning.name()));
+  }
+
+  /** Returns the names that a user may have meant by an unknown one. */
+  public static List<String> similar(String word) {
+    List<String> all =
+        FaultCatalog.scheduled().stream()
+            .flatMap(kind -> Stream.concat(Stream.of(kind.name()), others(kind).stream()))
+            .toList();
+    return Suggestions.of(word, all);
+  }
+}

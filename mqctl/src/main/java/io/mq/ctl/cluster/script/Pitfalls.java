@@ -1,0 +1,89 @@
+package io.mq.ctl.cluster.script;
+
+import io.mq.ctl.cluster.script.Words.Word;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Finds the words of a line that are valid, but probably do not do what their writer thinks. */
+public final class Pitfalls {
+
+  /** Leaves out words that are likely to be text, such as {@code <xml>} and {@code a|b}. */
+  private static final Pattern OPERATOR = Pattern.compile("[12&]?>.*|<[^>]*|\\|.*|&&?|;|\\$\\(.*");
+
+  private static final Pattern JSON_START = Pattern.compile("\\[|\\{(?!\\w+})");
+
+  private Pitfalls() {}
+
+  /** Returns a sentence for each. None is an error, because releases have run such lines. */
+  public static List<String> of(String line) {
+    List<String> warnings = new ArrayList<>();
+    operator(line)
+        .ifPresent(
+            word ->
+                warnings.add(
+                    "scripts have no pipes or redirections, so \"%s\" is an argument; quote it if you mean that."
+                        .formatted(word)));
+    List<Word> words = line.strip().startsWith("say ") ? List.of() : Words.scan(line).words();
+    if (losesQuotes(line, words)) {
+      warnings.add(
+          "the double quotes inside the JSON are removed, as in a shell; to keep them, put single"
+              + " quotes around it, as in '{\"id\":1}'.");
+    }
+    if (IntStream.range(1, words.size())
+        .anyMatch(
+            i -> line.substring(words.get(i - 1).end(), words.get(i).start()).contains("\r"))) {
+      warnings.add(
+          "a carriage return within a line counts as a space; end all lines in the same way.");
+    }
+    return warnings;
+  }
+
+  /** Returns an addition to an error, if its line looks right but is not. */
+  static String invisibleCause(String line) {
+    return line.contains("\u00A0")
+        ? " The line has a no-break space; replace it with a normal one."
+        : "";
+  }
+
+  private static boolean losesQuotes(String line, List<Word> words) {
+    boolean followsBracket = false;
+    for (Word word : words) {
+      String typed = line.substring(word.start(), word.end());
+      long removed = quotes(typed) - quotes(word.text());
+      boolean isJson = JSON_START.matcher(word.text()).lookingAt();
+      if ((followsBracket && removed > 0)
+          || (isJson && removed > (typed.startsWith("\"") ? 2 : 0))) {
+        return true;
+      }
+      followsBracket = typed.equals("{") || typed.equals("[");
+    }
+    return false;
+  }
+
+  private static long quotes(String text) {
+    return text.chars().filter(c -> c == '"').count();
+  }
+
+  /**
+   * Returns the first word of a line's command that has no quotes and looks like a pipe or another
+   * operator of a system's shell.
+   */
+  public static Optional<String> operator(String line) {
+    List<Word> words = Words.scan(line).words();
+    List<String> texts = words.stream().map(Word::text).toList();
+    boolean hasGroups = texts.contains("partition");
+    for (int i = Keywords.commandIndex(texts); i < words.size(); i++) {
+      String text = texts.get(i);
+      boolean isBare = line.substring(words.get(i).start(), words.get(i).end()).equals(text);
+      boolean isOperator =
+          OPERATOR.matcher(text).matches() || (text.endsWith(";") && i + 1 < words.size());
+      if (isBare && isOperator && !(hasGroups && text.startsWith("|"))) {
+        return Optional.of(text);
+      }
+    }
+    return Optional.empty();
+  }
+}

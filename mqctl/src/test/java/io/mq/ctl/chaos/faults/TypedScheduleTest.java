@@ -1,0 +1,79 @@
+package io.mq.ctl.chaos.faults;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.chaos.schedule.ScheduleFile;
+import io.mq.ctl.chaos.search.loop.Outage;
+import io.mq.shared.config.ConfigException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Schedules as people write them. */
+class TypedScheduleTest {
+
+  private final List<String> warnings = new ArrayList<>();
+
+  private PlannedFault fault(String text) throws ConfigException {
+    return ScheduleFile.parse(
+            "duration: 1m30s\nfaults:\n  - " + text.replace("/", "\n"), warnings::add)
+        .faults()
+        .getFirst();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {kind: kill, node: n1, duration: 1s}   | kill has no field node, duration; write nodes, for instead
+          {kind: delay, delay: 200ms}            | write delayMillis instead
+          {kind: pause, Nodes: n1}               | write nodes instead
+          {kind: isolate, direction: in}         | its settings are port
+          {kind: kill, nodes: n1, n2}            | write a list in brackets
+          {kind: kill, for:1s}                   | a space must follow the colon
+          {kind: kill, nodes: []}                | name at least one node
+          {kind: kill, times: 3}                 | times requires the field before
+          {kind: kill, at: 5}                    | expected a duration such as
+          {kind: kill, at: 0.5ms}                | whole milliseconds
+          {kind: cutoff}                         | a fault such as cut-off
+          {kind: kill}/---/faults: []            | line 5: the file has a second document
+          """)
+  void what_would_not_be_done_is_refused(String text, String advice) {
+    String message = assertThrows(ConfigException.class, () -> fault(text)).getMessage();
+    assertTrue(message.contains(advice), message);
+  }
+
+  @Test
+  void what_changes_nothing_gets_a_warning() throws ConfigException {
+    assertEquals("n1", fault("{kind: kill, nodes: n1, note: hi, times: 1}/---/author: me").nodes());
+    assertEquals(3, warnings.size(), warnings.toString());
+  }
+
+  @Test
+  void what_can_mean_only_one_thing_is_read() throws ConfigException {
+    PlannedFault drop = fault("{kind: drop, at: 0, for: 1m1.5s, nodes: [n1, n2], rate: 25%}/---/");
+    assertEquals(
+        List.of(0L, 61_500L, "n1 n2", 0.25),
+        List.of(
+            drop.atMillis(), drop.forMillis(), drop.nodes(), drop.settings().get(Effects.RATE)));
+    assertEquals("n1 n2 | rest", fault("{kind: partition, nodes: [[n1, n2], [rest]]}").nodes());
+    assertEquals(List.of(), warnings);
+  }
+
+  @Test
+  void every_name_of_a_search_is_its_first_fault_except_restart_which_says_so()
+      throws ConfigException {
+    for (Outage outage : Outage.values()) {
+      PlannedFault fault = fault("{kind: " + outage.word() + "}");
+      assertEquals(
+          outage == Outage.RESTART ? "restart" : outage.faults().getFirst().kind(), fault.name());
+      assertEquals(outage.has(Outage.Trait.LONG) ? 65_000 : 0, fault.forMillis());
+    }
+    assertTrue(warnings.toString().contains(FaultNames.RESTART));
+  }
+}

@@ -1,0 +1,129 @@
+package io.mq.ctl.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.output.Terminals;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Scripts that need no cluster. */
+class RunCommandTest extends CommandLineFixture {
+
+  @Test
+  void failed_expectation_reports_file_line_expected_and_actual() throws Exception {
+    Path story = script("say Once upon a time.", "", "expect contains 9999 version");
+
+    assertEquals(1, mqctl("run", story.toString()));
+
+    assertEquals("Once upon a time.\n", out.toString());
+    assertTrue(
+        err.toString()
+            .contains(
+                "mqctl: " + story + ":3: expected output that contains \"9999\", got \"mqctl "),
+        err.toString());
+  }
+
+  @Test
+  void step_waits_before_each_command_and_stops_at_q() throws Exception {
+    Path story = script("say One.", "let v version", "say Two.", "let w version", "say Three.");
+
+    assertEquals(0, mqctl(input("\nq\n"), "run", "--step", story.toString()));
+
+    assertEquals("One.\nTwo.\n", out.toString());
+    assertEquals(
+        "> let v version\n\n> let w version\nStopped before " + story + ":4.\n", err.toString());
+  }
+
+  @Test
+  void several_scripts_run_in_turn_and_a_table_says_which_passed() throws Exception {
+    Path a = Files.writeString(temporary.resolve("a.mq"), "expect no version\necho never");
+    Path b = Files.writeString(temporary.resolve("b.mq"), "echo second");
+    String results = "second\nscript\tresult\n%s\tfailed\n%s\tpassed\n".formatted(a, b);
+
+    assertEquals(1, mqctl("run", "-o", "tsv", a.toString(), b.toString()));
+    assertEquals(results, out.toString());
+    assertTrue(err.toString().endsWith("1 of 2 scripts passed.\n"), err.toString());
+    assertEquals(1, mqctl(input("run -o tsv " + temporary + "/*.mq"), "repl"));
+    assertEquals(results, out.toString());
+    assertEquals(0, mqctl("run", b.toString(), b.toString()));
+
+    assertEquals(2, mqctl("run", b.toString(), temporary + "/typo.mq"));
+    assertEquals("", out.toString(), "nothing has run");
+  }
+
+  @Test
+  void a_script_warns_of_a_redirection_but_passes_it_on_as_before() throws Exception {
+    assertEquals(0, mqctl("-q", "run", script("expect fail put t a > f").toString()));
+    assertTrue(err.toString().contains("story.mq:1: scripts have no pipes"), err.toString());
+  }
+
+  @Test
+  void a_typo_in_the_last_line_is_found_before_the_first_runs() throws Exception {
+    for (String typo :
+        List.of(
+            "staus",
+            "put t a --dleay 1s",
+            "sleep 5",
+            "put t 'a",
+            "within 1h kil {old}",
+            "expect exit 1 gte t",
+            "repeat x status",
+            "background topic create")) {
+      assertEquals(1, mqctl("run", script("echo ran\nlet old version\n" + typo).toString()), typo);
+      assertEquals("", out.toString(), typo);
+      assertTrue(err.toString().contains("story.mq:3: "), err.toString());
+    }
+  }
+
+  @Test
+  void a_script_shows_its_variables_what_it_has_checked_and_a_verdict() throws Exception {
+    Files.writeString(temporary.resolve("word.mq"), "echo 1ms");
+    assertEquals(
+        0,
+        mqctl(
+            "run",
+            script(
+                    "let t run {here}/word.mq",
+                    "sleep {t}",
+                    "repeat 2 expect {t} run {here}/word.mq",
+                    "expect fail staus")
+                .toString()),
+        err.toString());
+    assertTrue(err.toString().contains("> sleep 1ms\n"), err.toString());
+    assertTrue(err.toString().contains("\nok: 1ms, 1ms\n"), err.toString());
+    assertTrue(err.toString().endsWith("PASSED: 3 of 3 expectations met.\n"), err.toString());
+  }
+
+  @Test
+  void scripts_and_the_shell_run_to_their_end_when_their_reader_has_ended() throws Exception {
+    for (String lines : List.of("echo a\nlast-line", "repeat 999999999 echo a\nlast-line")) {
+      for (List<String> command : List.of(List.of("run", "-"), List.of("repl"))) {
+        Writer closed = Writer.nullWriter();
+        closed.close();
+        StringWriter said = new StringWriter();
+        try (Context context =
+            new Context(
+                Map.of(),
+                input(lines),
+                new PrintWriter(closed),
+                new PrintWriter(said),
+                Terminals.NONE)) {
+          new CommandTree(context).run(command);
+        }
+        assertTrue(said.toString().contains("unknown command \"last-line\""), said.toString());
+      }
+    }
+  }
+
+  private Path script(String... lines) throws Exception {
+    return Files.writeString(temporary.resolve("story.mq"), String.join("\n", lines));
+  }
+}
