@@ -1,6 +1,8 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.e2e.Tool.Ended;
@@ -164,6 +166,12 @@ class LeftoversIT {
       Ended up = mqctl.run("cluster up --name demo");
       assertTrue(up.err().contains("is used by pid " + self + " ("), up.toString());
     }
+    assertFalse(findings("states").toString().contains("was not stopped"), "mqctl has killed it");
+
+    mqctl.run("start n1").done();
+    ProcessHandle node = ProcessHandle.of(mqctl.pids("demo").getFirst()).orElseThrow();
+    node.destroyForcibly();
+    waitFor("its end").until(() -> mqctl.run("status").out().contains(" down "));
     Optional<JsonObject> gone = findings("states").stream().findFirst();
     assertTrue(gone.orElseThrow().text("found").contains("was not stopped, but is down"));
   }

@@ -30,9 +30,8 @@ final class RequestThreads implements Executor {
     try {
       threads.execute(task);
     } catch (OutOfMemoryError refusal) {
-      // Once the host has refused a carrier thread, requests can hang for good. Jetty would catch
-      // the
-      // error, and the node would look alive without serving.
+      // Once the host has refused a carrier thread, requests can hang for good. Jetty would
+      // catch the error, and the node would look alive without serving.
       Thread.currentThread()
           .getUncaughtExceptionHandler()
           .uncaughtException(Thread.currentThread(), refusal);
