@@ -20,7 +20,7 @@ public record ConnectionBudget(int clients, int peers, int forwarded) {
   /** The most that the JVM asks for on macOS. */
   private static final int USUAL_LIMIT = 10_240;
 
-  /** An idle connection uses about a quarter of this. */
+  /** The heap that is budgeted for each open connection. */
   private static final int HEAP_BYTES_PER_CONNECTION = 16 << 10;
 
   private static final int MIN_CONNECTIONS = 16;

@@ -101,7 +101,7 @@ final class Permit {
     return Optional.ofNullable(revocation);
   }
 
-  /** Returns the name of the user; empty if there is none, or it is not known yet. */
+  /** Returns the user name, or an empty string if the request is not authenticated. */
   String userName() {
     return caller.flatMap(Caller::name).orElse("");
   }

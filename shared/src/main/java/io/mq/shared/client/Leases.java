@@ -169,7 +169,7 @@ final class Leases {
     finished += isDue(lease, Step.ACKNOWLEDGE) ? 1 : 0;
   }
 
-  /** Returns the messages that have not started, and those that still arrive. */
+  /** Releases the messages that have not started, and any that arrive later. */
   void stop(long now) {
     isStopping = true;
     returnWaiting(lease -> true, now);

@@ -275,8 +275,8 @@ public final class MqConsumer implements AutoCloseable {
   }
 
   /**
-   * Returns the messages that the handler has not seen, and waits until the others are finished and
-   * acknowledged. At the timeout, it interrupts the handler and lets the leases expire. In a
+   * Releases the messages that the handler has not seen, and waits until the others are finished
+   * and acknowledged. At the timeout, it interrupts the handler and lets the leases expire. In a
    * handler, it returns at once, and the consumer stops in the background.
    */
   public void close(long timeoutMillis) {

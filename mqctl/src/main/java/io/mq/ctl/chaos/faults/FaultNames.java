@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 public final class FaultNames {
 
-  /** What a user must know who meets the name {@code restart}. */
+  /** Explains the name {@code restart} to users. */
   public static final String RESTART =
       "restart means SIGKILL in schedules and --faults, but SIGTERM in a search and as a command;"
           + " kill and terminate mean the same everywhere.";

@@ -27,9 +27,9 @@ public record SupportedFaults(Traits traits) {
    */
   public FaultKind named(String name) {
     Optional<FaultKind> kind = FaultNames.find(name);
-    if (kind.isEmpty() && !FaultNames.similar(name).isEmpty()) {
-      throw ClusterException.usage(
-          "there is no fault \"" + name + "\"" + Suggestions.ending(FaultNames.similar(name)));
+    List<String> near = kind.isEmpty() ? FaultNames.similar(name) : List.of();
+    if (!near.isEmpty()) {
+      throw ClusterException.usage("there is no fault \"" + name + "\"" + Suggestions.ending(near));
     }
     Optional<String> refusal =
         kind.isPresent() ? traits.offers().refusal(kind.get().needs()) : Optional.of("");

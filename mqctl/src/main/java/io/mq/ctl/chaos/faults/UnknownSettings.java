@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * Decides about the fields that a fault does not have. Releases ignored them on many kinds, so a
  * remark such as {@code comment} only gets a warning. A field that was meant to change the fault is
- * refused, because the run would test something else than its file says.
+ * refused, because the run would test something other than what its file says.
  */
 final class UnknownSettings {
 

@@ -265,16 +265,16 @@ public final class ScheduleFile {
 
   private static FaultKind kind(ConfigValue name) throws ConfigException {
     String text = name.text();
+    return FaultNames.find(text).orElseThrow(() -> unknownFault(name.place(), text));
+  }
+
+  private static ConfigException unknownFault(String place, String text) {
     String known =
         FaultCatalog.scheduled().stream().map(FaultKind::name).collect(Collectors.joining(", "));
     List<String> near = FaultNames.similar(text);
     String expected =
         near.isEmpty() ? "one of " + known : "a fault such as " + String.join(" or ", near);
-    return FaultNames.find(text)
-        .orElseThrow(
-            () ->
-                new ConfigException(
-                    name.place() + "expected " + expected + "; got \"" + text + "\""));
+    return new ConfigException(place + "expected " + expected + "; got \"" + text + "\"");
   }
 
   private static Settings settings(

@@ -13,7 +13,7 @@ public final class Script {
   private final Transcript transcript;
   private final Pause pause;
 
-  /** The first line whose messages nobody read, or null. */
+  /** Location of the first line that could not print its messages to a closed stdout, or null. */
   private String unread;
 
   /** Called before each command, for {@code --step}. */
