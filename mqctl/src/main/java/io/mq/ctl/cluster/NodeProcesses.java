@@ -1,5 +1,7 @@
 package io.mq.ctl.cluster;
 
+import static io.mq.shared.config.NodeConfig.SHARED_PORT_ABSENCE_MILLIS;
+
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
@@ -37,6 +39,7 @@ public final class NodeProcesses {
   private static final long POLL_MILLIS = 25;
 
   private static final long KILL_TIMEOUT_MILLIS = 5_000;
+  private static final int MAX_PAUSE_ATTEMPTS = 10;
   private static final long FOLLOW_MILLIS = 3_000;
   private static final int LOG_LINES = 8;
 
@@ -298,20 +301,36 @@ public final class NodeProcesses {
    * @return the nodes that ran
    */
   List<NodeId> pause(Collection<NodeId> nodes, AdminClient admin) {
-    List<NodeRecord> paused = new ArrayList<>();
-    for (NodeRecord node : running(nodes)) {
-      if (cluster.state().sharedPort() != 0) {
-        try {
-          admin.preparePause(node);
-        } catch (IOException e) {
-          // It hangs already, or is of an older version.
-        }
+    return ids(running(nodes).stream().filter(node -> pause(node, admin)).toList());
+  }
+
+  /**
+   * A node stays away from the shared port only for a moment. If a busy machine has delayed the
+   * signal beyond that, the node may be listening again, so it is resumed and asked once more.
+   */
+  private boolean pause(NodeRecord node, AdminClient admin) {
+    boolean mayShare = cluster.state().sharedPort() != 0 && host.state(node) != RunState.PAUSED;
+    for (int attempt = 1; ; attempt++) {
+      long askedNanos = System.nanoTime();
+      boolean hasLeft = mayShare && leavesSharedPort(node, admin);
+      if (!host.runner().signal(node, Signal.STOP)) {
+        return false;
       }
-      if (host.runner().signal(node, Signal.STOP)) {
-        paused.add(node);
+      boolean isInTime = (System.nanoTime() - askedNanos) / 1_000_000 < SHARED_PORT_ABSENCE_MILLIS;
+      if (!hasLeft || isInTime || attempt == MAX_PAUSE_ATTEMPTS) {
+        return true;
       }
+      host.runner().signal(node, Signal.CONT);
     }
-    return ids(paused);
+  }
+
+  private static boolean leavesSharedPort(NodeRecord node, AdminClient admin) {
+    try {
+      admin.preparePause(node);
+      return true;
+    } catch (IOException e) {
+      return false; // It hangs already, or is of an older version.
+    }
   }
 
   private void awaitKilled(NodeRecord node) {

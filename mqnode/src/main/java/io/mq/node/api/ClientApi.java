@@ -87,13 +87,12 @@ public final class ClientApi implements AutoCloseable {
     shared.set(new Shared(port, server.listenAt(port)));
   }
 
-  /** Leaves the shared port to the other nodes. Returns false if this node did not share it. */
-  public boolean leaveSharedPort() {
+  /** Leaves the shared port to the other nodes. */
+  public void leaveSharedPort() {
     Shared left = shared.getAndSet(null);
     if (left != null) {
       left.end().run();
     }
-    return left != null;
   }
 
   /** Returns the table of routes. */

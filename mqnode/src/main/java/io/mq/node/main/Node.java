@@ -90,7 +90,6 @@ final class Node {
   private static final long LAST_REQUESTS_MILLIS = 500;
   private static final long LAST_RESPONSES_MILLIS = 2_000;
   private static final long STOP_CHECK_MILLIS = 2_000;
-  private static final long PAUSE_MILLIS = 1_000;
 
   private final NodeConfig config;
   private final Consumer<String> log;
@@ -176,7 +175,7 @@ final class Node {
             introductions,
             faults.table(),
             faults::losePower,
-            this::leaveSharedPort,
+            absenceFromSharedPort()::begin,
             events,
             options.secrets().adminTokens());
     return HttpServer.start(
@@ -214,15 +213,13 @@ final class Node {
     }
   }
 
-  /**
-   * Leaves the shared port for a moment, in which this process is suspended. When it is resumed,
-   * the time is over.
-   */
-  private void leaveSharedPort() {
-    if (clientApi.leaveSharedPort()) {
-      CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-          .execute(() -> config.sharedPort().ifPresent(this::listenAtShared));
-    }
+  /** The process is suspended during its absence. When it is resumed, the time is over. */
+  private Absence absenceFromSharedPort() {
+    return new Absence(
+        () -> clientApi.leaveSharedPort(),
+        () -> config.sharedPort().ifPresent(this::listenAtShared),
+        CompletableFuture.delayedExecutor(
+            NodeConfig.SHARED_PORT_ABSENCE_MILLIS, TimeUnit.MILLISECONDS));
   }
 
   private NodeLoop loop(DataDirectory data, NodeParts parts) {

@@ -27,6 +27,9 @@ public record NodeConfig(
     OptionalInt sharedPort,
     Optional<String> listen) {
 
+  /** How long a node leaves the shared port when it is told that it is about to be suspended. */
+  public static final long SHARED_PORT_ABSENCE_MILLIS = 1_000;
+
   /** Copies the collections. */
   public NodeConfig {
     addresses = List.copyOf(addresses);

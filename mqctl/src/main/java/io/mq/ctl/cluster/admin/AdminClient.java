@@ -239,7 +239,7 @@ public final class AdminClient implements AutoCloseable {
 
   /** Lets a node leave the port that all nodes share, because it is about to be paused. */
   public void preparePause(NodeRecord node) throws IOException {
-    send(node, HttpRequest.of("POST", "/admin/pause"));
+    act(node, HttpRequest.of("POST", "/admin/pause"));
   }
 
   /** Orders a node to take part in the founding of its cluster. */
