@@ -7,6 +7,7 @@ import static java.lang.Integer.MAX_VALUE;
 import io.mq.ctl.crash.model.Call;
 import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.record.LiveFolder.Node;
+import io.mq.ctl.os.disk.Blocks;
 import io.mq.ctl.os.disk.CallDecoder;
 import io.mq.ctl.os.disk.FailedSyncs;
 import io.mq.ctl.os.disk.FileCall;
@@ -266,7 +267,11 @@ final class CallFollower {
     if (file == null) {
       return Optional.empty();
     } else if (write.extent() == FileCall.Extent.WHOLE_RANGE) {
-      return Optional.of(() -> changeRange(file, held));
+      return Optional.of(
+          () ->
+              lacksSpace(file, write, held)
+                  ? new Answer.Fail(Linux.ENOSPC)
+                  : changeRange(file, held));
     }
     OptionalLong available = CopySource.available(held);
     long length = Math.min(write.to() - write.from(), available.orElse(0));
@@ -276,6 +281,10 @@ final class CallFollower {
 
   private Answer write(Node file, FileCall.Write write, int length) throws IOException {
     int room = folder.room(file, write.from(), length);
+    if (room > 0 && room < length && full != null && full.isFullFor(file.number)) {
+      completion = result -> written(file, write, result);
+      return new Answer.Shorten(room);
+    }
     if (room < length && isRefused(file)) {
       return new Answer.Fail(Linux.ENOSPC);
     }
@@ -294,6 +303,13 @@ final class CallFollower {
           fail(ENOSPC, file);
         };
     return new Answer.Shorten(fitting);
+  }
+
+  private boolean lacksSpace(Node file, FileCall call, Held held) throws IOException {
+    return Blocks.neededBy(held, call)
+            .filter(it -> file.blocks.room(it.from(), it.length()) < it.length())
+            .isPresent()
+        && isRefused(file);
   }
 
   /** Returns true if the disk is full for a call that needs space. Each file is logged once. */
@@ -347,16 +363,14 @@ final class CallFollower {
 
   private Answer resize(Node file, FileCall.Resize resize, Held held) throws IOException {
     boolean allocates = held.call().orElseThrow() == Syscall.FALLOCATE;
-    int length = Math.clamp(held.argument(3), 0, MAX_VALUE);
-    if (allocates && folder.room(file, held.argument(2), length) < length && isRefused(file)) {
+    if (lacksSpace(file, resize, held)) {
       return new Answer.Fail(Linux.ENOSPC);
     }
     return then(
         result -> {
           folder.followSize(file);
           if (allocates && result.orElse(-1) == 0) {
-            int first = LiveFolder.pages(held.argument(2) + 1) - 1;
-            file.allocated.set(first, LiveFolder.pages(held.argument(2) + held.argument(3)));
+            file.blocks.add(held.argument(2), held.argument(2) + held.argument(3));
           }
           if (resize.isSynchronous() && allocates && result.orElse(-1) == 0) {
             folder.add(new Call.Sync("O_DSYNC", file.number, folder.path(file), 0, 0, false));

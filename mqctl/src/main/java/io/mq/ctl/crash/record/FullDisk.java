@@ -25,9 +25,13 @@ final class FullDisk {
     this.stays = stays;
   }
 
+  boolean isFullFor(int file) {
+    return !hasSpace && (stays || file == first);
+  }
+
   /** Returns true if a call that needs space for a file fails, and counts it. */
   boolean refuses(int file, long nanos) {
-    if (hasSpace || !(stays || file == first)) {
+    if (!isFullFor(file)) {
       return false;
     }
     long waited = nanos - firstRefused.computeIfAbsent(file, _ -> nanos);

@@ -9,6 +9,7 @@ import io.mq.ctl.crash.model.Failure;
 import io.mq.ctl.crash.model.Folder;
 import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.model.Times;
+import io.mq.ctl.os.disk.Blocks;
 import io.mq.ctl.os.disk.PinnedFile;
 import io.mq.ctl.os.trace.Caller;
 import io.mq.ctl.os.trace.Caller.Mapping;
@@ -24,7 +25,6 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -41,8 +41,7 @@ final class LiveFolder implements AutoCloseable {
     final int number;
     final PinnedFile pin;
 
-    /** The pages that have a block, and so can be written on a full disk. */
-    final BitSet allocated = new BitSet();
+    final Blocks blocks = new Blocks();
 
     private String lastPath = "(unnamed file)";
     private FileTime lastWrite;
@@ -288,7 +287,7 @@ final class LiveFolder implements AutoCloseable {
         now = Originals.withContents(now, number, contents);
       }
       if (now.inode(number) instanceof Inode.File file) {
-        node.allocated.set(0, pages(file.bytes().size()));
+        node.blocks.addAll(surroundings.blocksAtStart(initial.paths(number), file.bytes().size()));
       }
     }
     return node;
@@ -309,12 +308,7 @@ final class LiveFolder implements AutoCloseable {
 
   /** Returns how many bytes of a write need no new block. */
   int room(Node file, long offset, long length) {
-    long end = (long) file.allocated.nextClearBit(pages(offset + 1) - 1) * PAGE;
-    return Math.clamp(end - offset, 0, (int) Math.min(length, Integer.MAX_VALUE));
-  }
-
-  static int pages(long bytes) {
-    return (int) Math.ceilDiv(Math.min(bytes, Limits.FOLDER_BYTES), PAGE);
+    return (int) file.blocks.room(offset, Math.min(length, Integer.MAX_VALUE));
   }
 
   /** Logs a write that has returned. */
@@ -334,7 +328,7 @@ final class LiveFolder implements AutoCloseable {
     int room = room(file, offset, bytes.length);
     file.lastWrite = FileTime.from(Instant.now());
     add(new Call.Write(file.number, path(file), offset, bytes, room, isStore));
-    file.allocated.set((int) (offset / PAGE), pages(offset + bytes.length));
+    file.blocks.add(offset, offset + bytes.length);
   }
 
   /** Returns what a file holds according to the log. */
@@ -366,7 +360,9 @@ final class LiveFolder implements AutoCloseable {
       requireRoom(size, 0);
       file.lastWrite = FileTime.from(Instant.now());
       add(new Call.Resize(file.number, path(file), size));
-      file.allocated.clear(pages(size), Math.max(pages(size), pages(before)));
+      if (size < before) {
+        file.blocks.remove(size, Long.MAX_VALUE);
+      }
     }
   }
 

@@ -70,8 +70,7 @@ final class RangeCalls {
     switch (mode) {
       case PUNCH_HOLE | KEEP_SIZE -> {
         change("punch a hole of", from, to, to, size, ZEROS);
-        int first = LiveFolder.pages(from);
-        file.allocated.clear(first, Math.max(first, LiveFolder.pages(to + 1) - 1));
+        file.blocks.remove(from, to);
         return 0;
       }
       case ZERO_RANGE -> change("zero", from, to, to, Math.max(size, to), ZEROS);
@@ -160,8 +159,7 @@ final class RangeCalls {
         after = next;
       }
     }
-    file.allocated.set(
-        LiveFolder.pages(from + 1) - 1, LiveFolder.pages(Math.max(to, Math.min(end, size))));
+    file.blocks.add(from, Math.max(to, Math.min(end, size)));
     if (!after.equals(before)) {
       folder.remapped(
           file, new Call.Remap(verb, file.number, folder.path(file), from, to - from, end, after));

@@ -7,6 +7,7 @@ import static io.mq.ctl.os.linux.Linux.EXDEV;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.mq.ctl.crash.record.Outside.Obstacle;
+import io.mq.ctl.os.disk.Blocks;
 import io.mq.ctl.os.disk.PinnedFile;
 import io.mq.ctl.os.linux.Linux;
 import io.mq.ctl.os.linux.MountTable;
@@ -247,5 +248,20 @@ final class Surroundings {
   /** Returns the file systems that hold the tested folders. */
   List<String> testedDevices() {
     return setting.roots().folders().stream().map(this::deviceOf).distinct().toList();
+  }
+
+  /** The copy of a file has other holes than the user's own, and none of its reserved space. */
+  Blocks blocksAtStart(List<String> paths, long size) throws IOException {
+    for (String path : paths) {
+      Path original = setting.roots().base().resolve(path);
+      if (setting.blocks().containsKey(path)) {
+        return setting.blocks().get(path);
+      } else if (Files.isRegularFile(original, NOFOLLOW_LINKS) && Files.size(original) == size) {
+        return Blocks.of(original);
+      }
+    }
+    Blocks all = new Blocks();
+    all.add(0, size);
+    return all;
   }
 }

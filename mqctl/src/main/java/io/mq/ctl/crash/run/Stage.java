@@ -9,6 +9,7 @@ import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.record.Outside;
 import io.mq.ctl.crash.record.Roots;
 import io.mq.ctl.crash.record.Setting;
+import io.mq.ctl.os.disk.Blocks;
 import io.mq.ctl.os.linux.MountTable;
 import io.mq.ctl.os.sandbox.UserNamespace;
 import io.mq.ctl.os.sandbox.view.View;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,7 @@ final class Stage implements AutoCloseable {
   private final MountTable mounts;
   private final Views views;
   private final Set<Path> sources = new HashSet<>();
+  private final Map<String, Blocks> blocks = new HashMap<>();
   private ViewSpec spec;
   private boolean isLarge;
 
@@ -170,7 +173,17 @@ final class Stage implements AutoCloseable {
 
   /** Returns where a command is recorded, given the folders in its view. */
   Setting setting(Roots reached) {
-    return new Setting(reached, mounts, places.writable(), Set.copyOf(sources));
+    return new Setting(reached, mounts, places.writable(), Set.copyOf(sources), blocks);
+  }
+
+  /** Notes the holes and the reserved space of a file that the setup has changed. */
+  void noteBlocks(String path, Path copy) throws IOException {
+    Path original = roots().base().resolve(path);
+    // The pages of zeros in the original were holes in its copy.
+    Blocks all = Files.isRegularFile(original) ? Blocks.of(original) : new Blocks();
+    all.remove(Files.size(copy), Long.MAX_VALUE);
+    all.addAll(Blocks.of(copy));
+    blocks.put(path, all);
   }
 
   /** Prepares for what a run has tried outside. Returns true if the next one will get further. */

@@ -1,6 +1,7 @@
 package io.mq.ctl.crash.run;
 
 import io.mq.ctl.crash.model.Folder;
+import io.mq.ctl.crash.model.Inode;
 import io.mq.ctl.crash.model.Trees;
 import io.mq.ctl.crash.record.FolderReader;
 import io.mq.ctl.crash.record.Intervention;
@@ -99,7 +100,13 @@ final class Worker implements AutoCloseable {
           "the setup renames or removes a tested folder; let it change only what is in it.");
     }
     ofCommand.suspect(List.of(""));
-    return read(() -> FolderReader.read(ofCommand.roots(), start), "after the setup");
+    Folder after = read(() -> FolderReader.read(ofCommand.roots(), start), "after the setup");
+    for (String path : Trees.differingPaths(start, after)) {
+      if (Trees.find(after, path).filter(it -> it.inode() instanceof Inode.File).isPresent()) {
+        stage.noteBlocks(path, ofCommand.roots().resolve(path));
+      }
+    }
+    return after;
   }
 
   /** Reads a folder, or refuses it. */

@@ -139,7 +139,8 @@ final class CallPoints {
   private Optional<Point> ofData(Held held, FileCall call) throws IOException {
     Caller caller = new Caller(held.thread());
     return switch (call) {
-      case FileCall.Write write -> place(caller, write.file().path()).map(at -> write(at, write));
+      case FileCall.Write write ->
+          place(caller, write.file().path()).map(at -> write(at, write, needsSpace(held, write)));
       case FileCall.Resize resize ->
           place(caller, resize.file().path())
               .map(
@@ -148,7 +149,7 @@ final class CallPoints {
                           "resize",
                           at,
                           false,
-                          resize.size() > resize.file().size(),
+                          needsSpace(held, resize),
                           () -> " to " + resize.size() + " bytes"));
       case FileCall.Sync sync -> place(caller, sync.file().path()).map(at -> sync(at, sync));
       case FileCall.ChangeNames(List<Path> names) -> rename(caller, verb(held), names);
@@ -161,13 +162,21 @@ final class CallPoints {
     };
   }
 
-  private Point write(Place place, FileCall.Write write) {
+  private boolean needsSpace(Held held, FileCall.OnFile call) {
+    try {
+      return points.wants(Point.Kind.FILE) && SpaceDemand.of(held, call).isPresent();
+    } catch (IOException e) {
+      return false; // Its caller has ended.
+    }
+  }
+
+  private Point write(Place place, FileCall.Write write, boolean needsSpace) {
     Point point =
         point(
             "write",
             place,
             write.isSynchronous(),
-            write.to() > write.file().size(),
+            needsSpace,
             () -> ", " + (write.to() - write.from()) + " bytes at " + write.from());
     if (write.isSynchronous()) {
       return syncing(point, write.to() - write.from());

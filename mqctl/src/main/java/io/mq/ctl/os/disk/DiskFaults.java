@@ -86,18 +86,19 @@ final class DiskFaults {
   }
 
   /**
-   * Returns how many bytes of a write that makes its file grow fit on the full disk: those up to
-   * the end of the file's last block, and for the first write perhaps one block more. A program
-   * that appends little at a time is refused at once, or the fault would be over before it matters.
+   * Returns how many bytes of a write fit on the full disk: those that have blocks, and for the
+   * first write perhaps one block more. A program that appends little at a time is refused at once,
+   * or the fault would be over before it matters.
    */
-  long room(long from, long length, long size) {
+  long room(SpaceDemand write) {
+    long length = write.length();
     State state = fullDisk().orElse(null);
     if (state == null) {
       return length;
     }
     long now = System.nanoTime();
     state.fullSinceNanos = state.fullSinceNanos == null ? now : state.fullSinceNanos;
-    long room = Math.ceilDiv(size, Loss.PAGE) * Loss.PAGE - from;
+    long room = write.room();
     if (room == 0 && length > Loss.PAGE && state.hasSpareBlock) {
       room = Loss.PAGE;
     }

@@ -145,6 +145,12 @@ final class PageCache {
     return entry == null ? () -> {} : entry.model.resized(size);
   }
 
+  /** See {@link UnsyncedFile#replacedBlocks}. */
+  Runnable replacedBlocks(Object key, long from, long to) throws IOException {
+    CachedFile entry = entries.get(key);
+    return entry == null ? () -> {} : entry.model.replacedBlocks(from, to);
+  }
+
   void afterShift(Object key) throws IOException {
     if (entries.containsKey(key)) {
       giveUp(entries.get(key), "it inserts or removes a range of `%s` with fallocate");

@@ -244,9 +244,11 @@ final class RunningCalls {
       return;
     }
     Object key = write.file().key();
-    if (write.extent() == Extent.WHOLE_RANGE
-        || to > write.file().size()
-        || cache.mayFillHole(key, write.from(), to)) {
+    if (write.extent() == Extent.WHOLE_RANGE) {
+      // Like a new size, this goes through the journal, and cannot be lost while later names stay.
+      journal.resized(key, cache.replacedBlocks(key, write.from(), to));
+      resized(write.file(), Math.max(to, write.file().size()));
+    } else if (to > write.file().size() || cache.mayFillHole(key, write.from(), to)) {
       journal.allocated(key);
     }
     cache.afterWrite(key, write.from(), to);

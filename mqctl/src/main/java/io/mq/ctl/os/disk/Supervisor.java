@@ -3,7 +3,6 @@ package io.mq.ctl.os.disk;
 import io.mq.ctl.os.clock.ClockRecord;
 import io.mq.ctl.os.clock.ClockTracing;
 import io.mq.ctl.os.disk.FileCall.AsynchronousIo;
-import io.mq.ctl.os.disk.FileCall.Resize;
 import io.mq.ctl.os.disk.FileCall.Sync;
 import io.mq.ctl.os.disk.FileCall.SyncAll;
 import io.mq.ctl.os.disk.FileCall.Trace;
@@ -443,22 +442,14 @@ public final class Supervisor implements AutoCloseable {
 
   /** Returns how many bytes a full disk takes of a call, or -1 if it takes all. */
   private long room(Held held, FileCall call) throws IOException {
-    long end =
-        switch (call) {
-          case Write write -> write.to();
-          case Resize resize -> resize.size();
-          default -> 0;
-        };
-    if (!(call instanceof FileCall.OnFile on)
-        || end <= on.file().size()
-        || !cache.contains(new Caller(held.thread()), on.file())) {
-      return -1;
-    }
-    if (call instanceof Write write && write.extent() != FileCall.Extent.WHOLE_RANGE) {
-      long room = faults.room(write.from(), end - write.from(), write.file().size());
-      return room < end - write.from() ? room : -1;
-    }
-    return faults.refuseSpace(-1);
+    Optional<SpaceDemand> demand =
+        call instanceof FileCall.OnFile on && cache.contains(new Caller(held.thread()), on.file())
+            ? SpaceDemand.of(held, on)
+            : Optional.empty();
+    return demand
+        .map(it -> it.mayBeShort() ? faults.room(it) : faults.refuseSpace(-1))
+        .filter(room -> room < demand.get().length())
+        .orElse(-1L);
   }
 
   /** Holds a call until a time, or until the disk is no longer slow. */

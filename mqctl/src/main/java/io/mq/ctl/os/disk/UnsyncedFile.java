@@ -182,6 +182,29 @@ final class UnsyncedFile {
     return () -> since.ofKept = remains;
   }
 
+  /**
+   * Notes that a call has replaced the blocks of {@code [from, to)}, as by punching a hole.
+   *
+   * @return makes the pages that it has left as zeros survive a power loss
+   */
+  Runnable replacedBlocks(long from, long to) throws IOException {
+    Map<Long, byte[]> zeroed = new TreeMap<>();
+    for (Map.Entry<Long, byte[]> page :
+        pages(Math.ceilDiv(from, PAGE) * PAGE, to / PAGE * PAGE).entrySet()) {
+      if (Arrays.equals(contents.read(page.getKey(), PAGE), ZEROS)) {
+        zeroed.put(page.getKey(), page.getValue());
+      }
+    }
+    // A page that was synced meanwhile has another array by then, or none.
+    return () ->
+        zeroed.forEach(
+            (page, old) -> {
+              if (oldPages.replace(page, old, ZEROS)) {
+                memory -= memory(old) - memory(ZEROS);
+              }
+            });
+  }
+
   private void save(long from, long to) throws IOException {
     long end = Math.min(to, syncedSize);
     for (long page = from - from % PAGE; from < end && page < end; page += PAGE) {

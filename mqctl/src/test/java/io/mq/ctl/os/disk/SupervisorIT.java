@@ -438,7 +438,7 @@ final class SupervisorIT {
     inject(new FullDisk());
 
     assertEquals("ENOSPC", program.attempt("put('a', 'more')"));
-    assertEquals("ENOSPC", program.attempt("posix_fallocate(open('a', O_WRONLY), 0, 9)"));
+    assertEquals("ENOSPC", program.attempt("posix_fallocate(open('a', O_WRONLY), 0, 9000)"));
     program.run("write(open('a', O_WRONLY), b'new')", "put('../other', 'x')");
 
     assertEquals("a=new", files());
