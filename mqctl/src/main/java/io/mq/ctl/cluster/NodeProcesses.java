@@ -25,6 +25,7 @@ import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 
 /** Starts and stops the nodes of a cluster on its {@link Host}. Callers hold the cluster's lock. */
 public final class NodeProcesses {
@@ -49,6 +51,8 @@ public final class NodeProcesses {
 
   /** Where the output of each node that this object has started begins. */
   private final Map<NodeId, Long> logOffsets = new TreeMap<>();
+
+  private final Set<NodeId> givenUp = new TreeSet<>();
 
   public NodeProcesses(Cluster cluster, Progress progress) {
     this.cluster = cluster;
@@ -172,8 +176,11 @@ public final class NodeProcesses {
     TreeSet<NodeId> ready = new TreeSet<>();
     try (AdminClient admin = new AdminClient(state)) {
       while (true) {
+        boolean isLate = System.nanoTime() - end >= 0;
         for (NodeRecord node : nodes) {
-          if (!ready.contains(node.id()) && answers(state, admin, node)) {
+          if (!ready.contains(node.id()) && givesUp(state, node, isLate)) {
+            ready.add(node.id());
+          } else if (!ready.contains(node.id()) && answers(state, admin, node)) {
             ready.add(node.id());
             recordData(node.id());
             if (logOffsets.containsKey(node.id())) {
@@ -184,12 +191,27 @@ public final class NodeProcesses {
         if (ready.size() == nodes.size() && (!withLeader || hasCommitted(state, admin))) {
           return;
         }
-        if (System.nanoTime() - end >= 0) {
+        if (isLate) {
           throw timedOut(nodes, ready, timeoutMillis);
         }
         Threads.sleep(POLL_MILLIS);
       }
     }
+  }
+
+  /** As with Compose, a service that nothing requires may fail, or may never become healthy. */
+  private boolean givesUp(ClusterState state, NodeRecord node, boolean isLate) {
+    boolean hasFailed =
+        Containers.isOptional(state, node.id())
+            && (isLate
+                || !host.isAlive(node)
+                || Containers.wasGivenUp(cluster.folder(), state, node.id()));
+    if (hasFailed && givenUp.add(node.id())) {
+      progress.note(
+          "warning: the optional service %s has failed.%s"
+              .formatted(Containers.nameOf(state, node.id()), output(node.id())));
+    }
+    return givenUp.contains(node.id());
   }
 
   /** From now on the node refuses to start without its data. */
@@ -250,7 +272,8 @@ public final class NodeProcesses {
   }
 
   /**
-   * Stops nodes with SIGTERM, and with SIGKILL after the grace period.
+   * Stops nodes with SIGTERM, and with SIGKILL after the grace period. Unless that is 0, a
+   * container gets the one of its compose file.
    *
    * @return the nodes that ran
    */
@@ -262,8 +285,14 @@ public final class NodeProcesses {
         host.runner().signal(node, Signal.CONT); // Only then does it receive SIGTERM.
       }
     }
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMillis);
-    for (NodeRecord node : running) {
+    long beganNanos = System.nanoTime();
+    ToLongFunction<NodeRecord> grace =
+        node ->
+            graceMillis == 0
+                ? 0
+                : Containers.stopMillis(cluster.state(), node.id()).orElse(graceMillis);
+    for (NodeRecord node : running.stream().sorted(Comparator.comparingLong(grace)).toList()) {
+      long end = beganNanos + TimeUnit.MILLISECONDS.toNanos(grace.applyAsLong(node));
       if (host.runner().awaitEnd(node, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()))) {
         progress.node(node.id(), "stopped");
       } else {

@@ -468,4 +468,44 @@ class ComposeIT {
     assertEquals(status, ended.status(), ended.toString());
     assertTrue((ended.out() + ended.err()).matches("(?s).*" + pattern + ".*"), ended.toString());
   }
+
+  @Test
+  void a_new_container_gets_a_new_host_name_after_the_old_one_has_had_its_time() throws Exception {
+    shell("\"$0/image.sh\" " + IMAGE);
+    Path file =
+        Files.writeString(
+            folder.resolve("compose.yaml"),
+            """
+            services:
+              seed: {image: "redis:7", entrypoint: [sh, -c, exit 3]}
+              store:
+                image: redis:7
+                entrypoint: [sh, /run.sh]
+                stop_grace_period: 5m
+                ports: ["6379:6379", "20000-20110:20000-20110"]
+                volumes: [./run.sh:/run.sh:ro]
+                depends_on: {seed: {condition: service_completed_successfully, required: false}}
+            """);
+    Files.writeString(
+        folder.resolve("run.sh"),
+        """
+        trap 'sleep 11; echo stopped in order; exit' TERM
+        echo "host $HOSTNAME"
+        redis-server --protected-mode no --bind "$HOSTNAME" &
+        wait
+        """);
+    Path schedule =
+        Files.writeString(
+            folder.resolve("schedule.yaml"),
+            "{duration: 60s, linger: 0s, faults: [{kind: recreate, nodes: store, for: 0s}]}");
+
+    Ended run =
+        mqctl.run(
+            "chaos run -f %s --schedule %s --back-within 1m --runs %s -- redis-cli -e ping"
+                .formatted(file, schedule, folder.resolve("runs")));
+
+    assertSays(0, "OK", run);
+    String log = Files.readString(folder.resolve("runs/latest/logs/n1.log"));
+    assertTrue(log.matches("(?s).*stopped in order.*host [0-9a-f]{12}\n.*"), log);
+  }
 }

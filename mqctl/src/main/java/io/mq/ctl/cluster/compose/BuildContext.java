@@ -43,15 +43,27 @@ final class BuildContext {
             .filter(Files::isRegularFile)
             .findFirst();
     if (own.isPresent()) {
-      rules.add(new String(Files.readAllBytes(own.get()), StandardCharsets.UTF_8));
+      new String(Files.readAllBytes(own.get()), StandardCharsets.UTF_8)
+          .replaceFirst("^\\x{FEFF}", "")
+          .lines()
+          .filter(line -> !line.startsWith("#") && !line.isBlank())
+          .map(BuildContext::asDockerReadsIt)
+          .forEach(rules::add);
     }
     rules.addAll(CACHES);
     runs(context.toFile()).stream()
         .map(file -> context.relativize(file.toPath()).toString())
         .filter(path -> !path.contains("\n"))
-        // Podman 4.3 does not match a rule that begins with a slash.
         .forEach(path -> rules.add(path.replaceAll("^[!#]|[\\\\*?\\[]", "\\\\$0")));
     return String.join("\n", rules) + "\n";
+  }
+
+  /** Podman 4.3 takes the blanks around a rule and a slash at its start for parts of the name. */
+  private static String asDockerReadsIt(String line) {
+    String rule = line.strip();
+    String negation = rule.startsWith("!") ? "!" : "";
+    String pattern = rule.substring(negation.length()).strip().replaceFirst("^(\\.?/)+(?=.)", "");
+    return negation + pattern.replaceFirst("^[!#]", "\\\\$0");
   }
 
   /** Returns each folder that has nothing but runs, and the runs that lie among other files. */

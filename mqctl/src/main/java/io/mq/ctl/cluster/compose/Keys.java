@@ -23,7 +23,7 @@ final class Keys {
           build cap_add cap_drop command configs container_name depends_on deploy entrypoint
           environment expose extra_hosts group_add healthcheck hostname image init links networks
           ports pull_policy read_only restart scale secrets security_opt shm_size stdin_open
-          stop_signal sysctls tmpfs tty user volumes working_dir\
+          stop_grace_period stop_signal sysctls tmpfs tty user volumes working_dir\
           """);
 
   /** These change nothing for a service that has no route to the world and no operator. */
@@ -31,7 +31,7 @@ final class Keys {
       words(
           """
           annotations attach develop dns dns_opt dns_search env_file label_file labels logging
-          platform profiles stop_grace_period\
+          platform profiles\
           """);
 
   /** The sandbox has no control groups, and cannot raise a limit. */

@@ -209,9 +209,20 @@ record Service(String name, ConfigValue keys) {
   }
 
   List<Dependency> dependencies() throws ConfigException {
-    return conditions().entrySet().stream()
-        .map(each -> new Dependency(each.getKey(), !each.getValue().equals("service_started")))
-        .toList();
+    List<Dependency> all = new ArrayList<>();
+    for (Map.Entry<String, String> each : conditions().entrySet()) {
+      all.add(
+          new Dependency(
+              each.getKey(),
+              !each.getValue().equals("service_started"),
+              canDoWithout(each.getKey())));
+    }
+    return all;
+  }
+
+  boolean canDoWithout(String other) throws ConfigException {
+    return Values.text(Values.object(Values.object(keys, "depends_on"), other), "required", "")
+        .equals("false");
   }
 
   Program program(Images.Found image) throws ConfigException {
@@ -235,7 +246,14 @@ record Service(String name, ConfigValue keys) {
         Values.text(keys, "stop_signal", Values.text(config, "StopSignal", "SIGTERM")),
         restart(),
         Values.assignments(keys, "sysctls"),
-        options());
+        options(),
+        stopMillis(),
+        keys.field("hostname").isEmpty());
+  }
+
+  private Optional<Long> stopMillis() throws ConfigException {
+    String key = "stop_grace_period";
+    return keys.field(key).isEmpty() ? Optional.empty() : Optional.of(Values.millis(keys, key));
   }
 
   private List<String> command(ConfigValue config) throws ConfigException {

@@ -9,6 +9,7 @@ import io.mq.ctl.cluster.config.Description;
 import io.mq.ctl.cluster.config.DiskSettings;
 import io.mq.ctl.cluster.config.Field;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.config.PublishedPort;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.ConfigValue;
 import io.mq.shared.json.Json;
@@ -136,8 +137,15 @@ final class Translation {
 
   private void requireSize() throws ConfigException {
     int count = 0;
+    int ports = 0;
     for (Service service : services) {
       count += service.replicas();
+      ports += service.replicas() * service.tcpPorts().size();
+      if (ports > PublishedPort.MAX_ENTRIES) {
+        throw new ConfigException(
+            "services.%s.ports: with these, the file publishes more than %d ports; narrow the ranges"
+                .formatted(service.name(), PublishedPort.MAX_ENTRIES));
+      }
     }
     if (count < 1 || count > ClusterFile.MAX_NODES) {
       throw new ConfigException(
@@ -152,6 +160,7 @@ final class Translation {
     for (Service service : services) {
       for (Container other : containers) {
         if (other.health().isEmpty()
+            && !service.canDoWithout(other.service())
             && "service_healthy".equals(service.conditions().get(other.service()))) {
           throw new ConfigException(
               "%s waits until %s is healthy, but that has no healthcheck; add one"

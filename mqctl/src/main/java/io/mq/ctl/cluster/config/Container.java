@@ -83,6 +83,8 @@ public record Container(
    * @param restart {@code no}, {@code always}, {@code on-failure} or {@code on-failure:N}
    * @param sysctls of its network, as {@code name=value}
    * @param options further options of {@code podman create}
+   * @param stopMillis how long it may take to stop, if the file says so
+   * @param changesHostName whether a new container gets another one, because the file gives none
    */
   public record Program(
       List<String> command,
@@ -92,7 +94,9 @@ public record Container(
       String stopSignal,
       String restart,
       List<String> sysctls,
-      List<String> options) {}
+      List<String> options,
+      Optional<Long> stopMillis,
+      boolean changesHostName) {}
 
   /**
    * A file or folder of the cluster's own that appears in the container.
@@ -131,8 +135,8 @@ public record Container(
   /** A TCP port that the compose file publishes under a fixed number. */
   public record Port(int published, int target) {}
 
-  /** A service that starts earlier. */
-  public record Dependency(String service, boolean mustBeReady) {}
+  /** A service that starts earlier. If it is optional, its failure does not hold the other up. */
+  public record Dependency(String service, boolean mustBeReady, boolean isOptional) {}
 
   /** A command that says whether the container works. */
   public record HealthCheck(

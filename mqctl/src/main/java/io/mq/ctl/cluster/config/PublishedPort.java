@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 public record PublishedPort(
     Optional<Integer> outside, Optional<NodeId> node, Optional<Integer> inside) {
 
-  private static final int MAX_ENTRIES = 100;
+  public static final int MAX_ENTRIES = 2_000;
   private static final int MAX_PORT = 65_535;
   private static final String OWN_PORT = "{port}";
   private static final Pattern FORM =

@@ -61,7 +61,10 @@ final class ContainerSettings {
       writeOnce(resolver, "nameserver " + SandboxConfig.NAME_SERVER + "\noptions ndots:0\n");
       create.add("--volume=" + resolver + ":/etc/resolv.conf");
     }
-    create.add("--hostname=" + container.names().getFirst());
+    Path renamed = files.own(node).resolve(SandboxConfig.HOST_NAME);
+    String hostName =
+        Files.exists(renamed) ? Files.readString(renamed) : container.names().getFirst();
+    create.add("--hostname=" + hostName);
     create.add("--entrypoint=" + Json.write(program.command()));
     create.add("--workdir=" + program.folder());
     create.add("--user=" + program.user());
@@ -93,6 +96,7 @@ final class ContainerSettings {
           case SPARED -> "may";
           case JOB -> "must";
         });
+    set("optional", Containers.isOptional(state, node));
     set("interval", "1000");
     container.health().ifPresent(this::setHealth);
     setList("create", create);
@@ -100,7 +104,7 @@ final class ContainerSettings {
     setList("access", access);
     setList("sysctls", program.sysctls());
     List<String> exec = new ArrayList<>(variables);
-    exec.add("--env=HOSTNAME=" + container.names().getFirst());
+    exec.add("--env=HOSTNAME=" + hostName);
     exec.add("--cwd=" + program.folder());
     setList("exec_options", exec);
     ClusterFolder.writePrivately(files.own(node).resolve("settings.sh"), text.toString());

@@ -9,6 +9,7 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProgramState;
+import io.mq.ctl.os.sandbox.SandboxConfig;
 import io.mq.ctl.os.sandbox.UserNamespace;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -50,6 +52,7 @@ public final class Containers {
   private static final String FIND_NEW_FILE =
       "find \"$0\" -type f -size +0 -newer \"$0/.container-created\" -print -quit | grep -q ^";
   private static final long LOAD_MINUTES = 30;
+  private static final long STOP_MILLIS = 10_000;
   private static final int LOG_LINES = 8;
 
   private final ClusterFolder folder;
@@ -123,7 +126,35 @@ public final class Containers {
 
   /** Lets the next start of a node create a new container. Its volumes stay. */
   public static void recreate(ClusterFolder folder, ClusterState state, NodeId node) {
-    ClusterFolder.writePrivately(new Containers(folder, state).own(node).resolve("recreate"), "");
+    Path own = new Containers(folder, state).own(node);
+    ClusterFolder.writePrivately(own.resolve("recreate"), "");
+    if (of(state, node).orElseThrow().program().changesHostName()) {
+      // Docker takes the twelve hexadecimal digits from the id of the container.
+      ClusterFolder.writePrivately(
+          own.resolve(SandboxConfig.HOST_NAME),
+          UUID.randomUUID().toString().replaceFirst(".*-", ""));
+    }
+  }
+
+  /** Returns how long Compose would wait for a node to stop; empty if that is no container. */
+  public static Optional<Long> stopMillis(ClusterState state, NodeId node) {
+    return of(state, node).map(container -> container.program().stopMillis().orElse(STOP_MILLIS));
+  }
+
+  /** Returns true if all services that depend on a node say {@code required: false}. */
+  public static boolean isOptional(ClusterState state, NodeId node) {
+    String service = of(state, node).map(Container::service).orElse("");
+    List<Container.Dependency> uses =
+        state.description().get(Fields.CONTAINERS).stream()
+            .flatMap(each -> each.dependencies().stream())
+            .filter(each -> each.service().equals(service))
+            .toList();
+    return !uses.isEmpty() && uses.stream().allMatch(Container.Dependency::isOptional);
+  }
+
+  /** Returns true if a node is an optional job that has failed, and so counts as done. */
+  public static boolean wasGivenUp(ClusterFolder folder, ClusterState state, NodeId node) {
+    return Files.exists(new Containers(folder, state).own(node).resolve("given-up"));
   }
 
   /** Replaces the name of a service or container with its nodes, such as {@code n1,n2}. */

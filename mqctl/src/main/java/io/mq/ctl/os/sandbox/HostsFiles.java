@@ -27,6 +27,15 @@ record HostsFiles(List<Path> files) {
         });
   }
 
+  /** Gives the node with a first address a new host name, in the place of an earlier new one. */
+  void rename(String first, String earlier, String name) throws IOException {
+    change(
+        line ->
+            original(line).startsWith(first + " ")
+                ? line.replace(" " + earlier + " ", " ").replaceFirst(" ", " " + name + " ")
+                : line);
+  }
+
   /** Takes all moves back. */
   void reset() throws IOException {
     change(HostsFiles::original);

@@ -17,16 +17,20 @@ import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The machines of one cluster, in a sidecar that has a {@link UserNamespace}. Thread-safe. */
 public final class Sandbox implements Hosts {
@@ -43,6 +47,8 @@ public final class Sandbox implements Hosts {
   private final Map<NodeId, Machine> machines = new ConcurrentHashMap<>();
   private final Map<Route, PortForwarder> forwarders = new HashMap<>();
   private final List<PortForwarder> onClients = new ArrayList<>();
+  private final List<Names> containers = new CopyOnWriteArrayList<>();
+  private final Map<NodeId, String> newHostNames = new HashMap<>();
   private final Probes probes = new Probes();
   private final List<NameServer> nameServers = new ArrayList<>();
 
@@ -71,15 +77,15 @@ public final class Sandbox implements Hosts {
     }
     hostsFiles = hostsFiles(wanted.names());
     hostsFiles.reset();
-    serveNames(wanted.names());
+    containers.addAll(wanted.names());
+    serveNames(containers);
     new SandboxConfig(published, wanted.onClients(), wanted.names()).write(folder);
     return network;
   }
 
-  private HostsFiles hostsFiles(List<Names> containers) {
+  private HostsFiles hostsFiles(List<Names> all) {
     List<Path> files = new ArrayList<>(List.of(folder.resolve(SandboxConfig.HOSTS)));
-    containers.forEach(
-        each -> files.add(Path.of(each.stopped()).resolveSibling(SandboxConfig.HOSTS)));
+    all.forEach(each -> files.add(Path.of(each.stopped()).resolveSibling(SandboxConfig.HOSTS)));
     return new HostsFiles(files);
   }
 
@@ -129,7 +135,25 @@ public final class Sandbox implements Hosts {
   public Process start(NodeId node, ProcessBuilder command, Optional<Starter> supervisor)
       throws IOException {
     network.plugBack(node);
+    followHostName(node);
     return machines.get(node).start(command, supervisor);
+  }
+
+  /** A service may announce its host name, so that of a recreated container must lead to it. */
+  private synchronized void followHostName(NodeId node) throws IOException {
+    for (Names old : containers) {
+      Path file = Path.of(old.stopped()).resolveSibling(SandboxConfig.HOST_NAME);
+      if (old.node().equals(node) && Files.exists(file)) {
+        String name = Files.readString(file);
+        String earlier = Objects.requireNonNullElse(newHostNames.put(node, name), name);
+        List<String> names =
+            Stream.concat(old.names().stream().filter(it -> !it.equals(earlier)), Stream.of(name))
+                .toList();
+        containers.set(
+            containers.indexOf(old), new Names(node, names, old.stopped(), old.hasServer()));
+        hostsFiles.rename(Addresses.of(node), earlier, name);
+      }
+    }
   }
 
   @Override

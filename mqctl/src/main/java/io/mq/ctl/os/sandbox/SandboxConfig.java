@@ -23,6 +23,9 @@ public record SandboxConfig(List<Port> ports, List<Port> onClients, List<Names> 
   /** The file that all machines see as {@code /etc/hosts}. */
   public static final String HOSTS = "hosts";
 
+  /** The file beside {@link Names#stopped} with the host name that a new container has got. */
+  public static final String HOST_NAME = "host-name";
+
   private static final String FILE = "sandbox.json";
 
   /**

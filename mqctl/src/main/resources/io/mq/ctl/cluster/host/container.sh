@@ -12,7 +12,7 @@ run=/run/mq-containers
 crun=(crun --root "$run/crun")
 
 # The values that settings.sh replaces.
-service='' image='' volumes='' shared='' workdir='' stop_signal='' restart='' ends=''
+service='' image='' volumes='' shared='' workdir='' stop_signal='' restart='' ends='' optional='' 
 interval=0 timeout=0 retries=0
 create=() exec_options=() shared_volumes=() sysctls=() health=() access=()
 
@@ -219,7 +219,9 @@ run() {
     note_exit restarts ", and starts again because of restart: $restart"
     sleep 1
   done
-  if [[ $status != 0 ]]; then
+  if [[ $status != 0 && $ends == must && $optional == true ]]; then
+    echo "mqctl: $service exited with $status, but no service requires it" | tee "$folder/given-up"
+  elif [[ $status != 0 ]]; then
     note_exit stays ''
     exit "$status"
   elif ! may_end; then

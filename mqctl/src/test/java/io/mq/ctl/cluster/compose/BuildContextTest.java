@@ -35,4 +35,13 @@ class BuildContextTest {
         List.of("out/20261229-120000-chaos-seed1", "runs"),
         rules.stream().filter(rule -> rule.matches("[a-z/].*")).sorted().toList());
   }
+
+  @Test
+  void rules_mean_what_they_mean_to_docker() throws IOException {
+    write(".dockerignore", "\uFEFF/.env*\r\n# logs\r\n  ./log/* \r\n! /log/.keep\r\n");
+
+    assertEquals(
+        List.of(".env*", "log/*", "!log/.keep"),
+        BuildContext.ignoreRules(project, project.resolve("Dockerfile")).lines().limit(3).toList());
+  }
 }

@@ -161,7 +161,8 @@ class ComposeFileTest {
         List.of("PATH=/bin", "MODE=fast", "TOKEN=it's {port}"), web.program().environment());
     assertEquals("always", web.program().restart());
     assertEquals(
-        List.of(new Dependency("db", true), new Dependency("migrate", true)), web.dependencies());
+        List.of(new Dependency("db", true, false), new Dependency("migrate", true, false)),
+        web.dependencies());
     assertEquals(List.of("db", "postgres", "shop-db-1"), all.get(2).names().subList(0, 3));
     assertEquals(
         Optional.of(new HealthCheck(List.of("/bin/sh", "-c", "ready"), 90_000, 30_000, 3, 180_000)),

@@ -66,16 +66,10 @@ final class HostNetwork {
     host.addRoute(ETH0, Addresses.LOCAL_BROADCAST, Integer.SIZE);
   }
 
-  /**
-   * Gives {@code eth0} of the calling thread's host another address. The host still takes packets
-   * for its first one, by which mqctl and the clients know it. That goes to the loopback device,
-   * where a server does not look for an address to announce.
-   */
-  static void move(int first, int from, int to) throws IOException {
+  /** Gives {@code eth0} of the calling thread's host another address. */
+  static void move(int from, int to) throws IOException {
     try (Netlink host = new Netlink()) {
-      if (from == first) {
-        host.addAddress(LOOPBACK, first, Integer.SIZE, 0);
-      }
+
       host.removeAddress(ETH0, from, Addresses.PREFIX_BITS); // The routes go with it.
       setAddress(host, to);
     }

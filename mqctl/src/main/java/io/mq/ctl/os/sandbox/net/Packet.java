@@ -38,6 +38,7 @@ final class Packet {
   private static final int DATA_OFFSET_AT = 12;
   private static final int FLAGS_AT = 13;
   private static final int TCP_CHECKSUM_AT = 16;
+  private static final int UDP_CHECKSUM_AT = 6;
   private static final int ICMP_BYTES = 8;
 
   /** The type and the code of an ICMP message. */
@@ -190,6 +191,28 @@ final class Packet {
   /** Returns this fragment with the ports that only the first one has in its bytes. */
   Packet withPorts(int ofFirstFragment) {
     return new Packet(array, ofFirstFragment);
+  }
+
+  /** Returns a copy with other addresses. */
+  Packet between(int from, int to) {
+    ByteBuffer copy =
+        ByteBuffer.wrap(array.clone()).putInt(SOURCE_AT, from).putInt(DESTINATION_AT, to);
+    correctChecksum(copy, CHECKSUM_AT);
+    int at = headerBytes() + (isTcp() ? TCP_CHECKSUM_AT : UDP_CHECKSUM_AT);
+    // For UDP, 0 stands for no checksum.
+    if (ports != 0 && !isLaterFragment() && at + 1 < size() && (isTcp() || copy.getChar(at) != 0)) {
+      correctChecksum(copy, at);
+    }
+    return new Packet(copy.array());
+  }
+
+  /** Takes the old addresses out of a checksum and adds the new ones, as RFC 1624 describes. */
+  private void correctChecksum(ByteBuffer copy, int at) {
+    ByteBuffer change =
+        ByteBuffer.allocate(2 * Long.BYTES)
+            .putLong(~bytes.getLong(SOURCE_AT))
+            .putLong(copy.getLong(SOURCE_AT));
+    copy.putChar(at, checksum(change, 0, change.capacity(), (char) ~copy.getChar(at)));
   }
 
   /** Returns true for a segment with data of an established TCP connection. */

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 
 /**
  * The network of a sandbox. It carries IPv4 packets between its hosts and nowhere else, with a
@@ -48,7 +49,7 @@ public final class PacketSwitch implements Network {
   /** Enough for the longest headers of IP and TCP, and the first word of the data. */
   private static final int HEADER_BYTES = 120 + FirstWord.MAX_BYTES;
 
-  private record Host(NodeId id, Cable cable, Outlet outlet) {}
+  private record Host(NodeId id, Cable cable, Outlet outlet, Forwarding forwarding) {}
 
   /** By the addresses that they had at first. */
   private final Map<Integer, Host> hosts = new ConcurrentHashMap<>();
@@ -110,7 +111,7 @@ public final class PacketSwitch implements Network {
     if (hosts.containsKey(address)) {
       throw new IllegalStateException(id + " is already plugged in");
     }
-    Host host = new Host(id, HostNetwork.create(address), new Outlet());
+    Host host = new Host(id, HostNetwork.create(address), new Outlet(), new Forwarding(address));
     hosts.put(address, host);
     addresses.put(address, host);
     Thread.ofPlatform().daemon().name("switch-" + id).start(() -> pump(host));
@@ -136,7 +137,8 @@ public final class PacketSwitch implements Network {
     do {
       lastMovedTo = Addresses.nextToMoveTo(lastMovedTo);
     } while (addresses.containsKey(lastMovedTo) || hosts.containsKey(lastMovedTo));
-    HostNetwork.move(Addresses.bits(id), from, lastMovedTo);
+    HostNetwork.move(from, lastMovedTo);
+    addresses.get(from).forwarding().move(lastMovedTo);
     vacated.add(from);
     addresses.put(lastMovedTo, addresses.remove(from));
   }
@@ -147,11 +149,7 @@ public final class PacketSwitch implements Network {
   }
 
   private int present(NodeId id) {
-    return addresses.entrySet().stream()
-        .filter(each -> each.getValue().id().equals(id))
-        .findFirst()
-        .orElseThrow()
-        .getKey();
+    return hosts.get(Addresses.bits(id)).forwarding().present();
   }
 
   @Override
@@ -174,6 +172,9 @@ public final class PacketSwitch implements Network {
           messages.accepted(sender.id(), headers(bytes));
         }
         int destination = bytes.get(ADDRESS, Packet.DESTINATION_AT);
+        if (sender.forwarding().hasMoved() && destination == Addresses.bits(NodeId.CLIENT)) {
+          bytes.copyFrom(changed(bytes, sender.forwarding()::outward));
+        }
         List<Host> receivers = receivers(sender, destination);
         if (receivers.isEmpty() && vacated.contains(destination)) {
           deliver(sender.id(), headers(bytes).hostUnreachable());
@@ -249,7 +250,12 @@ public final class PacketSwitch implements Network {
     if (tracker != null) {
       tracker.received(headers(bytes), bytes);
     }
-    receiver.cable().send(bytes);
+    Forwarding forwarding = receiver.forwarding();
+    receiver.cable().send(forwarding.hasMoved() ? changed(bytes, forwarding::inward) : bytes);
+  }
+
+  private static MemorySegment changed(MemorySegment bytes, UnaryOperator<Packet> change) {
+    return MemorySegment.ofArray(change.apply(new Packet(bytes.toArray(JAVA_BYTE))).array());
   }
 
   private static Packet headers(MemorySegment bytes) {
