@@ -3,9 +3,11 @@ package io.mq.ctl.chaos;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
 import io.mq.ctl.chaos.evidence.ExitWatch;
+import io.mq.ctl.chaos.evidence.LogWatch;
 import io.mq.ctl.chaos.evidence.NodeNames;
 import io.mq.ctl.chaos.evidence.NodeWitness;
 import io.mq.ctl.chaos.evidence.Witness;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.files.RunFolder;
@@ -41,6 +43,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Carries out one trial and records it in a folder: injects faults while the driver works, clears
@@ -178,8 +181,34 @@ public final class ChaosRun {
   }
 
   private void breakAndRecover() {
+    try (LogWatch logs =
+        new LogWatch(
+            system.logs(),
+            run.site().usualErrors(),
+            run.site().isUnharmed(),
+            this::faultsSoFar,
+            clock,
+            evidence)) {
+      breakAndRecover(logs);
+    }
+  }
+
+  private LogWatch.Faults faultsSoFar() {
+    List<Nemesis.Span> spans = nemesis.spans();
+    return new LogWatch.Faults(
+        spans.size(),
+        spans.stream()
+            .filter(
+                span ->
+                    span.kind().has(Impact.RESTARTS)
+                        || span.kind().has(Impact.RESTARTS_OTHER_PROGRAMS))
+            .flatMap(span -> span.victims().stream())
+            .collect(Collectors.toSet()));
+  }
+
+  private void breakAndRecover(LogWatch logs) {
     try {
-      injectFaults();
+      injectFaults(logs);
     } finally {
       run.log().accept("clearing all faults");
       Threads.finish(
@@ -218,12 +247,13 @@ public final class ChaosRun {
         : DiskFindings.refusing(NodeWitness.missing(system, clock), nemesis.results()).size();
   }
 
-  private void injectFaults() {
+  private void injectFaults(LogWatch logs) {
     Thread progress = Thread.ofVirtual().name("progress").unstarted(this::logProgress);
     try {
       if (driver.prepare()) {
         // Scripts that set a node up rarely sync, and are not what the run tests.
         system.disks().ifPresent(Disks::sync);
+        logs.poll();
         progress.start();
         driver.work(nemesis);
       }

@@ -30,7 +30,8 @@ public final class ErrorLine {
       Pattern.compile("\\b(FATAL|PANIC|CRITICAL|emerg)\\b|level\\W+fatal");
   private static final Pattern COMPLAINT =
       Pattern.compile("(?i)error|exception|fatal|panic|failed|refused");
-  private static final Pattern OF_TEST = Pattern.compile("(?i)assert|error|expected");
+  private static final Pattern OF_TEST =
+      Pattern.compile("(?i)assert|error|expected|_test\\.go:\\d");
 
   /** What belongs to an error above it: frames, fields, and Go's list of goroutines. */
   private static final Pattern DETAIL =
@@ -44,6 +45,12 @@ public final class ErrorLine {
               + " code).*|.*\\b(see|visit|background on this error|more info|learn"
               + " more)\\b.*https?://.*|\\W*");
 
+  /** What test runners print after the failures. That of pytest cuts the assertion off. */
+  private static final Pattern SUMMARY =
+      Pattern.compile(
+          "(FAILED|ERROR) .*\\.{3}|=+ .* =+|-+ generated xml .*|\\[INFO].*|\\[ERROR] *(|(Tests"
+              + " run:|Failed to execute|See |Please refer|->|To see|Re-run|For more|\\[Help).*)");
+
   private ErrorLine() {}
 
   /** Returns the cause of an exit, from the last lines that a program has printed. */
@@ -53,9 +60,23 @@ public final class ErrorLine {
 
   /** Returns the line of a failed test that most likely says what was wrong. */
   public static Optional<String> ofTest(List<String> lines) {
-    return last(lines, 0, OF_TEST.asPredicate().and(ErrorLine::saysSomething))
-        .or(() -> last(lines, 0, ErrorLine::saysSomething))
-        .map(index -> Excerpt.of(lines.get(index).strip()));
+    return positionInTest(lines).map(index -> Excerpt.of(lines.get(index).strip()));
+  }
+
+  /** Returns at most so many lines of a failed test, around that one. */
+  public static List<String> aroundTest(List<String> output, int count) {
+    List<String> lines = output.stream().filter(ErrorLine::saysSomethingOfTest).toList();
+    int end = Math.min(lines.size(), positionInTest(lines).orElse(0) + count / 2 + 1);
+    return lines.subList(Math.max(0, end - count), end);
+  }
+
+  private static Optional<Integer> positionInTest(List<String> lines) {
+    return last(lines, 0, OF_TEST.asPredicate().and(ErrorLine::saysSomethingOfTest))
+        .or(() -> last(lines, 0, ErrorLine::saysSomething));
+  }
+
+  private static boolean saysSomethingOfTest(String line) {
+    return saysSomething(line) && !SUMMARY.matcher(line).matches();
   }
 
   /** Returns at most about so many lines: the last ones, or those around the cause and the end. */

@@ -39,7 +39,7 @@ class OutagesIT {
               self.end_headers()
           do_POST = do_GET
       threading.Thread(target=greet, daemon=True).start()
-      http.server.ThreadingHTTPServer(("", 7000), Bank).serve_forever()
+      http.server.ThreadingHTTPServer((socket.gethostname(), 7000), Bank).serve_forever()
       """;
 
   private static final String SHOP =
@@ -65,6 +65,9 @@ class OutagesIT {
                       os._exit(1)
                   time.sleep(0.1)
       class Shop(http.server.BaseHTTPRequestHandler):
+          def do_GET(self):
+              print("ValueError: on purpose", flush=True)
+              self.send_error(500)
           def do_POST(self):
               status = 502
               for _ in range(2 if bug == "charges-twice" else 1):
@@ -72,19 +75,23 @@ class OutagesIT {
                       urllib.request.urlopen(f"http://{bank}:7000{self.path}", b"", 1)
                       status = 200
                       break
-                  except OSError:
-                      pass
+                  except OSError as error:
+                      print("cannot charge", self.path, repr(error), flush=True)
               self.send_response(status)
               self.end_headers()
       threading.Thread(target=listen, daemon=True).start()
       http.server.ThreadingHTTPServer(("", 7000), Shop).serve_forever()
       """;
 
-  /** It sleeps because mqctl repeats it at once, which would keep a core busy. */
+  /**
+   * It also asks for an error. It sleeps because mqctl repeats it at once, which would keep a core
+   * busy.
+   */
   private static final String TEST =
       """
       set -e
       sleep 0.2
+      curl -sS -m 5 -o /dev/null http://shop:7000/error-page
       order=$(date +%s%N)
       curl -fsS -m 5 -X POST http://shop:7000/orders/$order
       charges=$(curl -fsS -m 5 -D - http://bank:7000/orders/$order)

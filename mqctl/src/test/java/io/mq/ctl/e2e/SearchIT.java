@@ -98,7 +98,7 @@ class SearchIT {
         4,
         "Continuing the search.*n1 +NOT BACK +back in \\d+ s\n.*VIOLATION After n1 was killed,"
             + " [^\n]* within 5s: \"AssertionError: no fixture\". 1 of 1 new clusters."
-            + "\n  n1 \\| .*test \\| AssertionError",
+            + "\n  .*test \\| AssertionError",
         search(options));
 
     String junit = Files.readString(folder.resolve("junit.xml"));

@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What a person does with the tool, on real processes and real disks. */
 class ToolIT {
@@ -181,11 +182,22 @@ class ToolIT {
   }
 
   @Test
-  void given_a_paused_node_then_the_shared_port_serves_and_faults_of_that_node_fail()
-      throws Exception {
+  void given_a_paused_node_then_the_shared_port_serves_and_faults_of_that_node_fail(
+      @TempDir Path bin) throws Exception {
     Tool mqctl = CLUSTER.take();
     String shared = "http://127.0.0.1:" + mqctl.written("default").number("sharedPort");
-    mqctl.run("pause n1").done();
+    // On a busy machine, the signal may come long after the node has left the port.
+    Path shell =
+        Files.writeString(
+            bin.resolve("sh"),
+            """
+            #!/bin/sh
+            case $2 in "kill -STOP"*) mkdir "$0.delayed" && sleep 2 ;; esac
+            exec /bin/sh "$@"
+            """);
+    assertTrue(shell.toFile().setExecutable(true));
+    mqctl.shell(bin, "PATH=$PWD:$PATH mqctl pause n1").done();
+    assertTrue(Files.exists(bin.resolve("sh.delayed")));
     for (int i = 0; i < 20; i++) {
       assertTrue(answers(shared), "connection " + i);
     }

@@ -186,4 +186,13 @@ class YourTestsIT {
       }
     }
   }
+
+  @Test
+  void a_runner_that_answers_from_its_cache_proves_nothing() throws Exception {
+    assertSays(
+        5,
+        "tested nothing",
+        killedDuringARequest(
+            "", "! mkdir %s/cache || curl --noproxy '*' -s $MQ_N1_URL".formatted(folder)));
+  }
 }

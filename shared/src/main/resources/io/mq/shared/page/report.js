@@ -13,6 +13,9 @@ const VIEW_SECONDS = 14;
 /** A fault that began so long before a finding belongs to its close-up. */
 const CAUSE_MILLIS = 2500;
 
+/** The times of the events are rounded by less than this. */
+const ROUNDING_MILLIS = 0.01;
+
 /** Steps from message to message need a view of so few milliseconds. */
 const STEP_MILLIS = 60;
 
@@ -65,6 +68,8 @@ class Report {
     byId('packets').hidden = !run.packets.length;
     byId('links').innerHTML = run.packets.map((cells) =>
       `<tr>${cells.map((cell) => `<td>${escape(inSeconds(cell.toLocaleString('en')))}`).join('')}`).join('');
+    byId('to-errors').hidden = byId('logged').hidden = !run.errors.length;
+    byId('errors').textContent = run.errors.join('\n');
     byId('to-output').hidden = byId('tests').hidden = !run.output.length;
     byId('output').textContent = run.output.join('\n');
     byId('to-aftermath').hidden = byId('aftermath').hidden = !run.story.length;
@@ -107,11 +112,14 @@ class Report {
     document.body.classList.toggle('evidence', this.recording.nodes.length < 2 || this.finding.cycle.length > 0);
     this.layout();
     const at = this.recording.violation ? this.recording.violation.t : 0;
-    const [from, to] = this.period(at);
+    const [begun, to] = this.period(at);
+    // The last run of a test may fail a minute after the fault that it is about.
+    const fault = this.finding === WHOLE ? 0 : this.run.faultTime;
+    const from = fault ? Math.min(begun, fault - ROUNDING_MILLIS) : begun;
     this.steps = this.happened.filter(({t}) => t >= from && t <= to);
     this.showFindings();
     this.view(from, to);
-    this.seek(at);
+    this.seek(fault ? fault + ROUNDING_MILLIS : at);
   }
 
   /** Returns when the events of a finding began, and the moment at which it was certain or a little later. */

@@ -67,6 +67,13 @@ public final class Course {
       implements Observation {}
 
   /**
+   * Why a run of the tests has failed, in its own words.
+   *
+   * @param op its number in the history
+   */
+  public record TestQuote(long time, long op, String quote) implements Observation {}
+
+  /**
    * How far the tests have reached.
    *
    * @param nodes those to which they were seen to connect

@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.launch;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.evidence.EvidenceLog;
+import io.mq.ctl.chaos.evidence.LogWatch;
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.load.WorkloadPlan;
@@ -92,6 +93,7 @@ public final class ChaosLauncher {
       }
       try (EvidenceLog evidence = new EvidenceLog(folder)) {
         evidence.add(TestVerdict.asEvidence(control.verdict(), result.verdict().facts()));
+        control.verdict().facts().evidence().all(LogWatch.CalmErrors.class).forEach(evidence::add);
       }
       return Testbed.conclude(
           folder, Json.parse(Files.readString(folder.verdict())).object("run").fields());

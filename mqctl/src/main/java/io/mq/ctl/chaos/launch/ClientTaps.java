@@ -101,7 +101,8 @@ final class ClientTaps implements AutoCloseable {
     client.taps().values().stream()
         .flatMap(Optional::stream)
         .forEach(tap -> contacts.addAll(tap.closures(sinceMillis)));
-    return new Traffic(contacts, isExact ? Traffic.View.EXACT : Traffic.View.PARTIAL);
+    return new Traffic(
+        contacts, isExact ? Traffic.View.EXACT : Traffic.View.PARTIAL, report.usesOlder());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.launch;
 
+import io.mq.ctl.chaos.tests.Baseline;
 import io.mq.ctl.chaos.tests.TestHost;
 import io.mq.ctl.chaos.tests.Traffic;
 import io.mq.ctl.cluster.Cluster;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -32,7 +32,7 @@ final class ClusterTests implements TestHost, AutoCloseable {
 
   private final Cluster cluster;
   private final Optional<ClientTaps> taps;
-  private final Map<String, Set<String>> passedCases = new ConcurrentHashMap<>();
+  private final Map<String, Baseline> baselines = new ConcurrentHashMap<>();
   private boolean isWatching;
 
   ClusterTests(Cluster cluster) {
@@ -87,7 +87,8 @@ final class ClusterTests implements TestHost, AutoCloseable {
             report ->
                 new Traffic(
                     report.contacts(),
-                    report.isComplete() ? Traffic.View.EXACT : Traffic.View.PARTIAL))
+                    report.isComplete() ? Traffic.View.EXACT : Traffic.View.PARTIAL,
+                    report.usesOlder()))
         .orElse(Traffic.UNKNOWN);
   }
 
@@ -134,8 +135,8 @@ final class ClusterTests implements TestHost, AutoCloseable {
   }
 
   @Override
-  public Map<String, Set<String>> passedCases() {
-    return passedCases;
+  public Map<String, Baseline> baselines() {
+    return baselines;
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.KeptData;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.evidence.Cued;
+import io.mq.ctl.chaos.evidence.UsualErrors;
 import io.mq.ctl.chaos.evidence.Witness;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.files.RunFolder;
@@ -39,6 +40,8 @@ public final class Testbed implements AutoCloseable {
   private final List<String> texts;
   private final Runnable remove;
   private boolean wasUsed;
+  private boolean isUnharmed = true;
+  private UsualErrors usualErrors = new UsualErrors();
   private boolean hasJustPassed;
   private boolean awaitsTests = true;
   private boolean keepsData;
@@ -90,7 +93,10 @@ public final class Testbed implements AutoCloseable {
             hasJustPassed,
             startMillis,
             awaitsTests,
-            keepsData);
+            keepsData,
+            usualErrors,
+            isUnharmed);
+    isUnharmed &= schedule.faults().isEmpty();
     hasJustPassed = false;
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);
@@ -136,6 +142,11 @@ public final class Testbed implements AutoCloseable {
   /** Gives the first pass of the tests at least so long, whatever the limit of its trial is. */
   public void allowForStart(long millis) {
     startMillis = millis;
+  }
+
+  /** Shares what the nodes log without faults with equal clusters. */
+  public void share(UsualErrors errors) {
+    usualErrors = errors;
   }
 
   /** Returns true if a trial has run here. */

@@ -99,6 +99,8 @@ record ReportData(String journal, String run) {
     run.put("counts", counts(verdict));
     run.put("packets", packets(verdict, names));
     run.put("output", verdict.texts(TestsWorkload.OUTPUT));
+    run.put("errors", verdict.texts("service_errors"));
+    run.put("faultTime", verdict.number("fault_time", 0) / 1e6);
     run.put("untested", verdict.texts(TestsWorkload.NOT_TESTED));
     run.put("findings", findings.stream().map(ReportData::asMap).toList());
     run.put("messages", List.of(messages.sorted().size(), messages.total()));

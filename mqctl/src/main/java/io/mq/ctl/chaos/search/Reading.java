@@ -10,6 +10,7 @@ import io.mq.ctl.chaos.evidence.DiskWitness;
 import io.mq.ctl.chaos.evidence.Evidence;
 import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
+import io.mq.ctl.chaos.evidence.LogLine;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.search.loop.Layout;
 import io.mq.ctl.chaos.search.loop.Move;
@@ -37,7 +38,6 @@ import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -290,7 +290,11 @@ final class Reading {
 
   private Outcome afterFaults() throws IOException {
     if (verdict.symptom().isPresent()) {
-      return failed(story() + ", " + sentence(facts.named(verdict.symptom().get().clause())));
+      return failed(
+          story()
+              + ", "
+              + sentence(facts.named(verdict.symptom().get().clause()))
+              + verdict.cause());
     }
     if (verdict.status() == Status.OK) {
       return back();
@@ -442,10 +446,9 @@ final class Reading {
       throws IOException {
     List<String> victims = faults.begun().stream().flatMap(it -> victims(it).stream()).toList();
     boolean isGood = kind == Outcome.Kind.BACK || kind == Outcome.Kind.IDLE;
-    Optional<String> culprit =
-        verdict.symptom().flatMap(Symptom::node).or(() -> victims.reversed().stream().findFirst());
+
     JsonObject commands = Json.parse(Files.readString(result.folder().verdict())).object("run");
-    List<String> details = isGood ? new ArrayList<>() : details(culprit);
+    List<String> details = isGood ? new ArrayList<>() : details();
     verdict.story().ifPresent(story -> details.addAll(story.lines()));
     if (commands.has("data_command")) {
       details.add("start on its data: " + commands.text("data_command"));
@@ -462,23 +465,30 @@ final class Reading {
     return new Outcome(kind, verdict.symptom(), text, reason, run, failures(), backMillis);
   }
 
-  /** Returns the last lines of the services that have logged any, and what the verdict rests on. */
-  private List<String> details(Optional<String> first) {
+  /** Returns what the services have logged about a failure, and what the verdict rests on. */
+  private List<String> details() {
     List<String> lines = new ArrayList<>();
-    layout.services().stream()
-        .sorted(Comparator.comparing(each -> !first.equals(Optional.of(each.node()))))
-        .map(each -> lastLines(each, verdict.symptom().flatMap(Symptom::node).orElse("")))
-        .filter(log -> !log.isEmpty())
-        .limit(MAX_LOGS)
-        .forEach(lines::addAll);
+    Optional<Service> culprit = verdict.symptom().flatMap(Symptom::node).map(layout::service);
+    culprit.ifPresent(service -> lines.addAll(lastLines(service, 3 * LOG_LINES)));
+    if (faults.begun().isEmpty()) {
+      // There is no run without faults to compare with.
+      layout.services().stream()
+          .filter(service -> !culprit.equals(Optional.of(service)))
+          .map(service -> lastLines(service, LOG_LINES))
+          .filter(log -> !log.isEmpty())
+          .limit(MAX_LOGS)
+          .forEach(lines::addAll);
+    }
+    verdict.errors().lines().stream()
+        .filter(line -> culprit.filter(it -> line.startsWith(it.name() + " |")).isEmpty())
+        .forEach(lines::add);
     List<String> output =
         tests.stream()
             .filter(test -> !hasPassed(test) && TestEnd.of(test) != TestEnd.CANCELLED)
             .reduce((_, later) -> later)
             .map(test -> String.valueOf(test.error()).lines().skip(1).toList())
             .orElse(List.of());
-    output.stream()
-        .skip(Math.max(0, output.size() - LOG_LINES))
+    ErrorLine.aroundTest(output, LOG_LINES)
         .forEach(line -> lines.add("test | " + Excerpt.of(line)));
     // The evidence of an exit is the log, which is already here.
     if (tests.isEmpty()
@@ -488,13 +498,12 @@ final class Reading {
     return lines;
   }
 
-  /** A node that has failed itself gets more lines. Its error may lie far above the end. */
-  private List<String> lastLines(Service service, String culprit) {
+  /** The error of a node may lie far above the end. */
+  private List<String> lastLines(Service service, int count) {
     List<String> lines =
         new NodeLog(result.folder().logs().resolve(service.node() + ".log"))
-            .tail(0, SEARCHED_LINES);
-    return ErrorLine.around(lines, service.node().equals(culprit) ? 3 * LOG_LINES : LOG_LINES)
-        .stream()
+            .tail(0, SEARCHED_LINES).stream().filter(line -> !LogLine.isHealthCheck(line)).toList();
+    return ErrorLine.around(lines, count).stream()
         .map(line -> service.name() + " | " + Excerpt.of(line))
         .toList();
   }

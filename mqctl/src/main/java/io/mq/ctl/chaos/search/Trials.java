@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.RunResult;
+import io.mq.ctl.chaos.evidence.UsualErrors;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.launch.Testbed;
@@ -43,6 +44,7 @@ final class Trials {
   private static final int MAX_KEPT_DATA = 12;
 
   private final AtomicInteger keptData = new AtomicInteger();
+  private final UsualErrors usualErrors = new UsualErrors();
   private final ChaosLauncher launcher;
   private final Choices choices;
   private final Grid grid;
@@ -74,6 +76,7 @@ final class Trials {
     Trial trial =
         trial(grid.equipment(isSupervised), "search", none, new Habits(Optional.empty(), false));
     Testbed testbed = launcher.open(trial, log.details());
+    testbed.share(usualErrors);
     testbed.allowForStart(options.backWithinMillis());
     return testbed;
   }

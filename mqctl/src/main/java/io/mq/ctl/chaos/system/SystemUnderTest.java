@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.fault.Disks;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.Machines;
 import io.mq.ctl.cluster.fault.NodePoints;
+import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.os.clock.ClockRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.FaultEvidence;
@@ -16,6 +17,7 @@ import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -236,7 +238,12 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
   /** Returns the last line that a node has printed, or an empty string. */
   String lastOutput(NodeId node);
 
-  /** Copies what the nodes have printed since this object was created. */
+  /** Returns the logs of the user's own programs, which can be followed cheaply. */
+  default Map<NodeId, NodeLog> logs() {
+    return Map.of();
+  }
+
+  /** Copies what the nodes have printed since the last call, or since this object was created. */
   void keepLogs(Path folder) throws IOException;
 
   /**

@@ -18,7 +18,7 @@ enum Clue {
       "connection ?(refused|reset|closed|aborted|error|failed|lost|terminated)|closed (the"
           + " )?connection|(failed|unable|could ?n.t|could not|cannot|can't) (to"
           + " )?connect|connectexception|broken ?pipe|no route to host|(host|network) is"
-          + " unreachable|empty reply|socket hang up|remotedisconnected|unexpected eof|timed"
+          + " unreachable|empty reply|socket hang up|remotedisconnected|unexpected eof|: eof$|timed"
           + " out|i/o timeout|timeout(error|exception)|(read|connect)"
           + " ?timeout|deadline.?exceeded|unavailable|no"
           + " leader|clusterdown|econn(refused|reset)|etimedout|ehostunreach|other side"
@@ -30,6 +30,8 @@ enum Clue {
   private static final String FAILED_CHECK =
       "assertion|\\bassert\\b|\\bexpected\\b|\\bwant\\b|mismatch|not equal";
 
+  private static final Pattern TIMEOUT = Pattern.compile("(?i)timed out|timeout|deadline");
+
   private static final Pattern ANY = Pattern.compile("(?i)(" + SILENCE + ")|" + FAILED_CHECK);
 
   /**
@@ -37,6 +39,15 @@ enum Clue {
    */
   static Clue last(List<String> lines) {
     return all(TestResult.last(lines, TestResult.LAST_LINES)).reduce(NONE, (_, later) -> later);
+  }
+
+  /** Returns true if the last clue is a timeout, which may also be that of a wait for a result. */
+  static boolean isTimeout(List<String> lines) {
+    return lines.stream()
+        .flatMap(line -> ANY.matcher(line).results())
+        .reduce((_, later) -> later)
+        .filter(found -> TIMEOUT.matcher(found.group()).find())
+        .isPresent();
   }
 
   /** Returns true if any line mentions a failed check. */

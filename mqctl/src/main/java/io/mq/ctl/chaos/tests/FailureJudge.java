@@ -83,8 +83,7 @@ final class FailureJudge {
         outages.stream()
             .filter(outage -> outage.touches(contact))
             .max(Comparator.comparingLong(Outage::fromMillis));
-    boolean isEndedByNode =
-        contact.end() == Contact.End.BY_NODE || contact.end() == Contact.End.BROKEN;
+    boolean isEndedByNode = contact.isEndedByNode();
     long asked = Math.max(contact.openedMillis(), contact.askedMillis());
     if (contact.isLost() || (hit.isPresent() && isEndedByNode && contact.askedMillis() != 0)) {
       return Optional.of(new Loss(asked, end, true));
@@ -111,6 +110,14 @@ final class FailureJudge {
                 contact.lastAnswerMillis() != 0
                     && contact.lastAnswerMillis() > afterMillis
                     && contact.firstAnswerMillis() <= untilMillis);
+  }
+
+  /** Returns true if a node has answered after the last loss that a case can have met. */
+  boolean endsWithAnswer(int index) {
+    long endMillis = window(index).toMillis();
+    return losses.stream()
+        .filter(loss -> loss.fromMillis() <= endMillis)
+        .allMatch(loss -> wasAnswered(loss.toMillis(), endMillis));
   }
 
   /**

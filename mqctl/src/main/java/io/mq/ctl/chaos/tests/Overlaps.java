@@ -5,6 +5,7 @@ final class Overlaps {
 
   private int present;
   private long entries;
+  private long failures;
 
   /** Lasts until it is closed. */
   final class Visit implements AutoCloseable {
@@ -31,5 +32,14 @@ final class Overlaps {
     Visit visit = new Visit();
     present++;
     return visit;
+  }
+
+  synchronized void noteFailure() {
+    failures++;
+  }
+
+  /** Returns how many have said by their exit code that they have failed. */
+  synchronized long failures() {
+    return failures;
   }
 }

@@ -10,16 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the reports that one run of a command has written. Thread-safe. */
@@ -40,8 +36,7 @@ final class Reports {
 
   private final Path directory;
 
-  /** Where each command has left reports before, which is quicker than to search again. */
-  private final Map<List<String>, Set<Path>> usual = new ConcurrentHashMap<>();
+  private volatile boolean areInDirectory;
 
   Reports(Path directory) {
     this.directory = directory;
@@ -49,7 +44,7 @@ final class Reports {
 
   /** Returns true if a command has left a report in the working directory. */
   boolean areInDirectory() {
-    return usual.values().stream().anyMatch(folders -> !folders.isEmpty());
+    return areInDirectory;
   }
 
   /** Returns the variables that make runners write to a folder. The user's own options win. */
@@ -77,21 +72,12 @@ final class Reports {
    */
   List<TestCase> read(
       List<String> command, Path folder, long startMillis, boolean wasAlone, List<String> output) {
-    List<TestCase> cases =
-        read(search(List.of(folder), 0, 0), startMillis).values().stream()
-            .flatMap(List::stream)
-            .toList();
+    List<TestCase> cases = read(search(List.of(folder), 0), startMillis);
     if (cases.isEmpty() && wasAlone) {
-      Set<Path> known = usual.get(command);
-      Map<Path, List<TestCase>> found =
-          read(
-              known == null
-                  ? search(roots(command), MAX_DEPTH, startMillis)
-                  : search(known, 0, startMillis),
-              startMillis);
-      usual.putIfAbsent(
-          command, found.keySet().stream().map(Path::getParent).collect(Collectors.toSet()));
-      cases = found.values().stream().flatMap(List::stream).toList();
+      cases = inDirectory(command, startMillis);
+      if (!cases.isEmpty()) {
+        areInDirectory = true;
+      }
     }
     if (cases.isEmpty()) {
       return TapReport.read(output);
@@ -101,6 +87,11 @@ final class Reports {
             .anyMatch(line -> line.matches("(gw0|[0-9]+ workers|bringing up nodes).*"))
         ? cases.stream().map(TestCase::atAnyTime).toList()
         : cases;
+  }
+
+  /** Returns the cases of the reports in the working directory, whichever command has left them. */
+  List<TestCase> inDirectory(List<String> command, long startMillis) {
+    return read(search(roots(command), startMillis), startMillis);
   }
 
   /** Returns the reports that the command names, and the working directory. */
@@ -113,11 +104,11 @@ final class Reports {
         .toList();
   }
 
-  private static SortedSet<Path> search(Collection<Path> roots, int maxDepth, long sinceMillis) {
+  private static SortedSet<Path> search(Collection<Path> roots, long sinceMillis) {
     SortedSet<Path> found = new TreeSet<>();
     List<File> level = roots.stream().map(Path::toFile).toList();
     int entries = 0;
-    for (int depth = 0; depth <= maxDepth + 1; depth++) {
+    for (int depth = 0; depth <= MAX_DEPTH + 1; depth++) {
       List<File> next = new ArrayList<>();
       for (File each : level) {
         if (++entries > MAX_ENTRIES || found.size() == MAX_FILES) {
@@ -128,7 +119,7 @@ final class Reports {
             found.add(each.toPath().normalize());
           }
         } else if (depth == 0
-            || (depth <= maxDepth && !NO_REPORTS.matcher(each.getName()).matches())) {
+            || (depth <= MAX_DEPTH && !NO_REPORTS.matcher(each.getName()).matches())) {
           Optional.ofNullable(each.listFiles()).map(List::of).ifPresent(next::addAll);
         }
       }
@@ -137,14 +128,13 @@ final class Reports {
     return found;
   }
 
-  private static Map<Path, List<TestCase>> read(SortedSet<Path> files, long startMillis) {
-    Map<Path, List<TestCase>> reports = new LinkedHashMap<>();
-    for (Path file : files) {
-      reports.put(
-          file, file.toString().endsWith(".xml") ? JunitReport.read(file, startMillis) : tap(file));
-    }
-    reports.values().removeIf(List::isEmpty);
-    return reports;
+  private static List<TestCase> read(SortedSet<Path> files, long startMillis) {
+    return files.stream()
+        .map(
+            file ->
+                file.toString().endsWith(".xml") ? JunitReport.read(file, startMillis) : tap(file))
+        .flatMap(List::stream)
+        .toList();
   }
 
   private static List<TestCase> tap(Path file) {

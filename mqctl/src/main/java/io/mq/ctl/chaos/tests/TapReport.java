@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Reads the Test Anything Protocol. */
 final class TapReport {
@@ -102,16 +103,28 @@ final class TapReport {
           OutputTail.name(name), result.group(5) == null ? Status.PASSED : Status.SKIPPED);
     }
     Map<String, String> fields = new HashMap<>();
-    details.stream()
-        .map(line -> FIELD.matcher(line.strip()))
-        .filter(Matcher::matches)
-        .filter(field -> !field.group(2).startsWith("|"))
-        .forEach(field -> fields.putIfAbsent(field.group(1), field.group(2)));
+    for (int i = 0; i < details.size(); i++) {
+      Matcher field = FIELD.matcher(details.get(i).strip());
+      if (field.matches()) {
+        fields.putIfAbsent(
+            field.group(1), field.group(2).startsWith("|") ? block(details, i) : field.group(2));
+      }
+    }
     return new TestCase(
         OutputTail.name(name),
         Status.ofFailure(fields.getOrDefault("code", ""), fields.getOrDefault("name", "")),
         fields.getOrDefault("error", fields.getOrDefault("message", "")),
         details,
         Optional.empty());
+  }
+
+  /** Returns the text of YAML that is indented below a line. */
+  private static String block(List<String> lines, int heading) {
+    String indent = lines.get(heading).replaceFirst("\\S.*", " ");
+    return lines.stream()
+        .skip(heading + 1L)
+        .takeWhile(line -> line.isBlank() || line.startsWith(indent))
+        .map(String::strip)
+        .collect(Collectors.joining("\n"));
   }
 }

@@ -4,7 +4,6 @@ import io.mq.ctl.cluster.state.AssertionFolder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Where test commands run: on this machine, in a sandbox or in a container. Thread-safe. */
@@ -48,11 +47,10 @@ public interface TestHost {
   }
 
   /**
-   * Returns the cases of each command that have passed here without faults. The caller adds to it.
-   * A host that serves several runs keeps it, since a later one may not begin with a pass of its
-   * own.
+   * Returns what each command has done here without faults. The caller adds to it. A host that
+   * serves several runs keeps it, since a later one may not begin with a pass of its own.
    */
-  default Map<String, Set<String>> passedCases() {
+  default Map<String, Baseline> baselines() {
     return new ConcurrentHashMap<>();
   }
 

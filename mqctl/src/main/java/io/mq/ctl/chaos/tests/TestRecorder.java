@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.tests;
 
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.load.RunClock;
 import io.mq.ctl.chaos.workload.Call;
 import io.mq.ctl.chaos.workload.TestEnd;
@@ -8,6 +9,7 @@ import io.mq.ctl.chaos.workload.TestsWorkload.Phase;
 import io.mq.ctl.chaos.workload.TestsWorkload.State;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.json.Json;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,6 +38,7 @@ final class TestRecorder {
   private final Map<String, Set<State>> assertions = new HashMap<>();
   private final Set<Long> withFailedAssertion = new HashSet<>();
   private final Set<String> doubts = new HashSet<>();
+  private final List<Course.TestQuote> quotes = new ArrayList<>();
   private final StringBuilder log = new StringBuilder();
   private boolean hasFailedAssertion;
   private boolean isSetUp;
@@ -68,8 +71,20 @@ final class TestRecorder {
               clock.nanos(), test.op(), isEvidence ? String.join("\n", tail) : null, null, 0);
       case CANCELLED ->
           history.info(clock.nanos(), test.op(), null, 0, end.error(result.detail(), tail));
-      case FAILED, TOLERATED, UNREACHABLE, UNCLEAR, REJECTED, SKIPPED, HUNG, UNSTARTABLE ->
+      case FAILED,
+          TOLERATED,
+          UNREACHABLE,
+          UNCLEAR,
+          UNCONFIRMED,
+          IDLE,
+          REJECTED,
+          SKIPPED,
+          HUNG,
+          UNSTARTABLE ->
           history.fail(clock.nanos(), test.op(), null, 0, end.error(result.detail(), tail));
+    }
+    if (keepsOutput && !result.quote().isEmpty()) {
+      quotes.add(new Course.TestQuote(clock.nanos(), test.op(), result.quote()));
     }
     if (keepsOutput && (log.length() < MAX_LOG_CHARS || end == TestEnd.FAILED)) {
       log.append(
@@ -189,6 +204,11 @@ final class TestRecorder {
 
   synchronized boolean isSetUp() {
     return isSetUp;
+  }
+
+  /** Returns why the runs whose output is kept have failed. */
+  synchronized List<Course.TestQuote> quotes() {
+    return List.copyOf(quotes);
   }
 
   /** Returns the output of the runs whose output is kept. */

@@ -16,8 +16,10 @@ import java.util.stream.Stream;
  * @param detail such as {@code exit code 1}
  * @param output printable lines
  * @param failures of the cases that failed although they may have got an answer
+ * @param quote why the worst case has failed, in its own words; may be empty
  */
-record TestResult(TestEnd end, String detail, List<String> output, List<Failure> failures) {
+record TestResult(
+    TestEnd end, String detail, List<String> output, List<Failure> failures, String quote) {
 
   /**
    * How a case has failed.
@@ -33,11 +35,30 @@ record TestResult(TestEnd end, String detail, List<String> output, List<Failure>
    * @param isFragile tests whether a case fails under any outage
    * @param allowsOutages whether the system may answer with errors, or late, until it is back
    */
-  record Leniency(
-      Optional<Pattern> tolerated, Predicate<String> isFragile, boolean allowsOutages) {}
+  record Leniency(Optional<Pattern> tolerated, Predicate<String> isFragile, boolean allowsOutages) {
+
+    private boolean tolerates(List<String> lines) {
+      return tolerated
+          .filter(pattern -> lines.stream().anyMatch(pattern.asPredicate()))
+          .isPresent();
+    }
+
+    /** Takes the end of a case that may have got a wrong answer. */
+    private TestEnd soften(TestEnd end, String name, HttpAnswers answers) {
+      if (allowsOutages && answers == HttpAnswers.ERROR) {
+        return TestEnd.REJECTED;
+      }
+      if (allowsOutages && answers == HttpAnswers.DOUBTFUL) {
+        return TestEnd.UNCLEAR;
+      }
+      boolean mayBeOutage =
+          isFragile.test(name) || (allowsOutages && answers == HttpAnswers.GAVE_UP);
+      return end == TestEnd.FAILED && mayBeOutage ? TestEnd.UNCONFIRMED : end;
+    }
+  }
 
   TestResult(TestEnd end, String detail, List<String> output) {
-    this(end, detail, output, List.of());
+    this(end, detail, output, List.of(), "");
   }
 
   /** EX_TEMPFAIL of sysexits.h, with which a test says that it could not decide. */
@@ -56,6 +77,7 @@ record TestResult(TestEnd end, String detail, List<String> output, List<Failure>
           TestEnd.UNREACHABLE,
           TestEnd.REJECTED,
           TestEnd.UNCLEAR,
+          TestEnd.UNCONFIRMED,
           TestEnd.FAILED);
 
   /**
@@ -74,12 +96,12 @@ record TestResult(TestEnd end, String detail, List<String> output, List<Failure>
       long toMillis) {}
 
   /** Judges each failed case by itself. The command has the end of the worst one. */
-  static TestResult of(Ended run, Leniency leniency) {
+  static TestResult of(Ended run, Leniency leniency, Baseline baseline) {
     String code = "exit code " + run.exitCode();
     List<TestCase> ran =
         run.cases().stream().filter(each -> each.status() != Status.SKIPPED).toList();
     if (ran.stream().anyMatch(TestCase::hasFailed)) {
-      TestResult result = ofFailures(run, ran, leniency);
+      TestResult result = ofFailures(run, ran, leniency, baseline);
       // Reruns are how a suite rides out an outage. They excuse all but a wrong answer.
       boolean isExcused =
           run.exitCode() == 0
@@ -94,13 +116,15 @@ record TestResult(TestEnd end, String detail, List<String> output, List<Failure>
                   TestEnd.SKIPPED, "all " + run.cases().size() + " of its cases", run.output())
               : new TestResult(TestEnd.PASSED, code, run.output());
       case NOT_EXECUTABLE, NOT_FOUND -> new TestResult(TestEnd.UNSTARTABLE, code, run.output());
-      default -> ofFailures(run, List.of(TestCase.of("", Status.FAILED)), leniency);
+      default -> ofFailures(run, List.of(TestCase.of("", Status.FAILED)), leniency, baseline);
     };
   }
 
-  private static TestResult ofFailures(Ended run, List<TestCase> cases, Leniency leniency) {
+  private static TestResult ofFailures(
+      Ended run, List<TestCase> cases, Leniency leniency, Baseline baseline) {
+    Traffic traffic = baseline.withoutUsualLosses(run.traffic(), run.outages());
     FailureJudge judge =
-        new FailureJudge(cases, run.traffic(), run.outages(), run.fromMillis(), run.toMillis());
+        new FailureJudge(cases, traffic, run.outages(), run.fromMillis(), run.toMillis());
     long failures = cases.stream().filter(TestCase::hasFailed).count();
     TestEnd worst = null;
     TestCase blamed = null;
@@ -112,43 +136,53 @@ record TestResult(TestEnd end, String detail, List<String> output, List<Failure>
       }
       List<String> words = words(each, run.output());
       boolean isCheck = each.status() == Status.FAILED_CHECK;
+      boolean saysNoAnswer = !isCheck && Clue.last(words) == Clue.NO_ANSWER;
+      HttpAnswers answers = HttpAnswers.of(traffic, run.outages(), judge.window(i), baseline);
+      boolean hasPolled = answers == HttpAnswers.WAITED || answers == HttpAnswers.GAVE_UP;
+      boolean waitedForResult = hasPolled && Clue.isTimeout(words) && judge.endsWithAnswer(i);
+      TestEnd end = judge.judge(i, words);
+      if (end != TestEnd.FAILED && waitedForResult) {
+        end = TestEnd.UNCONFIRMED;
+      } else if (end == TestEnd.FAILED && saysNoAnswer && !traffic.equals(run.traffic())) {
+        end = TestEnd.UNCLEAR; // A loss that looks usual may have been a real one.
+      }
       // What the command has printed belongs to a case only if no other has failed.
       List<String> excuses =
           failures == 1 && !isCheck ? concat(words, ListedSource.without(run.output())) : words;
-      TestEnd end =
-          leniency
-                  .tolerated()
-                  .filter(pattern -> excuses.stream().anyMatch(pattern.asPredicate()))
-                  .isPresent()
-              ? TestEnd.TOLERATED
-              : judge.judge(i, words);
-      if (run.exitCode() == TEMPORARY_FAILURE && !(isCheck && end == TestEnd.FAILED)) {
+      if (leniency.tolerates(excuses)
+          || (run.exitCode() == TEMPORARY_FAILURE && !(isCheck && end == TestEnd.FAILED))) {
         end = TestEnd.TOLERATED;
+      } else if (end != TestEnd.UNREACHABLE) {
+        end = leniency.soften(end, each.name(), answers);
       }
-      if (end == TestEnd.FAILED || end == TestEnd.UNCLEAR) {
-        HttpAnswers answers =
-            leniency.allowsOutages()
-                ? HttpAnswers.of(run.traffic(), run.outages(), judge.window(i))
-                : HttpAnswers.UNKNOWN;
-        if (answers == HttpAnswers.ERROR) {
-          end = TestEnd.REJECTED;
-        } else {
-          failed.add(new Failure(each.name(), quote(words), answers == HttpAnswers.GOOD));
-          boolean isBelieved =
-              answers != HttpAnswers.GAVE_UP && !leniency.isFragile().test(each.name());
-          end = isBelieved ? end : TestEnd.UNCLEAR;
-        }
+      if (WEIGHTS.indexOf(end) >= WEIGHTS.indexOf(TestEnd.UNCLEAR)) {
+        boolean wasAnswered =
+            answers == HttpAnswers.GOOD
+                || (answers == HttpAnswers.WAITED && HttpAnswers.areAllAnswered(traffic));
+        failed.add(
+            new Failure(
+                each.name(),
+                saysNoAnswer && !waitedForResult ? "" : quote(each, words),
+                wasAnswered));
       }
       if (worst == null || WEIGHTS.indexOf(end) > WEIGHTS.indexOf(worst)) {
         worst = end;
         blamed = each;
       }
     }
-    return new TestResult(worst, detail(run.exitCode(), blamed, failures), run.output(), failed);
+    return new TestResult(
+        worst,
+        detail(run.exitCode(), blamed, failures),
+        run.output(),
+        failed,
+        quote(blamed, words(blamed, run.output())));
   }
 
-  private static String quote(List<String> words) {
-    return Clue.last(words) == Clue.NO_ANSWER ? "" : ErrorLine.ofTest(words).orElse("");
+  /** A report has the whole assertion, which the summary of a runner cuts to fit a terminal. */
+  private static String quote(TestCase failed, List<String> words) {
+    return failed.status() == Status.FAILED_CHECK && !failed.message().isBlank()
+        ? OutputTail.name(failed.message().strip())
+        : ErrorLine.ofTest(words).map(OutputTail::line).orElse("");
   }
 
   /** A failed check is about its message, and not about the errors that the test has handled. */

@@ -41,6 +41,9 @@ public final class TestRun implements AutoCloseable {
 
   private static final long RETRY_MILLIS = 500;
 
+  /** A command that draws its work by lot may reach no node now and then. */
+  private static final int MAX_IDLE_RUNS = 5;
+
   /** See {@link #pauseMillis}. */
   private static final long MAX_PAUSE_MILLIS = 5_000;
 
@@ -159,13 +162,14 @@ public final class TestRun implements AutoCloseable {
       throws InterruptedException {
     long beganMillis = clock.millis();
     long endMillis = beganMillis + patienceMillis;
-    while (true) {
+    for (int run = 1; ; run++) {
       boolean isLast = plan.template().isPresent() || clock.millis() >= endMillis;
       long runMillis = clock.millis();
       TestEnd end = runner.run("c1", command, phase);
       firstRunMillis = phase == Phase.BEFORE ? clock.millis() - runMillis : firstRunMillis;
       boolean convicts = isTrusted && end == TestEnd.FAILED && phase == Phase.AFTER;
-      if (isLast || convicts || !mayBeOutage(end) || end == TestEnd.HUNG || hasFailed()) {
+      boolean mayPassYet = mayBeOutage(end) || (end == TestEnd.IDLE && run < MAX_IDLE_RUNS);
+      if (isLast || convicts || !mayPassYet || end == TestEnd.HUNG || hasFailed()) {
         return end;
       }
       Thread.sleep(
@@ -356,6 +360,12 @@ public final class TestRun implements AutoCloseable {
             name ->
                 recorder.skip(
                     name + (recorder.hasBegun(name) ? " (never ended)" : " (never ran)")));
+    if (runner.hasUnclaimedFailure()) {
+      recorder.doubt(
+          "a report has a failed case, but all commands that ran side by side exited with 0; let"
+              + " them write their reports to $"
+              + Reports.FOLDER);
+    }
     if (!runner.mayHaveReachedNode()) {
       recorder.doubt(
           "no test was seen to reach a node; without sandbox: true, tests should take their"

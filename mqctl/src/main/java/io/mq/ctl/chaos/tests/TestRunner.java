@@ -29,7 +29,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs single commands, and follows their assertions and those of the nodes. Thread-safe. */
@@ -47,8 +46,10 @@ final class TestRunner implements AutoCloseable {
   private final Set<TestProcess> running = ConcurrentHashMap.newKeySet();
   private final Reports reports;
 
-  /** The cases of each command that passed before the faults. */
-  private final Map<String, Set<String>> passedBefore;
+  private final Map<String, Baseline> baselines;
+  private final Map<String, String> withoutCaches = ResultCache.variables(System.getenv());
+  private final long earlierFailures = IN_DIRECTORY.failures();
+  private volatile boolean hasSeenStrayFailure;
 
   /** The cases that needed a rerun before the faults, so that another one says nothing. */
   private final Set<String> flaky = ConcurrentHashMap.newKeySet();
@@ -81,7 +82,7 @@ final class TestRunner implements AutoCloseable {
     this.seed = seed;
     this.timeout = options.getOrDefault(TestPlan.TIMEOUT, TestPlan.DEFAULT_TIMEOUT);
     this.timeoutMillis = millis(TestPlan.TIMEOUT, timeout);
-    this.passedBefore = host.passedCases();
+    this.baselines = host.baselines();
     this.leniency =
         new TestResult.Leniency(
             Optional.ofNullable(options.get(TestPlan.TOLERATE)).map(Pattern::compile),
@@ -97,6 +98,7 @@ final class TestRunner implements AutoCloseable {
       log.add(new Course.SharedReports(nanos));
     }
     sights.report(nanos, log);
+    recorder.quotes().forEach(log::add);
   }
 
   static long millis(String option, String text) {
@@ -109,11 +111,17 @@ final class TestRunner implements AutoCloseable {
 
   void watch(Supplier<List<Outage>> faults) {
     outages = faults;
+    mayHaveReachedNode = false; // A contact before the faults says nothing about the later runs.
   }
 
   /** Returns false if it is known that no command has reached a node. */
   boolean mayHaveReachedNode() {
     return mayHaveReachedNode;
+  }
+
+  /** Returns true if a shared report had a failed case, although all commands exited with 0. */
+  boolean hasUnclaimedFailure() {
+    return hasSeenStrayFailure && IN_DIRECTORY.failures() == earlierFailures;
   }
 
   /** Begins to read assertions. */
@@ -181,6 +189,7 @@ final class TestRunner implements AutoCloseable {
       try {
         Map<String, String> variables = new HashMap<>(host.variables(client));
         variables.putAll(folder.variables());
+        variables.putAll(withoutCaches);
         variables.putAll(Reports.variables(folder.path(), command.words()));
         fromMillis = System.currentTimeMillis();
         process = start(command.words(), variables);
@@ -205,20 +214,37 @@ final class TestRunner implements AutoCloseable {
       if (code.isEmpty()) {
         return hung(command, phase, traffic, output);
       }
+      boolean wasAlone = inDirectory.wasAlone();
+      List<TestCase> cases =
+          reports.read(command.words(), folder.path(), fromMillis, wasAlone, output);
+      if (code.getAsInt() != 0) {
+        IN_DIRECTORY.noteFailure();
+      } else if (cases.isEmpty() && !wasAlone && hasFailedReport(command, fromMillis)) {
+        hasSeenStrayFailure = true;
+      }
       TestResult.Ended ended =
           new TestResult.Ended(
               code.getAsInt(),
               output,
-              withoutFlakes(
-                  reports.read(
-                      command.words(), folder.path(), fromMillis, inDirectory.wasAlone(), output),
-                  phase),
+              withoutFlakes(Reruns.fold(cases, baseline(command)), phase),
               here.wasAlone() || !host.mixesClients() ? traffic : traffic.mixed(),
               outages.get(),
               fromMillis,
               System.currentTimeMillis());
-      return judge(ended, process.output().isCut(), command, phase);
+      TestResult result = judge(ended, process.output().isCut(), command, phase);
+      return result.end() == TestEnd.PASSED
+          ? passed(result, ended, command, phase, wasAlone)
+          : result;
     }
+  }
+
+  private Baseline baseline(Command command) {
+    return baselines.getOrDefault(command.name(), Baseline.NONE);
+  }
+
+  private boolean hasFailedReport(Command command, long fromMillis) {
+    return Reruns.fold(reports.inDirectory(command.words(), fromMillis), baseline(command)).stream()
+        .anyMatch(each -> each.hasFailed() && !each.passedLater());
   }
 
   /** A test that has stopped asking does not wait for the system, so its end says nothing of it. */
@@ -250,7 +276,7 @@ final class TestRunner implements AutoCloseable {
   }
 
   private TestResult judge(TestResult.Ended ended, boolean isCut, Command command, Phase phase) {
-    TestResult result = TestResult.of(ended, leniency);
+    TestResult result = TestResult.of(ended, leniency, baseline(command));
     boolean isExcused = result.end() == TestEnd.TOLERATED || result.end() == TestEnd.UNREACHABLE;
     if (isCut && isExcused && TapReport.lacksFirstResult(ended.output())) {
       result =
@@ -261,38 +287,45 @@ final class TestRunner implements AutoCloseable {
     }
     sights.ran(ended);
     if (phase != Phase.BEFORE) {
-      sights.judged(
-          result,
-          ended.cases().size() < passedBefore.getOrDefault(command.name(), Set.of()).size());
-    }
-    return inPhase(result, ended.cases(), command, phase);
-  }
-
-  private TestResult inPhase(
-      TestResult result, List<TestCase> cases, Command command, Phase phase) {
-    if (phase == Phase.DURING) {
-      return result;
+      sights.judged(result, ended.cases().size() < baseline(command).passedCases().size());
     }
     // Nodes that are ready may still answer that they have no leader, so this is tried again.
-    if (result.end() == TestEnd.FAILED
-        && plan.template().isEmpty()
-        && cases.stream().noneMatch(each -> each.status() == TestCase.Status.FAILED_CHECK)
-        && Clue.last(ListedSource.without(result.output())) == Clue.NO_ANSWER) {
-      return new TestResult(TestEnd.UNCLEAR, result.detail(), result.output());
+    boolean mayBeEarly =
+        phase != Phase.DURING
+            && result.end() == TestEnd.FAILED
+            && plan.template().isEmpty()
+            && ended.cases().stream()
+                .noneMatch(each -> each.status() == TestCase.Status.FAILED_CHECK)
+            && Clue.last(ListedSource.without(result.output())) == Clue.NO_ANSWER;
+    TestEnd early =
+        result.failures().stream().anyMatch(TestResult.Failure::wasAnswered)
+            ? TestEnd.UNCONFIRMED
+            : TestEnd.UNCLEAR;
+    return mayBeEarly
+        ? new TestResult(early, result.detail(), result.output(), List.of(), result.quote())
+        : result;
+  }
+
+  /** A pass counts only if the command has done what it does without faults. */
+  private TestResult passed(
+      TestResult result, TestResult.Ended run, Command command, Phase phase, boolean wasAlone) {
+    Baseline baseline = baseline(command);
+    Optional<String> skipped =
+        names(run.cases(), TestCase.Status.SKIPPED)
+            .filter(name -> phase == Phase.AFTER && baseline.passedCases().contains(name))
+            .findFirst();
+    if (skipped.isPresent()) {
+      return new TestResult(TestEnd.SKIPPED, skipped.get() + ", which had passed", result.output());
     }
-    // A search may leave out the pass before the faults, if the first run of a cluster has none.
-    boolean isFirstPass =
-        result.end() == TestEnd.PASSED && !passedBefore.containsKey(command.name());
-    if (phase == Phase.BEFORE || isFirstPass) {
-      passedBefore.put(
-          command.name(), names(cases, TestCase.Status.PASSED).collect(Collectors.toSet()));
+    Optional<String> idleness = baseline.idleness(run, phase == Phase.DURING, wasAlone);
+    if (idleness.isPresent()) {
+      return new TestResult(TestEnd.IDLE, idleness.get(), result.output());
     }
-    return names(cases, TestCase.Status.SKIPPED)
-        .filter(_ -> phase == Phase.AFTER && result.end() == TestEnd.PASSED)
-        .filter(passedBefore.getOrDefault(command.name(), Set.of())::contains)
-        .findFirst()
-        .map(name -> new TestResult(TestEnd.SKIPPED, name + ", which had passed", result.output()))
-        .orElse(result);
+    // A search may leave out the pass before the faults, and then the one after them must do.
+    if (phase != Phase.DURING || run.outages().isEmpty()) {
+      baselines.computeIfAbsent(command.name(), _ -> new Baseline(run.cases(), run.traffic()));
+    }
+    return result;
   }
 
   private static Stream<String> names(List<TestCase> cases, TestCase.Status status) {

@@ -7,8 +7,13 @@ import java.util.List;
  * What the network has seen of one run of a command.
  *
  * @param view how far that can be relied on
+ * @param usesOlder whether it may have used a connection that was open before it began
  */
-public record Traffic(List<Contact> contacts, View view) {
+public record Traffic(List<Contact> contacts, View view, boolean usesOlder) {
+
+  public Traffic(List<Contact> contacts, View view) {
+    this(contacts, view, false);
+  }
 
   /** Is all that is known where mqctl does not carry the traffic. */
   public static final Traffic UNKNOWN = new Traffic(List.of(), View.NONE);
@@ -27,12 +32,16 @@ public record Traffic(List<Contact> contacts, View view) {
    * Returns false if nothing of the command is known to have reached a node, although it would be.
    */
   boolean mayHaveReachedNode() {
-    return view == View.NONE || contacts.stream().anyMatch(Contact::isAccepted);
+    return view == View.NONE || usesOlder || connections() > 0;
+  }
+
+  long connections() {
+    return contacts.stream().filter(Contact::isAccepted).count();
   }
 
   /** Returns the same, for a command beside which another one ran. */
   Traffic mixed() {
-    return view == View.EXACT ? new Traffic(contacts, View.MIXED) : this;
+    return view == View.EXACT ? new Traffic(contacts, View.MIXED, usesOlder) : this;
   }
 
   /**

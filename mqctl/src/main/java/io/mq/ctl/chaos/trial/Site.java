@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.trial;
 
+import io.mq.ctl.chaos.evidence.UsualErrors;
 import io.mq.ctl.chaos.system.SystemUnderTest;
 import io.mq.ctl.chaos.tests.TestHost;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.Optional;
  *     less time to come back
  * @param awaitsTests false if the run only watches for exits, so that no run of the tests must end
  * @param keepsData whether the data folders are copied as the faults leave them
+ * @param isUnharmed whether no earlier trial has injected a fault here
  */
 public record Site(
     SystemUnderTest system,
@@ -23,9 +25,11 @@ public record Site(
     boolean hasJustPassed,
     long startMillis,
     boolean awaitsTests,
-    boolean keepsData) {
+    boolean keepsData,
+    UsualErrors usualErrors,
+    boolean isUnharmed) {
 
   public Site(SystemUnderTest system, Optional<TestHost> testHost, boolean isShared) {
-    this(system, testHost, isShared, false, 0, true, false);
+    this(system, testHost, isShared, false, 0, true, false, new UsualErrors(), true);
   }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The verdict on a run.
@@ -108,7 +109,40 @@ public record RunVerdict(
             .min(Comparator.comparing(Symptom::kind));
     return new RunVerdict(
             status, worst.reason(), worst.summary(), evidence, hints, breaches, symptom, facts)
-        .named();
+        .named()
+        .withErrors();
+  }
+
+  /** What a service has logged stays as it is, so this comes after the naming of the nodes. */
+  private RunVerdict withErrors() {
+    if (!needsErrors()) {
+      return this;
+    }
+    return new RunVerdict(
+        status,
+        reason + cause(),
+        new Summary(summary.title(), (summary.detail() + cause()).strip()),
+        Stream.concat(evidence.stream(), errors().lines().stream()).toList(),
+        hints,
+        breaches,
+        symptom,
+        facts);
+  }
+
+  /** An exit has its own last words, and a checker its own evidence. */
+  private boolean needsErrors() {
+    return facts.isOfTests() && symptom.filter(it -> it.kind() != Symptom.Kind.EXIT).isPresent();
+  }
+
+  /**
+   * Returns a blank and a sentence with the error that explains a failed test; or an empty text.
+   */
+  public String cause() {
+    return needsErrors() ? errors().sentence().map(sentence -> " " + sentence).orElse("") : "";
+  }
+
+  public ServiceErrors errors() {
+    return new ServiceErrors(facts);
   }
 
   private RunVerdict named() {
@@ -261,6 +295,10 @@ public record RunVerdict(
     map.put("kinds", kinds());
     map.put("evidence", evidence);
     map.put("hints", hints);
+    if (facts.isOfTests() && status == Status.VIOLATION) {
+      map.put("service_errors", errors().lines());
+      map.put("fault_time", ServiceErrors.sinceNanos(facts));
+    }
     story()
         .ifPresent(
             it -> map.put("fault_story", Json.object("node", it.node(), "lines", it.lines())));

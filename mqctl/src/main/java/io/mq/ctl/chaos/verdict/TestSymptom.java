@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.verdict.Symptom.Kind;
 import io.mq.ctl.chaos.workload.TestEnd;
 import io.mq.ctl.chaos.workload.TestsWorkload;
@@ -33,7 +34,7 @@ final class TestSymptom {
       return symptom(Kind.TEST_FAILS, "TEST FAILS", violation.explanation(), test.endNanos());
     }
     if (end == TestEnd.FAILED && options.containsKey(TestsWorkload.FRAGILE)) {
-      return symptom(Kind.TEST_FAILS, "TEST FAILS", says + lastWords(test), test.endNanos());
+      return symptom(Kind.TEST_FAILS, "TEST FAILS", says + lastWords(test, facts), test.endNanos());
     }
     if (!Phase.AFTER.has(test)) {
       return symptom(Kind.UNAVAILABLE, "UNAVAILABLE", violation.explanation(), test.endNanos());
@@ -48,10 +49,12 @@ final class TestSymptom {
     String clause = says + " and did not pass again within " + limit;
     // What the last run happened to print is no part of the cause.
     return new Symptom(
-        end == TestEnd.FAILED || end == TestEnd.REJECTED ? Kind.KEEPS_FAILING : Kind.NOT_BACK,
+        end == TestEnd.FAILED || end == TestEnd.REJECTED || end == TestEnd.UNCONFIRMED
+            ? Kind.KEEPS_FAILING
+            : Kind.NOT_BACK,
         StableText.of(clause),
         "NOT BACK",
-        clause + lastWords(test),
+        clause + lastWords(test, facts),
         Optional.empty(),
         TimeUnit.NANOSECONDS.toMillis(Math.max(passedNanos, facts.clearedNanos())));
   }
@@ -61,8 +64,12 @@ final class TestSymptom {
   }
 
   /** Quotes the line of a test's output that most likely says what was wrong. */
-  private static String lastWords(Operation test) {
-    return ErrorLine.ofTest(String.valueOf(test.error()).lines().skip(1).toList())
+  static String lastWords(Operation test, Facts facts) {
+    return facts.evidence().all(Course.TestQuote.class).stream()
+        .filter(it -> it.op() == test.op())
+        .map(Course.TestQuote::quote)
+        .findFirst()
+        .or(() -> ErrorLine.ofTest(String.valueOf(test.error()).lines().skip(1).toList()))
         .map(line -> ": \"" + line.replace('"', '\'') + '"')
         .orElse("");
   }

@@ -69,7 +69,7 @@ public final class TestVerdict {
     List<FaultSpan> faults = facts.spans();
     boolean hasMet =
         facts.history().history().operations().stream()
-            .filter(Phase.DURING::has)
+            .filter(test -> Phase.DURING.has(test) && TestEnd.of(test) != TestEnd.IDLE)
             .anyMatch(
                 test ->
                     faults.stream()
@@ -125,9 +125,11 @@ public final class TestVerdict {
         !cause.equals(NO_FAULT)
             && worst.operations().stream()
                 .allMatch(test -> Phase.DURING.has(test) && TestEnd.of(test) == TestEnd.FAILED);
+    String words = TestSymptom.lastWords(worst.operations().getLast(), facts);
+    String detail = (control + (words.isEmpty() ? "" : " The test said" + words + ".")).strip();
     return Answer.violation(
-        (title + " " + control).strip(),
-        new Summary(title, control),
+        (title + " " + detail).strip(),
+        new Summary(title, detail),
         history.evidence(),
         mayBeOutage
             ? List.of(

@@ -61,7 +61,10 @@ final class TestChecker {
   void check() {
     history.operations().stream().filter(State.FAILED::has).forEach(this::failedAssertion);
     last(Phase.BEFORE).ifPresent(this::checkBefore);
-    List<Operation> during = tests.stream().filter(Phase.DURING::has).toList();
+    List<Operation> during =
+        tests.stream()
+            .filter(test -> Phase.DURING.has(test) && TestEnd.of(test) != TestEnd.IDLE)
+            .toList();
     during.stream()
         .sorted(Comparator.comparingLong(Operation::returnIndex))
         .forEach(backWithin.isPresent() ? this::checkOutage : this::checkDuring);
@@ -97,7 +100,7 @@ final class TestChecker {
   /** A command that has never passed may be broken itself, so the system is not accused. */
   private void checkBefore(Operation test) {
     TestEnd end = TestEnd.of(test);
-    if (end == TestEnd.UNSTARTABLE) {
+    if (end == TestEnd.UNSTARTABLE || end == TestEnd.IDLE) {
       doubt(test, "");
     } else if (end != TestEnd.PASSED) {
       doubt(
@@ -109,8 +112,8 @@ final class TestChecker {
 
   private void checkDuring(Operation test) {
     switch (TestEnd.of(test)) {
-      case PASSED, CANCELLED, TOLERATED, SKIPPED -> {}
-      case UNCLEAR ->
+      case PASSED, CANCELLED, TOLERATED, SKIPPED, IDLE -> {}
+      case UNCLEAR, UNCONFIRMED ->
           doubt(
               test,
               activeFaults(test)
@@ -171,7 +174,8 @@ final class TestChecker {
     }
     switch (TestEnd.of(test)) {
       case PASSED -> {}
-      case FAILED, UNREACHABLE, UNCLEAR, REJECTED -> violation(test, when);
+      case FAILED, UNREACHABLE, UNCLEAR, UNCONFIRMED, REJECTED -> violation(test, when);
+      case IDLE -> doubt(test, "");
       case UNSTARTABLE, CANCELLED, TOLERATED, SKIPPED -> doubt(test, when);
       case HUNG -> {
         // Only an earlier run of the same command shows that the limit is long enough.

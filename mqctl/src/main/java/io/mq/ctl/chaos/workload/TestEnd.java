@@ -24,7 +24,11 @@ public enum TestEnd {
   /** It failed, and its connections do not tell whether it got a wrong answer or none. */
   UNCLEAR("failed, perhaps for lack of an answer"),
 
-  /** It failed after an HTTP status of 500 or more, in a run that allows for outages. */
+  /** It failed on what good answers said, but an outage alone may have caused that. */
+  UNCONFIRMED("failed, although it got answers"),
+  /** It exited with 0, but did not do what it does without faults. */
+  IDLE("tested nothing"),
+  /** It failed after an HTTP error that a fault has caused, in a run that allows for outages. */
   REJECTED("failed on an HTTP error"),
   /** It skipped all its cases, or after the faults one that had passed before them. */
   SKIPPED("was skipped"),
@@ -61,6 +65,7 @@ public enum TestEnd {
     return this == TOLERATED
         || this == UNREACHABLE
         || this == UNCLEAR
+        || this == UNCONFIRMED
         || this == REJECTED
         || this == SKIPPED
         || this == HUNG;

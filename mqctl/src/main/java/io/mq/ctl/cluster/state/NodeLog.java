@@ -87,23 +87,37 @@ public final class NodeLog {
   public void follow(long offset, Consumer<String> text, BooleanSupplier stop) {
     long at = offset;
     while (!stop.getAsBoolean()) {
-      if (size() > at) {
-        try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
-          in.seek(at);
-          byte[] bytes = new byte[(int) Math.min(MAX_TAIL_BYTES, in.length() - at)];
-          in.readFully(bytes);
-          int whole = wholeLines(bytes);
-          at += whole;
-          text.accept(new String(bytes, 0, whole, StandardCharsets.UTF_8));
-          if (whole == 0) {
-            Threads.sleep(POLL_MILLIS);
-          }
-        } catch (IOException e) {
-          throw ClusterException.failed("cannot read " + file + ": " + e.getMessage() + ".");
-        }
-      } else {
+      Lines next = read(at, size());
+      if (next.end() == at) {
         Threads.sleep(POLL_MILLIS);
+      } else {
+        text.accept(next.text());
       }
+      at = next.end();
+    }
+  }
+
+  /** Whole lines, and the offset behind them. */
+  public record Lines(String text, long end) {}
+
+  /** Returns the whole lines behind {@code offset}; of a long output only the last ones. */
+  public Lines linesFrom(long offset) {
+    long size = size();
+    return read(Math.max(Math.min(offset, size), size - MAX_TAIL_BYTES), size);
+  }
+
+  private Lines read(long offset, long size) {
+    if (size <= offset) {
+      return new Lines("", offset);
+    }
+    try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
+      in.seek(offset);
+      byte[] bytes = new byte[Math.clamp(in.length() - offset, 0, MAX_TAIL_BYTES)];
+      in.readFully(bytes);
+      int whole = wholeLines(bytes);
+      return new Lines(new String(bytes, 0, whole, StandardCharsets.UTF_8), offset + whole);
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot read " + file + ": " + e.getMessage() + ".");
     }
   }
 

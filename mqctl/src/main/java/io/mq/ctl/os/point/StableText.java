@@ -26,14 +26,19 @@ public final class StableText {
    * parts of temporary names. Quotes and bars become blanks, since sentences and patterns use them.
    */
   public static String of(String text) {
-    String start = text.substring(0, Math.min(text.length(), 4 * MAX_CHARS));
+    return of(text, MAX_CHARS);
+  }
+
+  /** Does the same, for a line of up to so many characters. */
+  public static String of(String text, int maxChars) {
+    String start = text.substring(0, Math.min(text.length(), 4 * maxChars));
     String line = BLANKS.matcher(COLOUR.matcher(start).replaceAll("")).replaceAll(" ").strip();
     String tokens =
         TOKEN.matcher(UUID.matcher(line).replaceAll("#")).replaceAll(each -> token(each.group()));
     String name = NUMBERS.matcher(tokens).replaceAll("#");
-    return name.codePointCount(0, name.length()) <= MAX_CHARS
+    return name.codePointCount(0, name.length()) <= maxChars
         ? name
-        : name.substring(0, name.offsetByCodePoints(0, MAX_CHARS)).strip();
+        : name.substring(0, name.offsetByCodePoints(0, maxChars)).strip();
   }
 
   private static String token(String token) {

@@ -10,6 +10,7 @@ import java.util.List;
  * @param askedMillis since when the test has waited for an answer to what it sent last
  * @param endedMillis if it is still open, the time of the report
  * @param exchanges its last requests that were answered, if it carries plain HTTP/1
+ * @param route that of its last HTTP request, answered or not; 0 without one
  */
 public record Contact(
     String node,
@@ -20,7 +21,8 @@ public record Contact(
     long askedMillis,
     long endedMillis,
     End end,
-    List<Exchange> exchanges) {
+    List<Exchange> exchanges,
+    int route) {
 
   /** Creates a contact whose contents are not known. */
   public Contact(
@@ -41,15 +43,17 @@ public record Contact(
         askedMillis,
         endedMillis,
         end,
-        List.of());
+        List.of(),
+        0);
   }
 
   /**
    * An HTTP request, and the status of its answer.
    *
    * @param request a hash of the method and the path, without the query
+   * @param route the same without numbers and ids, so that it comes again in the next run
    */
-  public record Exchange(long answeredMillis, int request, int status) {
+  public record Exchange(long answeredMillis, int request, int route, int status) {
 
     /** The status of an answer that has begun, but has not arrived whole. */
     public static final int CUT_SHORT = 0;
@@ -82,5 +86,9 @@ public record Contact(
             && (end == End.BROKEN
                 || lastAnswerMillis == 0
                 || endedMillis - askedMillis >= GOODBYE_MILLIS));
+  }
+
+  public boolean isEndedByNode() {
+    return end == End.BY_NODE || end == End.BROKEN;
   }
 }

@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sidecar;
 
+import io.mq.ctl.os.point.StableText;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,8 +30,9 @@ public final class ContactLog {
    * The contacts since some time.
    *
    * @param isComplete false if one that was lost may have been forgotten
+   * @param usesOlder whether a node has answered meanwhile on a connection that was open before
    */
-  public record Report(List<Contact> contacts, boolean isComplete) {}
+  public record Report(List<Contact> contacts, boolean isComplete, boolean usesOlder) {}
 
   private final SequencedSet<Flow> open = new LinkedHashSet<>();
   private final Deque<Contact> served = new ArrayDeque<>();
@@ -50,6 +52,7 @@ public final class ContactLog {
     private final Deque<Contact.Exchange> exchanges = new ArrayDeque<>(1);
     private OptionalInt request = OptionalInt.empty();
     private String method = "";
+    private int route;
 
     /** The last answer, as long as it is not whole. */
     private Optional<HttpAnswer> answer = Optional.empty();
@@ -77,6 +80,7 @@ public final class ContactLog {
       synchronized (ContactLog.this) {
         if (line.lookingAt()) {
           request = OptionalInt.of(line.group().hashCode());
+          route = StableText.of(line.group()).hashCode();
           method = start.substring(0, start.indexOf(' '));
           answer = Optional.empty();
         }
@@ -104,7 +108,7 @@ public final class ContactLog {
       if (exchanges.size() == MAX_EXCHANGES) {
         exchanges.removeFirst();
       }
-      exchanges.add(new Contact.Exchange(millis, asked, answer.orElseThrow().status()));
+      exchanges.add(new Contact.Exchange(millis, asked, route, answer.orElseThrow().status()));
       answer = answer.filter(it -> !it.isWhole());
     }
 
@@ -151,7 +155,8 @@ public final class ContactLog {
           askedMillis,
           isClosed ? closedMillis : System.currentTimeMillis(),
           isClosed ? Contact.End.BY_TEST : how,
-          List.copyOf(exchanges));
+          List.copyOf(exchanges),
+          route);
     }
   }
 
@@ -185,6 +190,12 @@ public final class ContactLog {
             .flatMap(Function.identity())
             .filter(contact -> contact.openedMillis() >= millis)
             .toList(),
-        forgottenMillis < millis);
+        forgottenMillis < millis,
+        open.stream()
+            .anyMatch(
+                flow ->
+                    flow.openedMillis < millis
+                        && flow.closedMillis == 0
+                        && flow.lastAnswerMillis >= millis));
   }
 }

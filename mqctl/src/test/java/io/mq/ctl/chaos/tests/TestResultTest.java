@@ -14,7 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -46,7 +48,8 @@ class TestResultTest {
     return TestResult.of(
             new TestResult.Ended(
                 exitCode, output.lines().toList(), cases, traffic, List.of(KILL), 1, 1_000),
-            new TestResult.Leniency(Optional.of(Pattern.compile("Busy")), _ -> false, false))
+            new TestResult.Leniency(Optional.of(Pattern.compile("Busy")), _ -> false, false),
+            Baseline.NONE)
         .end();
   }
 
@@ -253,15 +256,24 @@ class TestResultTest {
         0,
         millis + 2,
         Contact.End.BY_TEST,
-        List.of(new Contact.Exchange(millis + 1, request.hashCode(), status)));
+        List.of(new Contact.Exchange(millis + 1, request.hashCode(), request.hashCode(), status)),
+        request.hashCode());
+  }
+
+  private static Baseline usually(Contact... contacts) {
+    return new Baseline(List.of(), new Traffic(List.of(contacts), View.EXACT));
   }
 
   private static TestResult inOutage(Contact... contacts) {
+    return inOutage(Baseline.NONE, "expected 1, got 2", contacts);
+  }
+
+  private static TestResult inOutage(Baseline baseline, String output, Contact... contacts) {
     Traffic traffic = new Traffic(List.of(contacts), View.EXACT);
     return TestResult.of(
-        new TestResult.Ended(
-            1, List.of("expected 1, got 2"), List.of(), traffic, List.of(KILL), 1, 20_000),
-        new TestResult.Leniency(Optional.empty(), _ -> false, true));
+        new TestResult.Ended(1, List.of(output), List.of(), traffic, List.of(KILL), 1, 20_000),
+        new TestResult.Leniency(Optional.empty(), _ -> false, true),
+        baseline);
   }
 
   @Test
@@ -285,7 +297,7 @@ class TestResultTest {
     Contact first = http(700, "GET /job", 200);
     Contact second = http(800, "GET /job", 200);
 
-    assertEquals(TestEnd.UNCLEAR, inOutage(first, second, http(900, "GET /job", 200)).end());
+    assertEquals(TestEnd.UNCONFIRMED, inOutage(first, second, http(900, "GET /job", 200)).end());
     assertEquals(TestEnd.FAILED, inOutage(first, second, http(9_000, "GET /job", 200)).end());
   }
 
@@ -333,5 +345,123 @@ class TestResultTest {
     assertTrue(lines.getFirst().endsWith("earlier bytes were dropped]"), lines.getFirst());
     assertEquals(503, lines.get(1).length());
     assertEquals("red\\u001b]0;title\\u0007", lines.getLast());
+  }
+
+  @Test
+  void an_error_that_the_suite_also_gets_without_faults_excuses_nothing() {
+    Contact order = http(800, "POST /a", 201);
+    Contact longPoll = new Contact("n2", 650, true, 0, 0, 650, 900, Contact.End.BY_TEST);
+    for (Contact usual :
+        List.of(
+            http(700, "GET /error", 500),
+            http(700, "GET /events", Contact.Exchange.CUT_SHORT),
+            longPoll)) {
+      Baseline baseline = usually(usual, order);
+
+      assertEquals(TestEnd.FAILED, inOutage(baseline, "expected 1, got 2", usual, order).end());
+      assertEquals(
+          TestEnd.REJECTED,
+          inOutage(baseline, "expected 201", usual, http(800, "POST /a", 500)).end());
+    }
+  }
+
+  @Test
+  void on_a_route_with_good_answers_and_expected_errors_their_number_and_order_decide() {
+    Contact good = http(700, "POST /a", 201);
+    Contact error = http(800, "POST /a", 500);
+    Baseline baseline = usually(good, error);
+
+    assertEquals(TestEnd.FAILED, inOutage(baseline, "expected", good, error).end());
+    assertEquals(TestEnd.REJECTED, inOutage(baseline, "expected", error, error).end());
+    assertEquals(TestEnd.UNCLEAR, inOutage(baseline, "expected", error).end());
+  }
+
+  @Test
+  void a_job_that_never_comes_behind_good_answers_is_no_lack_of_an_answer() {
+    TestResult lost =
+        inOutage(
+            Baseline.NONE,
+            "timed out waiting for the job",
+            refused(500),
+            http(700, "GET /job", 200),
+            http(800, "GET /job", 200),
+            http(9_000, "GET /job", 200));
+
+    assertEquals(TestEnd.UNCONFIRMED, lost.end());
+    assertEquals("timed out waiting for the job", lost.failures().getFirst().quote());
+  }
+
+  private static String idleness(Baseline baseline, String output, Contact... contacts) {
+    TestResult.Ended run =
+        new TestResult.Ended(
+            0,
+            List.of(output),
+            List.of(),
+            new Traffic(List.of(contacts), View.EXACT),
+            List.of(),
+            1,
+            9);
+    return baseline.idleness(run, false, true).orElse("tested");
+  }
+
+  @Test
+  void a_pass_that_does_less_than_the_one_without_faults_has_tested_nothing() {
+    Baseline twice = usually(answered(1), answered(5));
+    Baseline reported = new Baseline(List.of(TestCase.of("a", Status.PASSED)), Traffic.UNKNOWN);
+
+    assertEquals("tested", idleness(twice, "", answered(1)));
+    assertEquals("tested", idleness(twice, "ok  unit (cached)", answered(1), answered(5)));
+    assertEquals(
+        "Gradle answered from its cache; add --rerun after the task",
+        idleness(twice, "> Task :shop:test UP-TO-DATE", answered(1)));
+    assertTrue(idleness(twice, "", refused(1)).contains("it reached no node"));
+    assertTrue(idleness(reported, "", answered(1)).contains("it left no report"));
+  }
+
+  @Test
+  void the_cache_of_go_is_turned_off_and_its_saved_flags_stay(@TempDir Path folder)
+      throws IOException {
+    Path saved = Files.writeString(folder.resolve("env"), "GOFLAGS=-tags=db\n");
+
+    assertEquals(
+        Map.of("GOFLAGS", "-count=1 -tags=db"),
+        ResultCache.variables(Map.of("GOENV", saved.toString())));
+  }
+
+  @Test
+  void a_rerun_that_is_listed_as_a_second_case_is_told_from_a_namesake(@TempDir Path folder)
+      throws IOException {
+    String xml =
+        "<testsuite><testcase name='A'><failure message='Failed'>%s</failure></testcase><testcase"
+            + " name='A'/></testsuite>";
+    List<TestCase> lost = report(folder, "a.xml", xml.formatted("connection refused"));
+    List<TestCase> wrong = report(folder, "a.xml", xml.formatted("got 2, want 1"));
+    Baseline namesakes = new Baseline(Collections.nCopies(2, lost.getLast()), Traffic.UNKNOWN);
+
+    assertEquals(
+        TestEnd.PASSED,
+        end(0, "", Reruns.fold(lost, Baseline.NONE), View.EXACT, refused(500), answered(700)));
+    assertEquals(
+        TestEnd.FAILED, end(0, "", Reruns.fold(wrong, Baseline.NONE), View.EXACT, answered(700)));
+    assertEquals(lost, Reruns.fold(lost, namesakes));
+  }
+
+  @Test
+  void a_report_is_found_in_a_new_folder_for_each_run(@TempDir Path folder) throws IOException {
+    Reports reports = new Reports(folder);
+    for (String run : List.of("first", "second")) {
+      Path file =
+          Files.writeString(
+              Files.createDirectory(folder.resolve(run)).resolve("a.tap"),
+              "not ok 1 - " + run + "\n1..1");
+
+      assertEquals(
+          run,
+          reports
+              .read(List.of("ci"), folder.resolve("none"), 2, true, List.of())
+              .getFirst()
+              .name());
+      Files.delete(file);
+    }
   }
 }

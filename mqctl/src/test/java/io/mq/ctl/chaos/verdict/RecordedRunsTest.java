@@ -71,7 +71,11 @@ class RecordedRunsTest {
               "exit-and-restart", "n2 exited with 7 and was started again by its restart policy"),
           new Words("missed-vanishing", "^VIOLATION After vanish of bank"),
           new Words("missed-power-loss", "^VIOLATION After power-loss of bank"),
-          new Words("stale-address", "^VIOLATION After new-address of bank"),
+          new Words(
+              "stale-address",
+              "^VIOLATION After new-address of bank(?!.*on purpose).* shop logged \"cannot charge"
+                  + " [^\n"
+                  + "]*No route to host"),
           new Words("test-hangs-asking", "^VIOLATION .*did not end"),
           new Words(
               "test-fails-during-kill",

@@ -350,12 +350,23 @@ public abstract class ClusterSystem implements SystemUnderTest {
   }
 
   @Override
+  public final Map<NodeId, NodeLog> logs() {
+    Map<NodeId, NodeLog> logs = new TreeMap<>();
+    if (!cluster.state().runsMqnode()) {
+      nodes().forEach(node -> logs.put(node, cluster.log(node)));
+    }
+    return logs;
+  }
+
+  @Override
   public final void keepLogs(Path folder) throws IOException {
     Files.createDirectories(folder);
     for (NodeId node : everNodes()) {
       NodeLog log =
           nodes().contains(node) ? cluster.log(node) : new NodeLog(cluster.folder().logFile(node));
+      long size = log.size();
       log.copy(logSizes.getOrDefault(node, 0L), folder.resolve(node + ".log"));
+      logSizes.put(node, size);
     }
     clientLogs.save(folder);
     if (Files.exists(cluster.folder().sidecarLogFile())) {
