@@ -21,7 +21,8 @@ def change(file, dice):
         at = min(at, os.fstat(file).st_size)
     try:
         if how == "write":
-            result = os.pwrite(file, bytes([dice.randrange(2)]) * length, at)
+            # With large folios, ext4 refuses the whole of a write of which other kernels take the start.
+            result = "done" if os.pwrite(file, bytes([dice.randrange(2)]) * length, at) == length else "ENOSPC"
         elif how == "grow":
             result = os.ftruncate(file, os.fstat(file).st_size + length)
         else:
