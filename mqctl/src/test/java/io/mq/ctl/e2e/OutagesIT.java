@@ -51,6 +51,7 @@ class OutagesIT {
           first = True
           while True:
               try:
+                  began, link = time.time(), None
                   with socket.create_connection((bank, 7001), 1) as link:
                       first = False
                       link.settimeout(None)
@@ -60,10 +61,13 @@ class OutagesIT {
                               time.sleep(0.2)
                       link.recv(1)
               except OSError:
+                  if not link and time.time() - began > 0.9 and bug == "hates-silence":
+                      return
                   if first and bug == "tries-once":
                       print("Error: no bank at the start", flush=True)
                       os._exit(1)
                   time.sleep(0.1)
+      pool = threading.Lock()
       class Shop(http.server.BaseHTTPRequestHandler):
           def do_GET(self):
               print("ValueError: on purpose", flush=True)
@@ -71,12 +75,17 @@ class OutagesIT {
           def do_POST(self):
               status = 502
               for _ in range(2 if bug == "charges-twice" else 1):
+                  if not pool.acquire(timeout=1):
+                      break
                   try:
-                      urllib.request.urlopen(f"http://{bank}:7000{self.path}", b"", 1)
+                      urllib.request.urlopen(f"http://{bank}:7000{self.path}", b"", None if bug == "waits" else 1)
+                      pool.release()
                       status = 200
                       break
                   except OSError as error:
                       print("cannot charge", self.path, repr(error), flush=True)
+                      if bug != "leaks" or getattr(error, "code", 0) != 429:
+                          pool.release()
               self.send_response(status)
               self.end_headers()
       threading.Thread(target=listen, daemon=True).start()
@@ -100,6 +109,7 @@ class OutagesIT {
 
   @TempDir Path folder;
   private Tool mqctl;
+private String length = "300ms";
 
   @BeforeEach
   void open() throws Exception {
@@ -141,7 +151,7 @@ class OutagesIT {
   private Ended survive(String bug, String fault) throws Exception {
     Files.writeString(
         folder.resolve("s.yaml"),
-        "{duration: 60s, linger: 0s, faults: [{nodes: n1, for: 300ms, %s}]}".formatted(fault));
+        "{duration: 60s, linger: 0s, faults: [{nodes: n1, for: %s, %s}]}".formatted(length, fault));
     return chaos(bug, "run --schedule s.yaml --back-within 5s");
   }
 
@@ -160,10 +170,10 @@ class OutagesIT {
     Ended run =
         chaos(
             "none",
-            "search --only vanish,new-address,late-start,long-stop,long-cut --skip shop,points"
+            "search --only vanish,new-address,late-start,long-stop,long-cut,long-reset,reboot,hang,late-boot,reschedule,overloaded,maintenance,warming-up --skip shop,points"
                 + " --for 1s --long 2s --jobs 1");
 
-    assertSays(0, "a long one 2s.*OK The system came back from all 5 faults", run);
+    assertSays(0, "a long one 2s.*OK The system came back from all 13 faults", run);
   }
 
   @Test
@@ -196,14 +206,47 @@ class OutagesIT {
   }
 
   @Test
-  void a_service_that_connects_only_once_exits_when_it_starts_first() throws Exception {
+  void a_reboot_a_hang_and_an_error_status_each_show_a_bug_that_a_kill_misses() throws Exception {
+ length = "2500ms";
+ assertStaysBroken("hates-silence", "reboot");
+ assertStaysBroken("waits", "hang");
+ assertStaysBroken("leaks", "overloaded");
+}
+
+@Test
+void an_error_status_does_not_apply_to_another_protocol() throws Exception {
+ length = "1s";
+ Files.writeString(folder.resolve("test.sh"), "sleep 0.2; curl -sS -m 5 http://shop:7000/");
+
+ assertSays(5, "UNDECIDED [^\n]*does not apply", survive("none", "kind: overloaded"));
+}
+
+@Test
+void a_kill_before_a_reply_closes_the_connection_as_a_real_one_does() throws Exception {
+ LiveRun.ok(survive("none", "kind: kill, before: reply POST"), runs());
+
+ String log = Files.readString(runs().resolve("latest/logs/n2.log"));
+ assertTrue(log.contains("closed connection without response"), log);
+}
+
+@Test
+void tests_that_never_pass_are_quoted_and_not_the_fault_that_waits_for_them() throws Exception {
+ Files.writeString(folder.resolve("test.sh"), "sleep 0.5; echo 'Error: no plugin'; exit 1");
+
+ Ended run = survive("none", "kind: kill, before: reply POST");
+
+ assertSays(5, "UNDECIDED (?![^\n]*never began).*no plugin", run);
+}
+
+@Test
+void a_service_that_connects_only_once_exits_when_it_starts_first() throws Exception {
     assertSays(
         4,
-        "VIOLATION After bank was down while [^\n]* shop exited with 1 [^\n]*no bank at the start",
-        chaos("tries-once", "search --only bank:late-start --confirm 1"));
+        "VIOLATION After bank was down while [^\n]* shop exited with 1 [^\n]*no bank at the start.*stopped at its first violation",
+        chaos("tries-once", "search --only bank:late-start --fail-fast"));
     String page = Files.readString(folder.resolve("runs/latest/report.html"));
     assertTrue(
-        page.matches("(?s).*VIOLATION.*href=\"[^\"]*repeat[^\"]*/report.html\".*<table>.*"), page);
+        page.matches("(?s).*VIOLATION</b>.*<table>.*href=\"[^\"]*repeat[^\"]*/report.html.*"), page);
   }
 
   @Test

@@ -78,7 +78,7 @@ public final class CommandDriver implements Driver {
         backWithinMillis()
             .map(limit -> hasServed ? limit : Math.max(startMillis, limit))
             .orElse(PREPARE_MILLIS),
-        run.site().hasJustPassed() || !run.site().awaitsTests());
+        run.site().hasJustPassed());
   }
 
   @Override
@@ -110,9 +110,7 @@ public final class CommandDriver implements Driver {
   @Override
   public IntPredicate probe() throws InterruptedException {
     clearedMillis = run.clock().millis();
-    if (!run.site().awaitsTests()) {
-      tests.giveUp();
-    }
+    
     tests.await();
     return _ -> true;
   }

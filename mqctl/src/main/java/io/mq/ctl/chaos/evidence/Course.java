@@ -89,8 +89,9 @@ public final class Course {
    *
    * @param connections the pairs of hosts that have connected since the cluster started
    * @param data the pairs of hosts that have sent data in this run
+   * @param http those that have sent a request in plain HTTP/1 since the cluster started
    */
-  public record Talks(long time, List<Talk> connections, List<Talk> data) implements Observation {}
+  public record Talks(long time, List<Talk> connections, List<Talk> data, List<Talk> http) implements Observation {}
 
   public record Talk(String from, String to) {}
 

@@ -19,9 +19,10 @@ public final class Cued {
    * @param injected the time from which it was in effect; a graceful stop takes a while
    * @param index its position in the schedule, from 0
    * @param point the name of the point at which it struck, or empty
+   * @param near if it had none, the last points of its nodes, provided that points were counted
    */
   public record FaultBegun(
-      long time, long injected, int index, String name, List<String> nodes, String point)
+      long time, long injected, int index, String name, List<String> nodes, String point, List<String> near)
       implements Observation {}
 
   /**

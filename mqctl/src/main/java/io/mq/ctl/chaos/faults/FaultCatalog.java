@@ -17,10 +17,7 @@ public final class FaultCatalog {
               ProcessFaults.RESTART,
               ProcessFaults.CRASH_LOOP,
               ProcessFaults.PAUSE,
-              MachineFaults.VANISH,
-              MachineFaults.NEW_ADDRESS,
-              MachineFaults.LATE_START,
-              MachineFaults.RECREATE,
+              
               PartitionFaults.PARTITION,
               PartitionFaults.ONE_WAY,
               PartitionFaults.ISOLATE,
@@ -58,7 +55,11 @@ public final class FaultCatalog {
               ClientFaults.PAUSE,
               ClientFaults.TIMEOUT));
 
-  private FaultCatalog() {}
+  static {
+ ALL.addAll(ALL.indexOf(ProcessFaults.PAUSE) + 1, MachineFaults.ALL);
+}
+
+private FaultCatalog() {}
 
   /** Adds a fault for a test, and returns what removes it again. */
   static Runnable register(FaultKind kind) {

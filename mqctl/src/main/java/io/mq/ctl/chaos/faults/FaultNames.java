@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.faults;
 
+import java.util.HashMap;
 import io.mq.ctl.support.Suggestions;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ public final class FaultNames {
       "restart means SIGKILL in schedules and --faults, but SIGTERM in a search and as a command;"
           + " kill and terminate mean the same everywhere.";
 
-  private static final long LONG_MILLIS = 65_000;
+  
 
   /**
    * What a name stands for.
@@ -35,45 +36,21 @@ public final class FaultNames {
   }
 
   private static final Map<String, Meaning> OTHERS =
-      Map.ofEntries(
-          Map.entry(
-              "cut-off",
-              new Meaning(
-                  "isolate",
-                  Map.of(),
-                  0,
-                  "cut-off is isolate here; to cut off the clients too, as a search does, add"
-                      + " client-cut.")),
-          Map.entry(
-              "long-cut",
-              new Meaning(
-                  "isolate",
-                  Map.of(),
-                  LONG_MILLIS,
-                  "long-cut is isolate for 65s here; to cut off the clients too, as a search does,"
-                      + " add client-cut.")),
-          Map.entry(
-              "slow",
-              new Meaning(
-                  "delay",
-                  Map.of("delayMillis", "300"),
-                  0,
-                  "slow is delay here; to delay the clients too, as a search does, add"
-                      + " client-delay.")),
-          Map.entry(
-              "long-stop",
-              new Meaning(
-                  "kill",
-                  Map.of(),
-                  LONG_MILLIS,
-                  "long-stop is kill for 65s, or until the run ends.")),
-          Map.entry("restart", new Meaning("restart", Map.of(), 0, RESTART)),
+      new HashMap<>(Map.ofEntries(Map.entry("restart", new Meaning("restart", Map.of(), 0, RESTART)),
           Map.entry("block", new Meaning("isolate")),
           Map.entry("stop", new Meaning("terminate")),
           Map.entry("elect", new Meaning("election")),
           Map.entry("transfer-leader", new Meaning("transfer")),
           Map.entry("failed-sync", new Meaning("disk-fail")),
-          Map.entry("slow-disk", new Meaning("disk-slow")));
+          Map.entry("slow-disk", new Meaning("disk-slow"))));
+
+  static {
+    for (Outage outage : Outage.ofTable()) {
+      if (outage.has(OutagePart.Lasts.OVER_A_MINUTE) || !outage.faults().getFirst().kind().equals(outage.word())) {
+        OTHERS.putIfAbsent(outage.word(), meaningOf(outage));
+      }
+    }
+  }
 
   /** The commands that inject a fault by hand, where {@code fault add} has none of its own. */
   private static final Map<String, String> COMMANDS =
@@ -98,6 +75,17 @@ public final class FaultNames {
           "transfer-leader");
 
   private FaultNames() {}
+
+  private static Meaning meaningOf(Outage outage) {
+    long millis = outage.has(OutagePart.Lasts.OVER_A_MINUTE) ? Outage.LONG_MILLIS : 0;
+    if (outage.isOwnFault()) {
+      return new Meaning(outage.word(), Map.of(), millis, "");
+    }
+    List<Outage.Fault> faults = outage.faults();
+    String remark = outage.word() + " is " + faults.getFirst().kind() + (millis == 0 ? "" : " for " + millis / 1_000 + "s")
+        + (faults.size() == 1 ? ", or until the run ends." : " here; to hit the clients too, as a search does, add " + faults.getLast().kind() + ".");
+    return new Meaning(faults.getFirst().kind(), faults.getFirst().settings(), millis, remark);
+  }
 
   /** Returns what a word stands for, which is the word itself unless it is another name. */
   public static Meaning meaning(String word) {

@@ -1,5 +1,13 @@
 package io.mq.ctl.chaos.faults;
 
+import io.mq.shared.fault.FaultEvidence;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.chaos.faults.OutagePart.Lasts;
+import io.mq.ctl.chaos.faults.OutagePart.Meets;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.cluster.fault.Machines;
@@ -16,7 +24,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Faults in which a node goes away, or comes back, in another way than by a plain restart. */
+/** The faults that are built from the parts of an {@link Outage}, where no plain fault does it. */
 final class MachineFaults {
 
   static final Setting<Tells> TELLS = Setting.choice("tells", List.of(Tells.values()));
@@ -26,89 +34,119 @@ final class MachineFaults {
   private static final Setting<List<String>> STARTING =
       Setting.list("starting", "names of nodes", word -> word);
 
-  /** A service may connect only when it gets a request, and none may come. */
-  private static final long ATTEMPT_MILLIS = 30_000;
+  
 
   /** The sidecar records an exit a moment after it has happened. */
   private static final long EXIT_MILLIS = 2_000;
 
   private static final long POLL_MILLIS = 100;
 
-  static final FaultKind VANISH =
-      replacing("vanish", "Kill nodes without closing their connections")
-          .settings(TELLS, ADDRESS)
-          .injector(MachineFaults::vanish)
-          .build();
-
-  static final FaultKind NEW_ADDRESS =
-      replacing("new-address", "Kill nodes and bring them back at new addresses")
-          .needs(Need.NAMES)
-          .injector(MachineFaults::newAddress)
-          .build();
-
-  static final FaultKind LATE_START =
-      replacing("late-start", "Keep nodes down while those that use them start")
-          .needs(Need.DATA)
-          .settings(STARTING)
-          .injector(MachineFaults::lateStart)
-          .build();
-
-  static final FaultKind RECREATE =
-      replacing("recreate", "Replace containers with new ones on the same volumes")
-          .needs(Need.CONTAINERS)
-          .injector(MachineFaults::recreate)
-          .build();
+  static final List<FaultKind> ALL =
+      Stream.of(Outage.values()).filter(Outage::isOwnFault).map(MachineFaults::kind).toList();
 
   private MachineFaults() {}
 
-  private static FaultKind.Builder replacing(String name, String summary) {
-    return FaultKind.named(name, summary)
-        .needs(Need.PROCESSES, Need.SANDBOX)
-        .impacts(Impact.RESTARTS)
-        .planner(RandomFault::onLeaderOrNode);
+  private static FaultKind kind(Outage outage) {
+    FaultKind.Builder kind =
+        FaultKind.named(outage.word(), summary(outage))
+            .needs(Need.PROCESSES, Need.SANDBOX)
+            .impacts(outage.stopsNodes() ? Impact.RESTARTS : Impact.LINKS)
+            .planner(RandomFault::onLeaderOrNode)
+            .injector((fault, target) -> outage.has(Lasts.FROM_THE_START)
+                ? beginBeforeCallers(outage, fault, target)
+                : begin(outage, fault, target.select(fault.nodes()), target));
+    if (outage.endsInSilence()) {
+      kind.settings(TELLS);
+    }
+    if (outage.endsInSilence() && outage.has(Returns.RESTARTED)) {
+      kind.settings(ADDRESS);
+    }
+    if (outage.has(Lasts.FROM_THE_START)) {
+      kind.needs(Need.DATA).settings(STARTING);
+    }
+    if (outage.has(Open.FROZEN)) {
+      // It stops its nodes only at its end, when others may be down too.
+      kind.needs(Need.PAUSE, Need.DATA);
+    }
+    if (outage.has(Returns.AT_NEW_ADDRESS)) {
+      kind.needs(Need.NAMES);
+    }
+    if (outage.has(Returns.WITH_ONLY_VOLUMES)) {
+      kind.needs(Need.CONTAINERS);
+    }
+    return kind.build();
+  }
+
+  private static String summary(Outage outage) {
+    return "A node is " + detail(outage, outage.has(Returns.AT_NEW_ADDRESS)).replace("vanished", "gone without a word")
+        + (outage.has(Lasts.FROM_THE_START) ? " while its callers start" : "");
+  }
+
+  private static String detail(Outage outage, boolean moves) {
+    String state;
+    if (outage.status().isPresent()) {
+      state = "answering HTTP with " + outage.status().get();
+    } else if (outage.has(Returns.WITH_ONLY_VOLUMES)) {
+      state = "removed, to be created again";
+    } else if (outage.has(Open.CLOSED)) {
+      state = (outage.has(Lasts.FROM_THE_START) ? "down" : "killed") + (outage.has(Meets.SILENCE) ? " and silent" : "");
+    } else {
+      state = outage.has(Open.FROZEN) ? "frozen, to die without a word" : "vanished";
+    }
+    return state + (moves ? ", to return at a new address" : "");
   }
 
   /** Returns true if a fault changes an address, although its kind does not always do so. */
   static boolean alsoMoves(PlannedFault fault) {
-    return fault.kind().equals(VANISH) && fault.settings().get(ADDRESS).equals("new");
+    return fault.kind().settings().contains(ADDRESS) && fault.settings().get(ADDRESS).equals("new");
   }
 
   private static Machines machines(Target target) {
     return target.system().machines().orElseThrow();
   }
 
-  private static Injected vanish(PlannedFault fault, Target target) {
-    List<NodeId> nodes = target.stoppable(target.select(fault.nodes()));
-    nodes.forEach(node -> machines(target).unplug(node, fault.settings().get(TELLS)));
-    List<NodeId> stopped = target.stop(nodes, false);
-    return alsoMoves(fault)
-        ? returning("vanished, to return at a new address", stopped, machines(target)::move, target)
-        : new Injected("vanished", stopped, () -> target.start(stopped));
+  private static Injected begin(Outage outage, PlannedFault fault, List<NodeId> nodes, Target target) {
+    boolean moves = outage.has(Returns.AT_NEW_ADDRESS) || alsoMoves(fault);
+    String detail = detail(outage, moves);
+    if (outage.status().isPresent()) {
+      return standIn(detail, outage.status().get(), nodes, machines(target));
+    }
+    List<NodeId> hit = outage.has(Open.FROZEN) ? target.system().pause(nodes) : stop(outage, fault, nodes, target);
+    return new Injected(detail, hit, () -> {
+      if (outage.has(Open.FROZEN)) {
+        var _ = stop(outage, fault, hit, target);
+      }
+      if (moves) {
+        hit.forEach(machines(target)::move);
+      }
+      if (outage.has(Returns.WITH_ONLY_VOLUMES)) {
+        hit.forEach(machines(target)::recreate);
+      }
+      target.start(hit);
+    });
   }
 
-  private static Injected newAddress(PlannedFault fault, Target target) {
-    List<NodeId> stopped = target.stop(target.select(fault.nodes()), false);
-    return returning("killed, to return at a new address", stopped, machines(target)::move, target);
+  private static List<NodeId> stop(Outage outage, PlannedFault fault, List<NodeId> nodes, Target target) {
+    if (outage.endsInSilence()) {
+      for (NodeId node : target.stoppable(nodes)) {
+        machines(target).unplug(node, fault.settings().get(TELLS), outage.has(Open.CLOSED));
+      }
+    }
+    return target.stop(nodes, outage.has(Open.DRAINED));
   }
 
-  private static Injected recreate(PlannedFault fault, Target target) {
-    List<NodeId> stopped = target.stop(target.select(fault.nodes()), true);
-    return returning("removed, to be created again", stopped, machines(target)::recreate, target);
-  }
-
-  private static Injected returning(
-      String detail, List<NodeId> stopped, Consumer<NodeId> change, Target target) {
-    return new Injected(
-        detail,
-        stopped,
-        () -> {
-          stopped.forEach(change);
-          target.start(stopped);
-        });
+  private static Injected standIn(String detail, int status, List<NodeId> nodes, Machines machines) {
+    Map<NodeId, FaultEvidence> seen = new HashMap<>();
+    nodes.forEach(node -> machines.standIn(node, status));
+    return new Injected(detail, nodes,
+        () -> nodes.forEach(node -> seen.computeIfAbsent(node, machines::endStandIn)),
+        false,
+        () -> seen.values().stream().reduce(FaultEvidence::plus),
+        () -> true);
   }
 
   /** The nodes that start are no victims: if one of them exits, that is its own doing. */
-  private static Injected lateStart(PlannedFault fault, Target target) {
+  private static Injected beginBeforeCallers(Outage outage, PlannedFault fault, Target target) {
     List<NodeId> late = target.select(fault.nodes());
     List<String> named = fault.settings().get(STARTING);
     List<NodeId> others =
@@ -118,21 +156,21 @@ final class MachineFaults {
       throw ClusterException.failed("no other node has connected to " + names(late) + ".");
     }
     List<NodeId> starting = target.stop(others, false);
-    List<NodeId> stopped = target.stop(late, false);
+    Injected begun = begin(outage, fault, late, target);
     long sinceMillis = System.currentTimeMillis();
     starting.forEach(node -> startOrExit(node, sinceMillis, target));
     // The time of the fault counts from their first attempts, however long they take to start.
     var _ =
         Threads.poll(
             POLL_MILLIS,
-            ATTEMPT_MILLIS,
+            Outage.ATTEMPT_MILLIS,
             () -> {
-              Set<NodeId> done = new HashSet<>(callers(stopped, sinceMillis, target));
+              Set<NodeId> done = new HashSet<>(callers(begun.victims(), sinceMillis, target));
               done.addAll(target.system().stopped());
               return Optional.of(done).filter(all -> all.containsAll(starting));
             });
     return new Injected(
-        "down while " + names(starting) + " started", stopped, () -> target.start(stopped));
+        begun.detail() + " while " + names(starting) + " started", begun.victims(), begun.clear(), false, begun.evidence(), begun.hasActed());
   }
 
   /** A node that exits at once has started all the same. Any other failure is one of the fault. */

@@ -63,7 +63,7 @@ public record SupportedFaults(Traits traits) {
         requireSelectable(fault);
       }
       if (MachineFaults.alsoMoves(fault)) {
-        var _ = named(MachineFaults.NEW_ADDRESS.name());
+        var _ = named(Outage.plainest(OutagePart.Returns.AT_NEW_ADDRESS).word());
       }
       if (MemberFaults.addsNode(fault) && !traits.isMqnode()) {
         throw ClusterException.usage(fault.describe() + ": " + Members.NO_NEW_NODES + ".");

@@ -43,7 +43,7 @@ public final class Testbed implements AutoCloseable {
   private boolean isUnharmed = true;
   private UsualErrors usualErrors = new UsualErrors();
   private boolean hasJustPassed;
-  private boolean awaitsTests = true;
+  
   private boolean keepsData;
   private long startMillis;
 
@@ -92,7 +92,7 @@ public final class Testbed implements AutoCloseable {
             wasUsed || !trial.system().isTemporary(),
             hasJustPassed,
             startMillis,
-            awaitsTests,
+            
             keepsData,
             usualErrors,
             isUnharmed);
@@ -129,10 +129,7 @@ public final class Testbed implements AutoCloseable {
     hasJustPassed = isKept;
   }
 
-  /** Says whether the next trials wait for the tests, or only watch for exits while those run. */
-  public void awaitTests(boolean awaits) {
-    awaitsTests = awaits;
-  }
+  
 
   /** Says whether the next violations keep a data folder as their fault has left it. */
   public void keepData(boolean keeps) {

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.report;
 
+import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.shared.page.PageFile;
 import java.io.IOException;
@@ -11,78 +12,46 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The report of a search: its findings, and then its table. Both link to the reports of their runs.
+ * The report of a search: its verdict, its table, and then the evidence of each finding.
  *
+ * @param rows the headings first
  * @param sections the verdict first
  * @param tables further ones, each with its headings first
  */
-public record SearchPage(
-    List<String> columns,
-    List<List<Cell>> rows,
-    String legend,
-    List<Section> sections,
-    List<List<List<String>>> tables) {
+public record SearchPage(List<List<Cell>> rows, List<String> legend, List<Section> sections, List<List<List<String>>> tables) {
+/** A cell of the table, with the folder of its trial if it has one. */
+public record Cell(String text, String folder, Status status) {
+ public static Cell plain(String text) {
+  return new Cell(text, "", Status.OK);
+ }
+}
 
-  /**
-   * A cell of the table.
-   *
-   * @param link a relative path, or empty
-   */
-  public record Cell(String text, String link, boolean isBad) {
+/** A verdict with its evidence, and the folder of its trial if it has one. */
+public record Section(Status status, String reason, List<String> lines, String folder) {}
 
-    public static Cell plain(String text) {
-      return new Cell(text, "", false);
-    }
+/** Writes the page, which works offline. */
+public void write(Path file) throws IOException {
+ StringBuilder html = new StringBuilder(heading(sections.getFirst()));
+ html.append("<div class=\"sides\"><div><table>\n<tr>");
+ rows.getFirst().forEach(cell -> html.append(element("th", cell.text())));
+ for (List<Cell> row : rows.subList(1, rows.size())) {
+  html.append("</tr>\n<tr>");
+  row.forEach(cell -> html.append("<td class=\"" + cell.status() + "\">" + link(cell.text(), cell.folder()) + "</td>"));
+ }
+ html.append("</tr>\n</table>\n");
+ legend.forEach(line -> html.append(element("p", line)));
+ html.append("</div><div>\n");
+ for (Section section : sections) {
+  html.append(section.equals(sections.getFirst()) ? "" : heading(section));
+  if (!section.lines().isEmpty()) {
+   html.append(element("pre", String.join("\n", section.lines())));
   }
-
-  /**
-   * A verdict in one line, and its evidence.
-   *
-   * @param link the relative path of the report of its trial, or empty
-   */
-  public record Section(String title, List<String> lines, String link) {}
-
-  private static final int MAX_COLUMNS = 7;
-
-  /** Splits the columns of a wide table into parts, each of which begins with the first. */
-  public static List<List<Integer>> parts(int columns) {
-    return IntStream.range(1, columns)
-        .boxed()
-        .gather(Gatherers.windowFixed(MAX_COLUMNS))
-        .map(part -> Stream.concat(Stream.of(0), part.stream()).toList())
-        .toList();
+  if (!section.folder().isEmpty()) {
+   html.append("<p>" + link("The trial, with its timeline and output", section.folder()) + "</p>\n");
   }
-
-  /** Writes the page, which works offline. */
-  public void write(Path file) throws IOException {
-    StringBuilder html = new StringBuilder();
-    for (Section section : sections) {
-      html.append(element("h2", section.title()));
-      if (!section.lines().isEmpty()) {
-        html.append(element("pre", String.join("\n", section.lines())));
-      }
-      if (!section.link().isEmpty()) {
-        html.append(
-            "<p><a href=\""
-                + Report.url(section.link())
-                + "\">The trial, with its timeline and output</a></p>");
-      }
-      html.append('\n');
-    }
-    for (List<Integer> part : parts(columns.size())) {
-      html.append("<table>\n<tr>");
-      part.forEach(column -> html.append(element("th", columns.get(column))));
-      html.append("</tr>\n");
-      for (List<Cell> row : rows) {
-        html.append("<tr>");
-        part.forEach(column -> html.append(html(row.get(column))));
-        html.append("</tr>\n");
-      }
-      html.append("</table>\n");
-    }
-    html.append(element("p", legend));
-
-    for (List<List<String>> table : tables) {
+ }
+ html.append("</div></div>");
+ for (List<List<String>> table : tables) {
       html.append("\n<table>");
       for (int i = 0; i < table.size(); i++) {
         String tag = i == 0 ? "th" : "td";
@@ -95,14 +64,13 @@ public record SearchPage(
     RunFolder.write(file, PageFile.of("search.html", Map.of()).replace("<table></table>", html));
   }
 
-  private static String html(Cell cell) {
-    String text = Report.html(cell.text());
-    return (cell.isBad() ? "<td class=\"bad\">" : "<td>")
-        + (cell.link().isEmpty()
-            ? text
-            : "<a href=\"" + Report.url(cell.link()) + "\">" + text + "</a>")
-        + "</td>";
-  }
+  private static String heading(Section section) {
+ return "<h2><b class=\"%s\">%1$s</b> %s</h2>\n".formatted(section.status(), Report.html(section.reason()));
+}
+
+private static String link(String text, String folder) {
+ return folder.isEmpty() ? Report.html(text) : "<a href=\"" + Report.url(folder + "/report.html") + "\">" + Report.html(text) + "</a>";
+}
 
   private static String element(String name, String text) {
     return "<" + name + ">" + Report.html(text) + "</" + name + ">";

@@ -1,9 +1,9 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.search.loop.KnownPoint;
-import io.mq.ctl.chaos.search.loop.Ledger.State;
-import io.mq.ctl.chaos.search.loop.Ledger.Tally;
-import io.mq.ctl.chaos.search.loop.Outage;
+import io.mq.ctl.chaos.search.model.KnownPoint;
+import io.mq.ctl.chaos.search.judge.Ledger.State;
+import io.mq.ctl.chaos.search.judge.Ledger.Tally;
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.loop.Progress;
 import io.mq.ctl.os.point.Points;
 import io.mq.shared.json.Json;
@@ -119,7 +119,7 @@ final class Coverage {
 
   /** Returns true if no trial at a point is left, and no run that may show more of them. */
   boolean isComplete() {
-    return !progress.needsCalm() && left == 0;
+    return !progress.needsBaseline() && left == 0;
   }
 
   /** Returns the names of the points at which no fault has struck. */
@@ -149,7 +149,7 @@ final class Coverage {
   List<String> left() {
     return Stream.of(
             left == 0 ? "" : left + " trials at points",
-            progress.needsCalm() ? "a longer run without faults" : "")
+            progress.needsBaseline() ? "a longer run without faults" : "")
         .filter(text -> !text.isEmpty())
         .toList();
   }

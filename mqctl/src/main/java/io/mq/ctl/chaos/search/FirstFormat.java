@@ -1,26 +1,27 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.search.loop.Attempt;
-import io.mq.ctl.chaos.search.loop.Attempt.Share;
-import io.mq.ctl.chaos.search.loop.Calm;
-import io.mq.ctl.chaos.search.loop.Company;
-import io.mq.ctl.chaos.search.loop.Finding;
-import io.mq.ctl.chaos.search.loop.KnownPoint;
-import io.mq.ctl.chaos.search.loop.Layout;
-import io.mq.ctl.chaos.search.loop.Ledger.State;
-import io.mq.ctl.chaos.search.loop.Ledger.Tally;
-import io.mq.ctl.chaos.search.loop.Manner;
-import io.mq.ctl.chaos.search.loop.Move;
-import io.mq.ctl.chaos.search.loop.Outage;
-import io.mq.ctl.chaos.search.loop.Outcome;
-import io.mq.ctl.chaos.search.loop.Pace;
-import io.mq.ctl.chaos.search.loop.PointCatalog;
-import io.mq.ctl.chaos.search.loop.Proof;
-import io.mq.ctl.chaos.search.loop.Recipe;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Attempt.Share;
+import io.mq.ctl.chaos.search.judge.Baseline;
+import io.mq.ctl.chaos.search.judge.ParallelSafety;
+import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.model.KnownPoint;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.judge.Ledger.State;
+import io.mq.ctl.chaos.search.judge.Ledger.Tally;
+import io.mq.ctl.chaos.search.model.FaultVariant;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Pace;
+import io.mq.ctl.chaos.search.plan.PointCatalog;
+import io.mq.ctl.chaos.search.judge.Proof;
+import io.mq.ctl.chaos.search.model.Recipe;
 import io.mq.ctl.chaos.search.loop.Saved;
-import io.mq.ctl.chaos.search.loop.Service;
-import io.mq.ctl.chaos.search.loop.Topology;
-import io.mq.ctl.chaos.search.loop.Trust;
+import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.search.model.Topology;
+import io.mq.ctl.chaos.search.judge.Trust;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
@@ -110,9 +111,9 @@ final class FirstFormat {
     // That release learnt its points only after the table.
     long calmMillis = points.isPresent() ? rest.number("calmMillis") : 4_000;
     return new Saved(
-        new Calm.Saved(
+        new Baseline.Saved(
             pace, calmMillis, false, List.of(), List.of(), Topology.UNKNOWN, false, "", obstacle),
-        Company.Answer.UNKNOWN,
+        ParallelSafety.Answer.UNKNOWN,
         new PointCatalog.Saved(
             known,
             rest.object("catalog").texts("logLines"),
@@ -165,7 +166,7 @@ final class FirstFormat {
           new Attempt(key, "", Share.TABLE, List.of(move), List.of(service.node()), "");
       long controlledMillis = 0;
       for (JsonObject control : table.objects("controls")) {
-        boolean fits = control.truth("isSupervised", false) == (outage == Outage.POWER_LOSS);
+        boolean fits = control.truth("isSupervised", false) == (outage.has(Returns.WITH_ONLY_SYNCED));
         controlledMillis = Math.max(controlledMillis, fits ? control.number("millis") : 0);
       }
       add(cell, outcome, attempt, Optional.empty(), controlledMillis);
@@ -231,8 +232,7 @@ final class FirstFormat {
             outcome,
             !isProven && outcome.shows(Symptom.Kind.TEST_FAILS::equals) && fragile.isPresent(),
             recipe,
-            new Finding.Sighting(recipe, true, 0, List.of(), List.of()),
-            new Proof(tries, repeats, Math.max(1, tries) * RUNS_PER_TRY, 0, 0, isProven),
+            new Finding.Sighting(recipe, true, 0, List.of()), new Proof(tries, repeats, Math.max(1, tries) * RUNS_PER_TRY, 0, 0, isProven),
             repeats == 0 ? tries : 0,
             old.texts("also").size() > 1 ? old.texts("also") : List.of()));
   }
@@ -261,7 +261,7 @@ final class FirstFormat {
         symptom.map(it -> new Symptom(it, text, text, reason, Optional.empty(), millis)),
         text,
         reason,
-        new Outcome.Run(old.text("folder"), old.text("command"), old.texts("details"), victims),
+        new Outcome.Run(old.text("folder"), old.text("command"), old.texts("details"), victims, List.of()),
         old.number("failures"),
         symptom.isPresent() ? 0 : millis);
   }
@@ -287,7 +287,7 @@ final class FirstFormat {
               ? changed(
                   move,
                   "aim",
-                  changed(move.object("aim"), "manner", Manner.THREADS_RUN.name()).fields())
+                  changed(move.object("aim"), "manner", FaultVariant.THREADS_RUN.name()).fields())
               : move;
       moves.add(
           changed(changed(named, "outage", outage(move, "kind").name()), "form", form.name())

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.search;
 
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
@@ -9,11 +10,11 @@ import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.schedule.Schedule;
-import io.mq.ctl.chaos.search.loop.Layout;
-import io.mq.ctl.chaos.search.loop.Move;
-import io.mq.ctl.chaos.search.loop.Outage;
-import io.mq.ctl.chaos.search.loop.Selection;
-import io.mq.ctl.chaos.search.loop.Service;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Selection;
+import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.trial.Trial;
@@ -68,12 +69,12 @@ record Grid(Layout layout, Traits traits) {
           .forEach(fits::add);
       services.add(
           new Service(
-              node.id(), node.name(), node.group(), node.selector(), node.isContainer(), fits));
+              node.id(), node.name(), node.group(), node.selector(), node.isContainer(), fits, node.isStock()));
     }
     boolean hasPoints =
         !traits.isMqnode()
             && (traits.offers().refusal(List.of(Need.SANDBOX)).isEmpty()
-                || services.stream().anyMatch(each -> each.fits().contains(Outage.POWER_LOSS)));
+                || services.stream().anyMatch(Service::hasDisk));
     return new Grid(
         new Layout(
             services, traits.nodes(), load, traits.keepsData(), hasPoints, nodes.hasOneProgram()),
@@ -83,10 +84,10 @@ record Grid(Layout layout, Traits traits) {
   private static boolean fits(Outage outage, Nodes.Node node, Traits system, int nodes) {
     // Without data on disk, only a minority may stop, and one or two nodes have none.
     boolean mayStop = system.keepsData() || system.nodes() >= 3;
-    return (mayStop || !outage.has(Outage.Trait.STOPS_NODE))
-        && (nodes > 1 || !outage.has(Outage.Trait.NEEDS_CALLERS))
-        && (node.hasVolumes() || !outage.has(Outage.Trait.NEEDS_DISK))
-        && !faults(outage.has(Outage.Trait.FAILS_CALL) ? Outage.POWER_LOSS : outage, system, nodes)
+    return (mayStop || !outage.stopsNodes())
+        && (nodes > 1 || !outage.needsCallers())
+        && (node.hasVolumes() || !outage.needsDisk())
+        && !faults(outage.error().isPresent() ? Outage.plainest(Returns.WITH_ONLY_SYNCED) : outage, system, nodes)
             .isEmpty();
   }
 
@@ -137,7 +138,7 @@ record Grid(Layout layout, Traits traits) {
         layout.targets().stream()
             .anyMatch(
                 each ->
-                    Outage.columns().stream()
+                    Outage.ofTable().stream()
                         .anyMatch(it -> each.fits().contains(it) && selection.includes(each, it)));
     if (!hasCell && !(selection.hasPoints() && layout.hasPoints())) {
       throw ClusterException.usage(
@@ -153,8 +154,8 @@ record Grid(Layout layout, Traits traits) {
   Schedule equipment(boolean isSupervised) {
     List<Move> losses =
         layout.targets().stream()
-            .filter(each -> isSupervised && each.fits().contains(Outage.POWER_LOSS))
-            .map(each -> Move.after(0, Outage.POWER_LOSS, each.selector(), 0))
+            .filter(each -> isSupervised && each.hasDisk())
+            .map(each -> Move.after(0, Outage.plainest(Returns.WITH_ONLY_SYNCED), each.selector(), 0))
             .toList();
     return plan(losses, 0, 0).schedule();
   }
@@ -217,8 +218,9 @@ record Grid(Layout layout, Traits traits) {
                             it.manner().runsOn())));
     boolean isNamed = layout.services().stream().anyMatch(it -> it.selector().equals(move.nodes()));
     Map<String, String> settings = new TreeMap<>(fault.settings());
-    if (move.form() != Move.Form.WHOLE) {
-      settings.putAll(move.outage().settingsBeyondTable());
+    if (move.form() != Move.Form.WHOLE && move.outage().has(Returns.WITH_ONLY_SYNCED)) {
+// These losses are about the files. Dead connections would only make each of them slow.
+settings.put("tells", "all");
     }
     if (move.form() == Move.Form.PARTIAL) {
       settings.put("drop", "some");

@@ -1,6 +1,6 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.search.loop.Pace;
+import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.loop.Progress;
 import java.util.Optional;
 

@@ -1,8 +1,13 @@
 package io.mq.ctl.chaos.search;
 
+import java.util.Optional;
+import java.io.OutputStream;
+import io.mq.ctl.chaos.faults.Outage;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CRC32C;
 import io.mq.ctl.chaos.RunSpec;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
-import io.mq.ctl.chaos.search.loop.Options;
+import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.tests.TestPlan;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.chaos.trial.Trial;
@@ -24,15 +29,18 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * Digests of what a search depends on. Cells of an earlier call count only while both are the same,
- * since the user may have mended or broken the application in between.
+ * Digests of what a search depends on. Cells of an earlier call count only while it {@link #matches}, since the user may have mended or broken the application in between.
  *
  * @param command of the options, and of the environment variables that the programs mention
  * @param files of the cluster with its images, and of the sizes and times of programs and settings
+ * @param contents of the command and of what all files contain, wherever they lie; empty if they are too many
  */
-public record Inputs(String command, String files) {
+public record Inputs(String command, String files, Optional<String> contents) {
 
   private static final int MAX_VISITS = 100_000;
+private static final long MAX_BYTES = 1 << 30;
+
+private static final Pattern OUTPUT = Pattern.compile("(?!pom[.]xml).*[.](log|out|pyc|tap|xml|git)");
 
   /** Tests write logs and reports beside the sources, and those must not start a search afresh. */
   private static final Pattern SOURCE =
@@ -53,14 +61,24 @@ public record Inputs(String command, String files) {
                 options.outageMillis(),
                 options.confirmations()));
     // With the defaults, a search of a release that lacked these settings is still continued.
-    if (options.longMillis() != Search.LONG_MILLIS) {
+    if (options.longMillis() != Outage.LONG_MILLIS) {
       command.add(options.longMillis());
     }
-    SortedSet<String> files = new TreeSet<>();
+    Sources sources = new Sources(runsFolder.toAbsolutePath().normalize());
     List<Path> roots = new ArrayList<>();
     trial.driver().tests().map(TestPlan::directory).ifPresent(roots::add);
     if (trial.system() instanceof Subject.FromFile from) {
-      files.add(from.file().description().fields().toString());
+      String cluster = from.file().description().fields().toString();
+// Without the fields that release a59f34a1 lacked, its searches are still continued.
+sources.times.add(cluster.replaceAll(", (stopMillis|changesHostName|isOptional|context)=[^,}]*", ""));
+for (Container each : from.file().description().get(Fields.CONTAINERS)) {
+ // Each checkout builds an image with another id.
+ if (each.image().context().filter(it -> it.startsWith("/")).isPresent()) {
+  roots.add(Path.of(each.image().context().get()));
+  cluster = cluster.replace(each.image().id(), "");
+ }
+}
+sources.sums.add(portable(cluster));
       from.source().files().stream()
           .map(Path::toAbsolutePath)
           .forEach(file -> roots.add(Files.isDirectory(file) ? file : file.getParent()));
@@ -69,30 +87,60 @@ public record Inputs(String command, String files) {
           .filter(mount -> mount.kind() == Container.Mount.Kind.COPY)
           .forEach(mount -> roots.add(Path.of(mount.source())));
     }
-    Path runs = runsFolder.toAbsolutePath().normalize();
+    
     for (Path root : roots.stream().map(Path::normalize).distinct().toList()) {
-      Files.walkFileTree(root, new Sources(root, runs, files));
+      sources.read(root);
     }
-    return new Inputs(digest(command), digest(files));
-  }
+    return new Inputs(digest(command), digest(sources.times), Optional.of(digest(portable(command.toString()) + sources.sums)).filter(_ -> sources.isComplete));
+}
+
+/** The first form holds in one folder, whatever the tests write there; the second in a new checkout. */
+boolean matches(Inputs other) {
+ return (command.equals(other.command) && files.equals(other.files)) || (contents.isPresent() && contents.equals(other.contents));
+}
+
+private static String portable(String text) {
+ return text.replace(Path.of("").toAbsolutePath().toString(), ".");
+}
 
   private static String digest(Object value) {
     return UUID.nameUUIDFromBytes(value.toString().getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  /** Lists the programs and settings below a folder. */
+  /** Lists the files below some folders. */
   private static final class Sources extends SimpleFileVisitor<Path> {
 
-    private final Path root;
-    private final Path runs;
-    private final Set<String> found;
-    private int visits;
+    final SortedSet<String> times = new TreeSet<>();
+final SortedSet<String> sums = new TreeSet<>();
+boolean isComplete = true;
+private final Path runs;
+private Path root;
+private int visits;
+private long bytes;
 
-    Sources(Path root, Path runs, Set<String> found) {
-      this.root = root;
-      this.runs = runs;
-      this.found = found;
-    }
+Sources(Path runs) {
+ this.runs = runs;
+}
+
+void read(Path folder) throws IOException {
+ root = folder;
+ visits = 0;
+ Files.walkFileTree(root, this);
+ isComplete &= visits < MAX_VISITS;
+}
+
+private void sum(Path file, long size) {
+ bytes += size;
+ isComplete &= bytes <= MAX_BYTES;
+ if (isComplete) {
+  try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
+   in.transferTo(OutputStream.nullOutputStream());
+   sums.add(portable(file.toString()) + " " + size + " " + in.getChecksum().getValue());
+  } catch (IOException e) {
+   isComplete = false;
+  }
+ }
+}
 
     @Override
     public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
@@ -113,9 +161,12 @@ public record Inputs(String command, String files) {
       if (file.equals(root)
           || SOURCE.matcher(file.getFileName().toString()).matches()
           || (attributes.isRegularFile() && Files.isExecutable(file))) {
-        found.add(file + " " + attributes.size() + " " + attributes.lastModifiedTime());
+        times.add(file + " " + attributes.size() + " " + attributes.lastModifiedTime());
       }
-      return ++visits < MAX_VISITS ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
+      if (Files.isRegularFile(file) && (file.equals(root) || !OUTPUT.matcher(file.getFileName().toString()).matches())) {
+ sum(file, file.toFile().length());
+}
+return ++visits < MAX_VISITS ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.mq.ctl.chaos.search;
 import com.sun.management.OperatingSystemMXBean;
 import io.mq.ctl.chaos.nemesis.Recovery;
 import io.mq.ctl.chaos.nemesis.StarvationMeter;
-import io.mq.ctl.chaos.search.loop.Lanes;
+import io.mq.ctl.chaos.search.order.Lanes;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ final class Machine implements AutoCloseable {
 
   /** Trials wait more than they compute, so there may be more of them than processors. */
   static int mostClusters() {
-    return Math.min(MAX_LANES, 3 * Runtime.getRuntime().availableProcessors());
+    return Math.min(MAX_LANES, 4 * Runtime.getRuntime().availableProcessors());
   }
 
   long millisSinceLook() {

@@ -1,24 +1,67 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.search.loop.Attempt;
+import java.util.regex.Matcher;
+import java.util.ArrayList;
+import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.loop.Cell;
-import io.mq.ctl.chaos.search.loop.Job;
-import io.mq.ctl.chaos.search.loop.Layout;
-import io.mq.ctl.chaos.search.loop.Ledger.Tally;
-import io.mq.ctl.chaos.search.loop.Outcome;
+import io.mq.ctl.chaos.search.model.Job;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.judge.Ledger.Tally;
+import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.loop.Progress;
-import io.mq.ctl.chaos.search.loop.Result;
-import io.mq.ctl.chaos.search.loop.Task;
+import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Task;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Says what a search is doing, in one line for each step. */
-record Narrator(Consumer<String> out) {
+/**
+ * Says what a search is doing, in one line for each step.
+ *
+ * @param announced one violation of each cause
+ */
+record Narrator(Consumer<String> out, List<Finding> announced) {
+Narrator(Consumer<String> out) {
+ this(out, new ArrayList<>());
+}
+
+/** Tells of each bug once, as soon as it is confirmed. */
+void announce(Progress progress) {
+ for (Finding finding : progress.findings()) {
+  if (finding.isProven() && announced.stream().noneMatch(it -> it.id() == finding.id() || it.hasCauseOf(finding))) {
+   announced.add(finding);
+   out.accept("Confirmed VIOLATION: " + finding.outcome().reason());
+   out.accept("  repeat it with " + finding.outcome().run().command());
+   if (announced.size() == 1) {
+    out.accept("  Ctrl-C ends the search with its result so far; --fail-fast does that here.");
+   }
+  }
+ }
+}
+
+/** Returns the place of an attempt, with the names of the services. */
+private static String place(Attempt attempt, Layout layout) {
+ String place = attempt.place();
+ if (attempt.aimed() >= 0) {
+  return String.join(" or ", attempt.nodes().stream().map(it -> layout.service(it).name()).toList()) + ": " + place.replace(" to n*", "");
+ }
+ for (Service each : attempt.isCell() ? List.<Service>of() : layout.services()) {
+  place = place.replaceAll("(?<= )" + each.node() + "(?=,|$)", Matcher.quoteReplacement(each.name()));
+ }
+ return place;
+}
+
+/** One run convicts no one, so a failure has a question mark. */
+private static String suspected(Outcome outcome) {
+ return outcome.text() + (outcome.symptom().isPresent() ? "? (to be confirmed)" : "");
+}
+
 
   /** Returns the name of a job, for its folder. */
   static String name(Task task) {
     return switch (task) {
-      case Task.Start _, Task.Calm _ -> "learn";
+      case Task.Start _, Task.Baseline _ -> "learn";
       case Task.Pair _ -> "pair";
       case Task.Repeat _ -> "repeat";
       case Task.Control _ -> "control";
@@ -36,7 +79,7 @@ record Narrator(Consumer<String> out) {
     String load = layout.hasTests() ? "the tests" : "the workload";
     long seconds = Math.ceilDiv(job.task().run().map(Task.Script::lingerMillis).orElse(0L), 1_000);
     switch (job.task()) {
-      case Task.Calm(Task.Script script) ->
+      case Task.Baseline(Task.Script script) ->
           out.accept(
               "Running %s without faults%s."
                   .formatted(
@@ -53,14 +96,14 @@ record Narrator(Consumer<String> out) {
 
   void ended(Job job, Result result, List<Attempt> tried, Progress progress) {
     Outcome outcome = result.outcome();
-    if (job.task() instanceof Task.Calm && progress.tallies().isEmpty()) {
+    if (job.task() instanceof Task.Baseline && progress.tallies().isEmpty()) {
       Notes.blindSpots(progress).forEach(out);
     } else if (job.task() instanceof Task.Repeat) {
-      String what = tried.size() == 1 ? tried.getFirst().place() : tried.size() + " trials";
+      String what = tried.size() == 1 ? place(tried.getFirst(), progress.layout()) : tried.size() + " trials";
       out.accept(
           what
               + " on a new cluster: "
-              + (outcome.symptom().isPresent() ? outcome.text() : "not repeated"));
+              + (outcome.symptom().isPresent() ? outcome.text() + " again" : "not repeated"));
     } else if (tried.size() == 1 && tried.getFirst().isCell()) {
       List<Cell> cells = progress.cells();
       long done = cells.stream().filter(cell -> !cell.is(Outcome.Kind.UNTRIED)).count();
@@ -69,9 +112,9 @@ record Narrator(Consumer<String> out) {
       boolean isUnseen =
           outcome.kind() == Outcome.Kind.BACK
               && tried.getFirst().nodes().stream().allMatch(progress.topology()::isUnseen);
-      out.accept(count + key + ": " + (isUnseen ? "no test" : outcome.text()));
+      out.accept(count + key + ": " + (isUnseen ? "no test" : suspected(outcome)));
     } else if (tried.size() > 1 && outcome.symptom().isPresent()) {
-      out.accept("A round of " + tried.size() + " trials: " + outcome.text());
+      out.accept("A round of " + tried.size() + " trials: " + suspected(outcome));
     } else if (!tried.isEmpty()) {
       String count =
           "[%d points, %d trials left] "
@@ -82,7 +125,7 @@ record Narrator(Consumer<String> out) {
       for (Attempt it : tried) {
         progress
             .tally(it.key())
-            .ifPresent(tally -> out.accept(count + it.place() + ": " + text(tally, outcome)));
+            .ifPresent(tally -> out.accept(count + place(it, progress.layout()) + ": " + text(tally, outcome)));
       }
     }
   }
@@ -91,7 +134,7 @@ record Narrator(Consumer<String> out) {
     return switch (tally.state()) {
       case PASSED -> "ok";
       case MISSED -> "the point did not come";
-      case FAILED, UNCLEAR, STARVED -> outcome.symptom().isPresent() ? outcome.text() : "unclear";
+      case FAILED, UNCLEAR, STARVED -> outcome.symptom().isPresent() ? suspected(outcome) : "unclear";
     };
   }
 }

@@ -1,5 +1,8 @@
 package io.mq.ctl.chaos.search;
 
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Container;
@@ -19,6 +22,9 @@ import java.util.stream.Stream;
  * @param areIsolated whether two such clusters cannot meet on a port or in a file
  */
 record Nodes(List<Node> all, boolean hasOneProgram, boolean areIsolated) {
+/** An interpreter, or a program beside the cluster file. Shell scripts mostly start a ready-made one. */
+private static final Pattern OWN_CODE = Pattern.compile("(.*/)?(python[0-9.]*|node|npm|bun|deno|java|ruby|php|dotnet)|[{]folder[}]/[^.]*");
+
 
   /**
    * One of them; see {@code Service}.
@@ -31,17 +37,17 @@ record Nodes(List<Node> all, boolean hasOneProgram, boolean areIsolated) {
       String group,
       String selector,
       boolean hasVolumes,
-      boolean isContainer) {
+      boolean isContainer, boolean isStock) {
 
     /** Tells nodes apart that share a host name. */
     private Node numbered() {
-      return new Node(id, name + "." + id, group, selector, hasVolumes, isContainer);
+      return new Node(id, name + "." + id, group, selector, hasVolumes, isContainer, isStock);
     }
   }
 
   static Nodes of(Subject system) {
     if (system instanceof Subject.Mqnodes(int size)) {
-      return new Nodes(ids(size).map(id -> named(id, Optional.empty())).toList(), true, true);
+      return new Nodes(ids(size).map(id -> named(id, Optional.empty(), false)).toList(), true, true);
     }
     ClusterFile file = ((Subject.FromFile) system).file();
     List<Container> containers = file.description().get(Fields.CONTAINERS);
@@ -50,7 +56,7 @@ record Nodes(List<Node> all, boolean hasOneProgram, boolean areIsolated) {
             .map(
                 id ->
                     containers.isEmpty()
-                        ? named(id, file.program().map(other -> other.names(id).getFirst()))
+                        ? named(id, file.program().map(other -> other.names(id).getFirst()), isStock(id, file))
                         : of(id, containers))
             .toList();
     boolean areDistinct = all.stream().map(Node::name).distinct().count() == all.size();
@@ -63,13 +69,22 @@ record Nodes(List<Node> all, boolean hasOneProgram, boolean areIsolated) {
             && file.description().get(Fields.WRITABLE).isEmpty());
   }
 
-  private static Stream<NodeId> ids(int size) {
+  private static boolean runsOwnCode(List<String> command) {
+ return command.stream().flatMap(word -> Stream.of(word.split(" "))).anyMatch(OWN_CODE.asMatchPredicate());
+}
+
+private static boolean isStock(NodeId id, ClusterFile file) {
+ Function<NodeId, List<String>> command = node -> file.program().map(it -> it.command(node, Map.of())).orElse(List.of());
+ return !runsOwnCode(command.apply(id)) && ids(file.nodes().size()).map(command).map(words -> words.stream().filter(word -> !word.matches("(.*/)?(ba)?sh|-c")).findFirst()).distinct().count() > 1;
+}
+
+private static Stream<NodeId> ids(int size) {
     return IntStream.rangeClosed(1, size).mapToObj(NodeId::new);
   }
 
-  private static Node named(NodeId id, Optional<String> hostName) {
+  private static Node named(NodeId id, Optional<String> hostName, boolean isStock) {
     String name = hostName.orElse(id.toString());
-    return new Node(id.toString(), name, name, id.toString(), true, false);
+    return new Node(id.toString(), name, name, id.toString(), true, false, isStock);
   }
 
   private static Node of(NodeId id, List<Container> all) {
@@ -87,7 +102,7 @@ record Nodes(List<Node> all, boolean hasOneProgram, boolean areIsolated) {
         service,
         isUnique ? name : id.toString(),
         container.data() == Container.Data.IN_OWN_VOLUMES,
-        true);
+        true, container.image().context().isEmpty() && !runsOwnCode(container.program().command()) && all.stream().anyMatch(it -> !it.isSpared() && !it.image().equals(container.image())));
   }
 
   private static long replicas(List<Container> containers, String service) {

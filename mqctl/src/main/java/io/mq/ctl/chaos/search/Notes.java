@@ -1,9 +1,10 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.search.loop.Outage;
-import io.mq.ctl.chaos.search.loop.Outcome;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Outcome;
 import io.mq.ctl.chaos.search.loop.Progress;
-import io.mq.ctl.chaos.search.loop.Service;
+import io.mq.ctl.chaos.search.model.Service;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -44,7 +45,10 @@ final class Notes {
               + SearchResult.some(flaky)
               + ".");
     }
-    if (progress.runsTestsAlone()) {
+    if (!progress.spared().isEmpty()) {
+ notes.add("The files of dependencies (%s) were left alone; --deep tries them too.".formatted(SearchResult.some(progress.spared().stream().map(Service::name).toList())));
+}
+if (progress.runsTestsAlone()) {
       notes.add(
           "One cluster worked at a time, because two runs of the tests get in each other's way.");
     }
@@ -56,7 +60,7 @@ final class Notes {
     progress.cells().stream()
         .filter(
             cell ->
-                cell.outage() == Outage.RECREATE
+                cell.outage().has(Returns.WITH_ONLY_VOLUMES)
                     && cell.is(Outcome.Kind.IDLE)
                     && cell.outcome().failures() > 0)
         .filter(cell -> !progress.unreached().contains(cell.service()))

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.search;
 
+import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.Evidence;
@@ -7,9 +8,9 @@ import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.launch.Testbed;
 import io.mq.ctl.chaos.schedule.Schedule;
-import io.mq.ctl.chaos.search.loop.Move;
-import io.mq.ctl.chaos.search.loop.Outage;
-import io.mq.ctl.chaos.search.loop.Service;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.support.ClusterException;
@@ -61,10 +62,10 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
     }
     List<Move> kills = new ArrayList<>();
     for (Service service : grid.layout().targets()) {
-      if (service.fits().contains(Outage.KILL)) {
+      if (service.fits().contains(Outage.plainest(Open.CLOSED))) {
         kills.add(
             Move.after(
-                kills.isEmpty() ? millis : SETTLE_MILLIS, Outage.KILL, service.selector(), 0));
+                kills.isEmpty() ? millis : SETTLE_MILLIS, Outage.plainest(Open.CLOSED), service.selector(), 0));
       }
     }
     long comebackMillis = draft.limits().patience().recoveryMillis();

@@ -2,9 +2,9 @@ package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Evidence;
-import io.mq.ctl.chaos.search.loop.Layout;
-import io.mq.ctl.chaos.search.loop.Service;
-import io.mq.ctl.chaos.search.loop.Topology;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.search.model.Topology;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +39,7 @@ final class Reach {
         unreached,
         unproven,
         tests.map(Course.TestReach::skipped).orElse(List.of()),
-        tests.filter(Course.TestReach::startsContainers).isPresent());
+        tests.filter(Course.TestReach::startsContainers).isPresent(), nodes.stream().filter(node -> talks.filter(it -> it.http().stream().noneMatch(talk -> talk.to().equals(node))).isPresent()).toList());
   }
 
   private static List<String> uncalled(List<String> nodes, Course.Talks talks) {

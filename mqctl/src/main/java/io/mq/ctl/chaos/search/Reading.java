@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.search;
 
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.chaos.RunResult;
 import io.mq.ctl.chaos.evidence.Course;
 import io.mq.ctl.chaos.evidence.Cued;
@@ -12,14 +13,14 @@ import io.mq.ctl.chaos.evidence.ExitWatch.Exit;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.evidence.LogLine;
 import io.mq.ctl.chaos.nemesis.Recovery;
-import io.mq.ctl.chaos.search.loop.Layout;
-import io.mq.ctl.chaos.search.loop.Move;
-import io.mq.ctl.chaos.search.loop.Outage;
-import io.mq.ctl.chaos.search.loop.Outcome;
-import io.mq.ctl.chaos.search.loop.Pace;
-import io.mq.ctl.chaos.search.loop.Result;
-import io.mq.ctl.chaos.search.loop.Service;
-import io.mq.ctl.chaos.search.loop.Task;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Pace;
+import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.Facts;
 import io.mq.ctl.chaos.verdict.Rules;
 import io.mq.ctl.chaos.verdict.RunVerdict;
@@ -62,7 +63,7 @@ final class Reading {
   private final Facts facts;
   private final Layout layout;
   private final List<Move> moves;
-  private final boolean awaitsTests;
+  
   private final Optional<Pace> pace;
   private final List<Operation> tests;
   private final Result.Faults faults;
@@ -89,7 +90,7 @@ final class Reading {
     this.facts = verdict.facts();
     this.layout = layout;
     this.moves = script.moves();
-    this.awaitsTests = script.awaitsTests();
+    
     this.pace = pace;
     this.lostMillis = lostMillis;
     this.tests = operations().filter(TestsWorkload.TEST::is).toList();
@@ -103,11 +104,7 @@ final class Reading {
 
   /** Returns true if the system works at the end, so that it can serve another trial. */
   boolean isWell() {
-    return areNodesWell() && (tests.isEmpty() ? awaitsTests : hasPassed(tests.getLast()));
-  }
-
-  private boolean areNodesWell() {
-    return verdict.status() != Status.VIOLATION
+    return (tests.isEmpty() || hasPassed(tests.getLast())) && verdict.status() != Status.VIOLATION
         && facts.recovery().filter(Recovery::succeeded).isPresent()
         && facts.evidence().last(Course.OwnFailure.class).isEmpty()
         && facts.faults().stream().allMatch(fault -> fault.escape().isEmpty());
@@ -195,7 +192,7 @@ final class Reading {
     for (FaultBegun it : facts.evidence().all(FaultBegun.class)) {
       int move = origins.get(it.index());
       begun.putIfAbsent(
-          move, new FaultBegun(it.time(), it.injected(), move, it.name(), it.nodes(), it.point()));
+          move, new FaultBegun(it.time(), it.injected(), move, it.name(), it.nodes(), it.point(), it.near()));
     }
     List<FaultMissed> missed =
         facts.evidence().all(FaultMissed.class).stream()
@@ -214,11 +211,7 @@ final class Reading {
     return new Result.Faults(
         List.copyOf(begun.values()),
         missed,
-        facts.faults().stream().anyMatch(FaultOutcome::hasActed),
-        verdict.suspectNanos().stream()
-            .flatMap(nanos -> begun.values().stream().filter(it -> it.time() == nanos))
-            .map(FaultBegun::index)
-            .toList());
+        facts.faults().stream().anyMatch(FaultOutcome::hasActed));
   }
 
   private Stream<Operation> operations() {
@@ -274,9 +267,7 @@ final class Reading {
               + sentence(facts.named(symptom.clause()))
               + (wearsOut ? " The tests must pass again and again on the same cluster." : ""));
     }
-    if (!awaitsTests && areNodesWell()) {
-      return outcome(Outcome.Kind.BACK, "passed", "No service has exited without faults.", 0);
-    }
+    
     Optional<String> doubt =
         facts.history().report().verdict() instanceof Verdict.Undecided(String why)
                 && layout.load() != Layout.Load.TEMPLATE
@@ -302,7 +293,10 @@ final class Reading {
     if (hasLostFiles()) {
       return outcome(Outcome.Kind.IDLE, "no volume", sentence(verdict.reason()), 0);
     }
-    if (isWell()
+    if (isWell() && !faults.begun().isEmpty() && !faults.haveActed() && moves.getLast().outage().status().isPresent()) {
+ return outcome(Outcome.Kind.IDLE, Outcome.MISFIT, names(faults.begun().getLast()) + " got no request in plain HTTP/1 meanwhile.", 0);
+}
+if (isWell()
         && !faults.begun().isEmpty()
         && facts.faults().stream().allMatch(Reading::metNoTraffic)) {
       String reason = "No packet of " + names(faults.begun().getLast()) + " met the fault.";
@@ -313,7 +307,7 @@ final class Reading {
 
   /** Returns true if the rules have voided a violation, because a new container began empty. */
   private boolean hasLostFiles() {
-    return moves.getLast().outage() == Outage.RECREATE
+    return moves.getLast().outage().has(Returns.WITH_ONLY_VOLUMES)
         && facts
             .evidence()
             .last(Course.Distortion.class)
@@ -372,8 +366,8 @@ final class Reading {
     Outage outage = moves.get(fault.index()).outage();
     String phrase =
         fault.point().isEmpty()
-            ? outage.phrase()
-            : outage.phraseAtPoint() + " before \"" + fault.point() + '"';
+            ? outage.phrase(false)
+            : outage.phrase(true) + " before \"" + fault.point() + '"';
     return names(fault)
         + " "
         + phrase.replaceFirst("^was", fault.nodes().size() > 1 ? "were" : "was");
@@ -460,12 +454,22 @@ final class Reading {
         new Outcome.Run(
             result.folder().path().getFileName().toString(),
             commands.text("command"),
-            details,
-            victims);
+            details, victims, leads());
     return new Outcome(kind, verdict.symptom(), text, reason, run, failures(), backMillis);
   }
 
-  /** Returns what the services have logged about a failure, and what the verdict rests on. */
+  private List<Outcome.Lead> leads() {
+ List<Outcome.Lead> leads = new ArrayList<>();
+ if (!faults.begun().isEmpty() && (verdict.symptom().isPresent() || failures() > 0)) {
+  FaultBegun last = faults.begun().getLast();
+  for (String node : victims(last)) {
+   last.near().forEach(point -> leads.add(new Outcome.Lead(moves.get(last.index()).outage(), node, point)));
+  }
+ }
+ return leads;
+}
+
+/** Returns what the services have logged about a failure, and what the verdict rests on. */
   private List<String> details() {
     List<String> lines = new ArrayList<>();
     Optional<Service> culprit = verdict.symptom().flatMap(Symptom::node).map(layout::service);

@@ -1,14 +1,15 @@
 package io.mq.ctl.chaos.search;
 
+import io.mq.ctl.chaos.search.judge.Finding;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
-import io.mq.ctl.chaos.search.loop.Job;
-import io.mq.ctl.chaos.search.loop.Lanes;
+import io.mq.ctl.chaos.search.model.Job;
+import io.mq.ctl.chaos.search.order.Lanes;
 import io.mq.ctl.chaos.search.loop.Loop;
-import io.mq.ctl.chaos.search.loop.Options;
+import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.loop.Progress;
-import io.mq.ctl.chaos.search.loop.Result;
-import io.mq.ctl.chaos.search.loop.Selection;
+import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Selection;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.support.ClusterException;
@@ -29,8 +30,7 @@ public final class Search implements AutoCloseable {
 
   private static final long LOOK_MILLIS = 2_000;
 
-  /** Longer than the minute after which many clients give up. */
-  public static final long LONG_MILLIS = 65_000;
+  
 
   /**
    * What the user has asked for.
@@ -42,6 +42,8 @@ public final class Search implements AutoCloseable {
    * @param confirmations on how many new clusters each finding is tried
    * @param jobs how many clusters work at a time; empty for as many as the machine has room for
    * @param isFresh whether to ignore an unfinished search
+   * @param isDeep whether the files of dependencies are tried too
+   * @param failsFast whether the first violation ends the call
    */
   public record Settings(
       Selection selection,
@@ -51,7 +53,7 @@ public final class Search implements AutoCloseable {
       long patientMillis,
       int confirmations,
       Optional<Integer> jobs,
-      boolean isFresh,
+      boolean isFresh, boolean isDeep, boolean failsFast,
       Path runs) {}
 
   /** Where a search says what it is doing. */
@@ -100,7 +102,7 @@ public final class Search implements AutoCloseable {
             settings.confirmations(),
             backWithinMillis.orElse(0L),
             backWithinMillis.map(_ -> settings.patientMillis()).orElse(0L),
-            Set.of());
+            settings.isDeep());
     int most = Nodes.of(trial.system()).areIsolated() ? Machine.mostClusters() : 1;
     Lanes.Capacity capacity =
         new Lanes.Capacity(settings.jobs().orElse(most), settings.jobs().isPresent());
@@ -116,7 +118,7 @@ public final class Search implements AutoCloseable {
           .accept("Starting a temporary cluster of " + nodes + (nodes == 1 ? " node." : " nodes."));
       Optional<String> stop;
       try (Search search = new Search(loop, trials, capacity.most(), folder, log)) {
-        stop = search.work(endNanos);
+        stop = search.work(endNanos, settings.failsFast());
       }
       SearchResult result =
           new SearchResult(
@@ -131,10 +133,14 @@ public final class Search implements AutoCloseable {
   }
 
   /** Returns why it has stopped early, unless that is the time. */
-  private Optional<String> work(long endNanos) throws IOException {
+  private Optional<String> work(long endNanos, boolean failsFast) throws IOException {
     try {
       Optional<String> failure = Optional.empty();
       while (failure.isEmpty()) {
+narrator.announce(loop.progress());
+if (failsFast && loop.progress().findings().stream().anyMatch(Finding::isProven)) {
+ return Optional.of("The search has stopped at its first violation");
+}
         loop.next((endNanos - System.nanoTime()) / 1_000_000).forEach(this::begin);
         if (running == 0) {
           break;

@@ -1,10 +1,10 @@
 package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.files.RunFolder;
-import io.mq.ctl.chaos.search.loop.Lanes;
-import io.mq.ctl.chaos.search.loop.Layout;
+import io.mq.ctl.chaos.search.order.Lanes;
+import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.loop.Loop;
-import io.mq.ctl.chaos.search.loop.Options;
+import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.loop.Saved;
 import io.mq.shared.files.AtomicFile;
 import io.mq.shared.json.Json;
@@ -67,10 +67,10 @@ final class SearchFolder implements Closeable {
     Files.createDirectories(settings.runs());
     for (Path earlier : settings.isFresh() ? List.<Path>of() : searches(settings.runs())) {
       Optional<Inputs> its = read(earlier, json -> json.object("inputs").as(Inputs.class));
-      if (its.filter(each -> inputs.command().equals(each.command())).isEmpty()) {
+      if (its.filter(each -> inputs.command().equals(each.command()) || inputs.matches(each)).isEmpty()) {
         continue;
       }
-      if (!its.get().equals(inputs)) {
+      if (!its.get().matches(inputs)) {
         log.accept("Files have changed since " + earlier + ", so the search starts again.");
         break;
       }

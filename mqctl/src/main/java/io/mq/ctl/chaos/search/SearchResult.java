@@ -3,16 +3,16 @@ package io.mq.ctl.chaos.search;
 import io.mq.ctl.chaos.files.RunFolder;
 import io.mq.ctl.chaos.report.JunitFile;
 import io.mq.ctl.chaos.report.SearchPage;
-import io.mq.ctl.chaos.search.loop.Attempt;
+import io.mq.ctl.chaos.search.model.Attempt;
 import io.mq.ctl.chaos.search.loop.Cell;
-import io.mq.ctl.chaos.search.loop.Finding;
-import io.mq.ctl.chaos.search.loop.Options;
-import io.mq.ctl.chaos.search.loop.Outage;
-import io.mq.ctl.chaos.search.loop.Outcome;
-import io.mq.ctl.chaos.search.loop.Pace;
+import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.loop.Progress;
-import io.mq.ctl.chaos.search.loop.Proof;
-import io.mq.ctl.chaos.search.loop.Service;
+import io.mq.ctl.chaos.search.judge.Proof;
+import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.cluster.config.Durations;
@@ -72,7 +72,12 @@ public final class SearchResult {
     return stop.equals(Optional.of(INTERRUPTED));
   }
 
-  public Path report() {
+  /** Returns true if the time has ended, and nothing at all has gone wrong until then. */
+public boolean isOnlyUnfinished() {
+ return !progress.isFinished() && stop.isEmpty() && progress.pace().isPresent() && entries().size() == 1;
+}
+
+public Path report() {
     return new RunFolder(folder).report();
   }
 
@@ -106,18 +111,17 @@ public final class SearchResult {
   }
 
   /**
-   * Returns one entry for each cause. A finding that only says that a limit has ended names none.
+   * Returns one entry for each cause. Wrong answers and exits come before expired limits.
    */
   private List<Entry> byCause() {
     List<List<Finding>> groups = new ArrayList<>();
     Stream.concat(cells.stream().flatMap(cell -> cell.finding().stream()), otherFindings())
         .distinct()
-        .sorted(Comparator.comparing(finding -> !finding.isProven()))
+        .sorted(Comparator.comparing((Finding it) -> !it.isProven()).thenComparing(it -> it.outcome().shows(Symptom.Kind::dependsOnTime)))
         .forEach(
             finding ->
                 groups.stream()
-                    .filter(_ -> !finding.outcome().shows(Symptom.Kind::dependsOnTime))
-                    .filter(group -> group.getFirst().isLike(finding.outcome()))
+                    .filter(group -> group.stream().anyMatch(finding::hasCauseOf))
                     .findFirst()
                     .ifPresentOrElse(
                         group -> group.add(finding),
@@ -155,7 +159,7 @@ public final class SearchResult {
   private Entry ofGoodTable() {
     List<Cell> back = cells(cell -> cell.is(Outcome.Kind.BACK) && cell.twin().isEmpty()).toList();
     List<String> idle =
-        cells(cell -> cell.is(Outcome.Kind.IDLE) && !progress.unreached().contains(cell.service()))
+        cells(cell -> cell.is(Outcome.Kind.IDLE) && !progress.unreached().contains(cell.service())).filter(cell -> back.isEmpty() || !cell.text().equals(Outcome.MISFIT))
             .map(Cell::name)
             .toList();
     boolean lacksPoints = options.selection().hasPoints() && !progress.seeksPoints();
@@ -257,52 +261,6 @@ public final class SearchResult {
     return Notes.all(progress);
   }
 
-  private static String text(Cell cell) {
-    boolean isUnconfirmed = cell.is(Outcome.Kind.FAILED) && !cell.isViolation();
-    return cell.outcome().text() + (isUnconfirmed ? "?" : "");
-  }
-
-  private List<Outage> outages() {
-    return cells.stream().map(Cell::outage).distinct().sorted().toList();
-  }
-
-  /** Returns true unless the search has ended before its first cell. */
-  public boolean hasTable() {
-    return cells(cell -> !cell.is(Outcome.Kind.UNTRIED)).findAny().isPresent();
-  }
-
-  /** Returns the headings of the table. */
-  public List<String> columns() {
-    return Stream.concat(
-            Stream.of("service"), outages().stream().map(outage -> outage.word().replace('-', ' ')))
-        .toList();
-  }
-
-  /** Returns the rows of the table. */
-  public List<List<SearchPage.Cell>> rows() {
-    List<List<SearchPage.Cell>> rows = new ArrayList<>();
-    for (Service service : cells.stream().map(Cell::service).distinct().toList()) {
-      List<SearchPage.Cell> row = new ArrayList<>(List.of(SearchPage.Cell.plain(service.name())));
-      for (Outage outage : outages()) {
-        row.add(
-            cells(cell -> cell.service().equals(service) && cell.outage() == outage)
-                .findFirst()
-                .map(SearchResult::shown)
-                .orElse(SearchPage.Cell.plain("-")));
-      }
-      rows.add(row);
-    }
-    return rows;
-  }
-
-  private static SearchPage.Cell shown(Cell cell) {
-
-    return new SearchPage.Cell(
-        cell.twin().map(twin -> "as " + twin.name()).orElse(text(cell)),
-        link(cell.outcome().run().folder()),
-        cell.finding().isPresent());
-  }
-
   /** Returns the headings and rows of a table that counts the points; empty without any. */
   public List<List<String>> coverage() {
     return coverage.map(Coverage::summary).orElse(List.of());
@@ -313,50 +271,13 @@ public final class SearchResult {
     return coverage.map(Coverage::table).orElse(List.of());
   }
 
-  /** Returns a line that explains the table. */
-  public String legend() {
-    boolean hasCounts =
-        cells(cell -> cell.is(Outcome.Kind.BACK) && cell.outcome().failures() > 0)
-            .findAny()
-            .isPresent();
-    return progress
-            .pace()
-            .map(pace -> "Each fault lasted " + Durations.format(pace.forMillis()))
-            .orElse("No fault was tried")
-        + (hasOutage(Outage.Trait.LONG)
-            ? ", a long one " + Durations.format(options.longMillis())
-            : "")
-        + backWithin.map(limit -> "; the limit for coming back was " + limit).orElse("")
-        + (hasOutage(Outage.Trait.SLOW_TO_END)
-                && options.patientMillis() > options.backWithinMillis()
-            ? ", or "
-                + Durations.format(options.patientMillis())
-                + " for clients that may be slow to notice"
-            : "")
-        + "."
-        + (hasCounts
-            ? " In brackets: failed " + (progress.layout().hasTests() ? "test runs." : "requests.")
-            : "");
-  }
+  public OutageTable table() {
+ return new OutageTable(cells, progress, options);
+}
 
-  private boolean hasOutage(Outage.Trait trait) {
-    return hasTable() && outages().stream().anyMatch(outage -> outage.has(trait));
-  }
-
-  private static String link(String run) {
-    return run.isEmpty() ? "" : run + "/report.html";
-  }
-
-  SearchPage page() {
-    return new SearchPage(
-        columns(),
-        rows(),
-        String.join(" ", legend(), notTried(), String.join(" ", notes())).strip(),
-        entries().stream()
-            .map(
-                each ->
-                    new SearchPage.Section(
-                        each.status() + " " + each.reason(), each.details(), link(each.folder())))
+SearchPage page() {
+ return new SearchPage(table().rows(), Stream.of(table().legend(), List.of(notTried()), notes()).flatMap(List::stream).toList(),
+  entries().stream().map(it -> new SearchPage.Section(it.status(), it.reason(), it.details(), it.folder()))
             .toList(),
         Stream.of(coverage(), points()).filter(table -> table.size() > 1).toList());
   }
@@ -385,7 +306,7 @@ public final class SearchResult {
             "service", cell.service().name(),
             "fault", cell.outage().word(),
             "verdict", cell.is(Outcome.Kind.IDLE) ? "SKIPPED" : entry.status().name(),
-            "result", text(cell),
+            "result", cell.text(),
             "reason", entry.reason(),
             "same_as", cell.twin().map(Service::name).orElse(null),
             "back_ms", cell.is(Outcome.Kind.BACK) ? cell.outcome().backMillis() : null,
@@ -422,19 +343,26 @@ public final class SearchResult {
         "command", files.map(_ -> run.command()).orElse(null));
   }
 
-  /** Returns a test case for each cell, for the points, and one for a verdict that none has. */
-  public List<JunitFile.Case> cases() {
+  /** Returns a test case for each cell, for the points, and one for a verdict that none has.
+ *
+ * @param skipsRest whether what is left counts as skipped, and not as an error
+ */
+  public List<JunitFile.Case> cases(boolean skipsRest) {
     List<JunitFile.Case> cases = new ArrayList<>();
     for (Cell cell : cells) {
       Entry entry = Entry.of(cell);
       cases.add(
           new JunitFile.Case(
               cell.name(),
-              cell.is(Outcome.Kind.IDLE) ? JunitFile.Outcome.SKIPPED : outcome(entry),
+              cell.is(Outcome.Kind.IDLE) || (skipsRest && cell.is(Outcome.Kind.UNTRIED)) ? JunitFile.Outcome.SKIPPED : outcome(entry),
               entry.reason(),
               entry.details(),
               Duration.ofMillis(cell.spentMillis())));
     }
+if (skipsRest) {
+ cases.add(new JunitFile.Case("search", JunitFile.Outcome.SKIPPED, entries().getFirst().reason(), List.of(), Duration.ZERO));
+ return cases;
+}
     coverage
         .map(
             it ->

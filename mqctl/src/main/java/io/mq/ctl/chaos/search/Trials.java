@@ -7,12 +7,12 @@ import io.mq.ctl.chaos.launch.Choices;
 import io.mq.ctl.chaos.launch.Testbed;
 import io.mq.ctl.chaos.nemesis.StarvationMeter;
 import io.mq.ctl.chaos.schedule.Schedule;
-import io.mq.ctl.chaos.search.loop.Layout;
-import io.mq.ctl.chaos.search.loop.Options;
-import io.mq.ctl.chaos.search.loop.Pace;
-import io.mq.ctl.chaos.search.loop.Result;
-import io.mq.ctl.chaos.search.loop.Service;
-import io.mq.ctl.chaos.search.loop.Task;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.search.model.Pace;
+import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.trial.Trial;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.support.ClusterException;
@@ -72,7 +72,7 @@ final class Trials {
   }
 
   Testbed open(boolean isSupervised) throws IOException {
-    Task.Script none = Task.Script.calm(0, 0, false);
+    Task.Script none = Task.Script.withoutFaults(0, 0, false);
     Trial trial =
         trial(grid.equipment(isSupervised), "search", none, new Habits(Optional.empty(), false));
     Testbed testbed = launcher.open(trial, log.details());
@@ -112,10 +112,9 @@ final class Trials {
     }
     // The commands of a template cannot run again, and each of their failures is a violation.
     boolean keepFailing =
-        script.awaitsTests()
-            && reading.outcome().shows(Symptom.Kind.TEST_FAILS::equals)
+         reading.outcome().shows(Symptom.Kind.TEST_FAILS::equals)
             && (grid.layout().load() == Layout.Load.TEMPLATE
-                || !read(testbed, Task.Script.calm(0, AGAIN_MILLIS, false), "again", habits)
+                || !read(testbed, Task.Script.withoutFaults(0, AGAIN_MILLIS, false), "again", habits)
                     .isWell());
     return Optional.of(
         reading.result(
@@ -135,7 +134,7 @@ final class Trials {
         && !habits.passesOnce()
         && habits.pace().filter(Pace::outlastsOutage).isEmpty()) {
       testbed.keepLastPass(true); // That leaves only the pass at the end of the run.
-      var _ = read(testbed, Task.Script.calm(0, 0, false), "first", habits);
+      var _ = read(testbed, Task.Script.withoutFaults(0, 0, false), "first", habits);
     }
   }
 
@@ -153,7 +152,7 @@ final class Trials {
     Thread reminder = Thread.ofVirtual().name("search").start(() -> remind(name));
     RunResult result;
     long lostMillis;
-    testbed.awaitTests(script.awaitsTests());
+    
     testbed.keepData(script.keepsData() && keptData.get() < MAX_KEPT_DATA);
     try (StarvationMeter meter = StarvationMeter.start()) {
       result =

@@ -1,8 +1,8 @@
 package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.launch.Testbed;
-import io.mq.ctl.chaos.search.loop.Job;
-import io.mq.ctl.chaos.search.loop.Result;
+import io.mq.ctl.chaos.search.model.Job;
+import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import java.io.IOException;

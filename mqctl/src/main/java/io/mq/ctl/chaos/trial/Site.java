@@ -14,7 +14,7 @@ import java.util.Optional;
  *     this one
  * @param startMillis how long a new cluster may fail the tests at first, even if the run gives it
  *     less time to come back
- * @param awaitsTests false if the run only watches for exits, so that no run of the tests must end
+ 
  * @param keepsData whether the data folders are copied as the faults leave them
  * @param isUnharmed whether no earlier trial has injected a fault here
  */
@@ -24,12 +24,12 @@ public record Site(
     boolean isShared,
     boolean hasJustPassed,
     long startMillis,
-    boolean awaitsTests,
+    
     boolean keepsData,
     UsualErrors usualErrors,
     boolean isUnharmed) {
 
   public Site(SystemUnderTest system, Optional<TestHost> testHost, boolean isShared) {
-    this(system, testHost, isShared, false, 0, true, false, new UsualErrors(), true);
+    this(system, testHost, isShared, false, 0, false, new UsualErrors(), true);
   }
 }

@@ -1,5 +1,8 @@
 package io.mq.ctl.chaos.verdict;
 
+import io.mq.shared.history.Operation;
+import io.mq.ctl.chaos.workload.TestEnd;
+import io.mq.ctl.chaos.workload.TestsWorkload;
 import io.mq.ctl.chaos.evidence.Cued;
 import io.mq.ctl.chaos.evidence.FaultOutcome;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
@@ -29,6 +32,11 @@ final class FaultRules {
 
   /** The rule that each fault with a cue must have happened. */
   static Optional<Answer> missedFault(Facts facts) {
+    List<Operation> operations = facts.history().history().operations();
+    // Tests that never pass end a run before its faults, and another rule quotes them.
+    if (!operations.isEmpty() && operations.stream().allMatch(it -> TestsWorkload.Phase.BEFORE.has(it) && TestEnd.of(it) != TestEnd.PASSED)) {
+      return Optional.empty();
+    }
     return facts.evidence().all(Cued.FaultMissed.class).stream()
         .findFirst()
         .map(missed -> Answer.doubt(missed.reason()));

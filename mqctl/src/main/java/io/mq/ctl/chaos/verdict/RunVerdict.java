@@ -189,15 +189,7 @@ public record RunVerdict(
     return !facts.plan().faults().isEmpty() && !facts.isOfTests();
   }
 
-  /**
-   * Returns when the faults began to which the evidence of a violation points, the likeliest first.
-   */
-  public List<Long> suspectNanos() {
-    return symptom.stream()
-        .flatMap(it -> FaultStory.suspects(facts, it).stream())
-        .map(FaultSpan::fromNanos)
-        .toList();
-  }
+  
 
   /** Returns when the one fault began that is named as the likeliest cause of a violation. */
   public Optional<Long> likeliestNanos() {

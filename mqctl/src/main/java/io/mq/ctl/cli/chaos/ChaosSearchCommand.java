@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.chaos;
 
+import java.util.stream.IntStream;
 import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.launch.ChaosLauncher;
 import io.mq.ctl.chaos.launch.Choices;
@@ -8,8 +9,8 @@ import io.mq.ctl.chaos.report.SearchPage;
 import io.mq.ctl.chaos.search.Entry;
 import io.mq.ctl.chaos.search.Search;
 import io.mq.ctl.chaos.search.SearchResult;
-import io.mq.ctl.chaos.search.loop.Outage;
-import io.mq.ctl.chaos.search.loop.Selection;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Selection;
 import io.mq.ctl.chaos.trial.Subject;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
@@ -55,6 +56,7 @@ final class ChaosSearchCommand extends BaseCommand {
 
   private static final int MAX_CONFIRMATIONS = 100;
   private static final int MAX_JOBS = 64;
+private static final int WIDTH = 80;
 
   @Mixin FileOptions files = new FileOptions();
 
@@ -97,7 +99,7 @@ final class ChaosSearchCommand extends BaseCommand {
   @Option(
       names = "--long",
       paramLabel = "TIME",
-      description = "Duration of long-stop and long-cut (default: 65s)")
+      description = "Duration of the long outages (default: 65s)")
   TimeSpan longOutage;
 
   @Option(
@@ -116,6 +118,15 @@ final class ChaosSearchCommand extends BaseCommand {
   @Option(names = "--fresh", description = "Start again instead of continuing an unfinished search")
   boolean isFresh;
 
+@Option(names = "--deep", description = "With tests, also try the files of dependencies, such as a database")
+boolean isDeep;
+
+@Option(names = "--fail-fast", description = "Stop at the first violation")
+boolean failsFast;
+
+@Option(names = "--allow-unfinished", description = "Exit with 0 if the time ends and nothing has been found")
+boolean allowsUnfinished;
+
   @Mixin DriverOptions driver;
 
   @Option(
@@ -129,7 +140,7 @@ final class ChaosSearchCommand extends BaseCommand {
   /** The faults of a search, for help and completion. */
   static final class Outages extends ArrayList<String> {
     Outages() {
-      super(Outage.columns().stream().map(Outage::word).toList());
+      super(Outage.ofTable().stream().map(Outage::word).toList());
     }
   }
 
@@ -155,11 +166,11 @@ final class ChaosSearchCommand extends BaseCommand {
             new Selection(List.copyOf(only), List.copyOf(skip)),
             DriverOptions.millis("--time", time).orElse(TIME_MILLIS),
             DriverOptions.millis("--for", outage).orElse(0L),
-            DriverOptions.millis("--long", longOutage).orElse(Search.LONG_MILLIS),
+            DriverOptions.millis("--long", longOutage).orElse(Outage.LONG_MILLIS),
             choices.backWithinMillis.orElse(0L) + (hasOwnLimit ? 0 : EXTRA_PATIENCE_MILLIS),
             confirmations,
             Optional.ofNullable(jobs),
-            isFresh,
+            isFresh, isDeep, failsFast,
             runs);
     ChaosLauncher launcher = new ChaosLauncher(context().clusters(), this::cluster);
     Search.Log log = new Search.Log(this::note, isVerbose() ? this::note : _ -> {});
@@ -167,9 +178,9 @@ final class ChaosSearchCommand extends BaseCommand {
     try (ShutdownGuard _ = new ShutdownGuard();
         SharedImages _ = new SharedImages()) {
       result = Search.run(launcher, choices, settings, log);
-      for (JunitFile.Case each : result.cases()) {
-        junit.add(each);
-      }
+      for (JunitFile.Case each : result.cases(allowsUnfinished && result.isOnlyUnfinished())) {
+junit.add(each);
+}
       print(result);
     }
     if (result.wasInterrupted()) {
@@ -178,7 +189,7 @@ final class ChaosSearchCommand extends BaseCommand {
     return switch (result.entries().getFirst().status()) {
       case OK -> ExitCode.OK;
       case VIOLATION -> ExitCode.VIOLATION;
-      case UNDECIDED -> ExitCode.UNDECIDED;
+      case UNDECIDED -> allowsUnfinished && result.isOnlyUnfinished() ? ExitCode.OK : ExitCode.UNDECIDED;
     };
   }
 
@@ -198,28 +209,32 @@ final class ChaosSearchCommand extends BaseCommand {
     return choices;
   }
 
-  /** Prints a wide table in parts, each with the names of the services. */
-  private void printTable(SearchResult result) {
-    List<String> columns = result.columns();
-    for (List<Integer> part : SearchPage.parts(columns.size())) {
-      Table table = new Table(part.stream().map(columns::get).toArray(String[]::new));
-      result.rows().forEach(row -> table.add(part.stream().map(i -> row.get(i).text()).toArray()));
-      printer().rows(table);
-    }
-  }
+  /** Prints a wide table in parts, each with the names of the outages. */
+private void printTable(List<List<SearchPage.Cell>> rows) {
+ int[] widths = IntStream.range(0, rows.getFirst().size()).map(i -> rows.stream().mapToInt(row -> row.get(i).text().length()).max().orElseThrow()).toArray();
+ for (int next = 1; next < widths.length; ) {
+  List<Integer> part = new ArrayList<>(List.of(0));
+  do {
+   part.add(next++);
+  } while (next < widths.length && part.stream().mapToInt(i -> widths[i] + 2).sum() + widths[next] <= WIDTH);
+  Table table = new Table(part.stream().map(i -> rows.getFirst().get(i).text()).toArray(String[]::new));
+  rows.stream().skip(1).forEach(row -> table.add(part.stream().map(i -> row.get(i).text()).toArray()));
+  printer().rows(table);
+ }
+}
 
-  private void print(SearchResult result) {
+private void print(SearchResult result) {
     if (!isTable()) {
       printer().record(result.asMap());
       out().flush();
       return;
     }
-    if (result.hasTable()) {
-      printTable(result);
-    }
-    if (result.hasTable() && !isQuiet()) {
-      out().println(result.legend());
-    }
+    if (!result.table().isEmpty()) {
+ printTable(result.table().rows());
+ if (!isQuiet()) {
+  result.table().legend().forEach(out()::println);
+ }
+}
     if (!result.coverage().isEmpty()) {
       Table table = new Table(result.coverage().getFirst().toArray(String[]::new));
       result.coverage().stream().skip(1).forEach(row -> table.add(row.toArray()));

@@ -117,7 +117,7 @@ final class Images {
     for (ConfigValue details : Values.list(root, engine)) {
       String id = Values.text(details, "Id", "").replace("sha256:", "");
       if (id.matches("[0-9a-f]{64}")) {
-        return Optional.of(new Found(new Image(engine, id), details));
+        return Optional.of(new Found(new Image(engine, id, Optional.empty()), details));
       }
     }
     return Optional.empty();
@@ -138,7 +138,8 @@ final class Images {
           isBuilt
               ? inspect(podman.isSuccess() ? PODMAN : DOCKER, Files.readString(id).strip())
               : Optional.empty();
-      return built.orElseThrow(
+      Optional<String> context = Optional.of(Values.text(build, "context", "."));
+return built.map(it -> new Found(new Image(it.image().engine(), it.image().id(), context), it.details())).orElseThrow(
           () ->
               ClusterException.failed(
                   "podman cannot build the image of " + service + ":" + podman.lastLines()));

@@ -72,8 +72,9 @@ public record Container(
    * An image by its id, so that a tag may move while the cluster exists.
    *
    * @param engine the program that has it: podman or docker
+   * @param context from which it was built, if the compose file builds it
    */
-  public record Image(String engine, String id) {}
+  public record Image(String engine, String id, Optional<String> context) {}
 
   /**
    * What runs in the container, with the defaults of its image applied.

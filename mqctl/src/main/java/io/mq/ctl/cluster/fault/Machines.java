@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.fault;
 
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.SupervisorClient;
@@ -24,9 +25,23 @@ public final class Machines {
     this.cluster = cluster;
   }
 
-  /** Hides the end of a node that is about to be killed, until its next start. */
-  public void unplug(NodeId node, Tells tells) {
-    SupervisorClient.unplug(cluster.state(), node, tells.hosts(cluster.state()));
+  /**
+   * Lets the machine of a node that is about to be killed fall silent, until its next start.
+   *
+   * @param closes whether its open connections are still closed
+   */
+  public void unplug(NodeId node, Tells tells, boolean closes) {
+    SupervisorClient.unplug(cluster.state(), node, tells.hosts(cluster.state()), closes);
+  }
+
+  /** Has the network answer each HTTP request to a node, at most until this process ends. */
+  public void standIn(NodeId node, int status) {
+    var _ = SupervisorClient.standIn(cluster.state(), node, status);
+  }
+
+  /** Lets the requests through again, and returns what the stand-in has answered. */
+  public FaultEvidence endStandIn(NodeId node) {
+    return SupervisorClient.standIn(cluster.state(), node, 0);
   }
 
   /** Gives a stopped node a new address, to which its names lead. */

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeLog;
@@ -108,15 +109,25 @@ public final class SupervisorClient {
   }
 
   /** Hides the coming end of a node of a sandbox from all but some hosts. */
-  public static void unplug(ClusterState state, NodeId node, Optional<List<NodeId>> told) {
+  public static void unplug(ClusterState state, NodeId node, Optional<List<NodeId>> told, boolean closes) {
     try {
-      var _ = send(state, node, silent("unplug", told));
+      var _ = send(state, node, silent(closes ? "deafen" : "unplug", told));
     } catch (IOException e) {
       throw failed("unplug", node, e);
     }
   }
 
-  /** Gives a node of a sandbox a new address. */
+  /** Sets the status of a node's stand-in, or 0 for none, and returns what the last one has done. */
+  public static FaultEvidence standIn(ClusterState state, NodeId node, int status) {
+    String body = Json.write(Json.object("status", status, "owner", ProcessHandle.current().pid()));
+    try {
+      return send(state, node, HttpRequest.json("POST", "/admin/stand-in", body)).as(FaultEvidence.class);
+    } catch (IOException e) {
+      throw failed("answer in the place of", node, e);
+    }
+  }
+
+/** Gives a node of a sandbox a new address. */
   public static void move(ClusterState state, NodeId node) {
     try {
       var _ = ask(state, node, "POST", "move");

@@ -1,5 +1,7 @@
 package io.mq.ctl.os.sandbox;
 
+import java.util.function.BooleanSupplier;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.ctl.os.sandbox.SandboxConfig.Names;
 import io.mq.ctl.os.sandbox.SandboxConfig.Port;
 import io.mq.ctl.os.sandbox.net.Addresses;
@@ -100,7 +102,8 @@ public final class Sandbox implements Hosts {
   }
 
   private boolean resolves(NodeId asker, Names wanted) {
-    boolean isUp = machines.get(wanted.node()).isUp(Path.of(wanted.stopped()));
+    // If its name failed at once, no attempt would meet the silence of a machine that reboots.
+boolean isUp = network.isDeaf(wanted.node()) || machines.get(wanted.node()).isUp(Path.of(wanted.stopped()));
     if (!isUp) {
       network.noteRefusal(asker, wanted.node());
     }
@@ -157,10 +160,15 @@ public final class Sandbox implements Hosts {
   }
 
   @Override
-  public void unplug(NodeId node, Set<NodeId> told) {
+  public FaultEvidence standIn(NodeId node, int status, BooleanSupplier isWanted) {
+ return network.standIn(node, status, isWanted);
+}
+
+@Override
+public void unplug(NodeId node, Set<NodeId> told, boolean closes) {
     Optional<Process> doomed = machines.get(node).running();
     if (doomed.isPresent()) {
-      network.unplug(node, told);
+      network.unplug(node, told, closes);
       var _ =
           CompletableFuture.runAsync(
               () -> doomed.filter(Process::isAlive).ifPresent(_ -> network.plugBack(node)),

@@ -128,8 +128,13 @@ final class ControlServer implements AutoCloseable {
       throws IOException, InterruptedException, Refusal {
     SupervisedDisks disks = sidecar.disks();
     return switch (action) {
-      case "POST unplug" -> {
-        unplug(exchange, node);
+      case "POST stand-in" -> {
+ JsonObject request = Json.parse(body(exchange));
+ Optional<ProcessHandle> owner = ProcessHandle.of(request.number("owner"));
+ yield Json.fields(sidecar.hosts().standIn(node, (int) request.number("status"), () -> owner.filter(ProcessHandle::isAlive).isPresent()));
+}
+case "POST unplug", "POST deafen" -> {
+ unplug(exchange, node, action.equals("POST deafen"));
         yield Map.of();
       }
       case "POST move" -> {
@@ -139,7 +144,7 @@ final class ControlServer implements AutoCloseable {
       case "POST power-loss" -> {
         Supervisor disk = disks.of(node, Job.DISK);
         OptionalLong seed = number(exchange, "seed");
-        unplug(exchange, node);
+        unplug(exchange, node, false);
         yield disk.losePower(seed).map(Json::fields).orElse(Map.of());
       }
       case "POST sync" -> {
@@ -155,14 +160,14 @@ final class ControlServer implements AutoCloseable {
     };
   }
 
-  /** Unplugs a node if the request asks for it. Only the listed hosts see its connections close. */
-  private void unplug(HttpExchange exchange, NodeId node) throws IOException {
+  /** Unplugs a node if the request asks for it. The listed hosts see an ordinary kill. */
+  private void unplug(HttpExchange exchange, NodeId node, boolean closes) throws IOException {
     String body = body(exchange);
     JsonObject request = Json.parse(body.isEmpty() ? "{}" : body);
     if (request.has("told")) {
       Set<NodeId> told = new HashSet<>();
       request.texts("told").forEach(host -> told.add(NodeId.parse(host).orElse(NodeId.CLIENT)));
-      sidecar.hosts().unplug(node, told);
+      sidecar.hosts().unplug(node, told, closes);
     }
   }
 

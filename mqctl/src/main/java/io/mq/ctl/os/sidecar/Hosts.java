@@ -1,5 +1,7 @@
 package io.mq.ctl.os.sidecar;
 
+import java.util.function.BooleanSupplier;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
 import java.io.Closeable;
 import java.io.IOException;
@@ -46,8 +48,19 @@ public interface Hosts extends Closeable {
   /**
    * Hides the coming end of a node from all but some hosts, until its next start. Outside a sandbox
    * it cannot be hidden.
+   *
+   * @param closes whether its connections close all the same, so that only new ones meet silence
    */
-  default void unplug(NodeId node, Set<NodeId> told) {}
+  default void unplug(NodeId node, Set<NodeId> told, boolean closes) {}
+
+  /**
+   * Answers the HTTP requests to a node with a status for as long as that is wanted; 0 ends it.
+   *
+   * @return what has been answered since the call before
+   */
+  default FaultEvidence standIn(NodeId node, int status, BooleanSupplier isWanted) throws IOException {
+    throw new IOException("only a sandbox can answer in the place of a node");
+  }
 
   /** Gives a node a new address, to which its names lead from now on. */
   default void move(NodeId node) throws IOException {

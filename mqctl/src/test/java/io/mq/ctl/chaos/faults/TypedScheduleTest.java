@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.schedule.ScheduleFile;
-import io.mq.ctl.chaos.search.loop.Outage;
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.shared.config.ConfigException;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +72,7 @@ class TypedScheduleTest {
       PlannedFault fault = fault("{kind: " + outage.word() + "}");
       assertEquals(
           outage == Outage.RESTART ? "restart" : outage.faults().getFirst().kind(), fault.name());
-      assertEquals(outage.has(Outage.Trait.LONG) ? 65_000 : 0, fault.forMillis());
+      assertEquals(outage.has(OutagePart.Lasts.OVER_A_MINUTE) ? 65_000 : 0, fault.forMillis());
     }
     assertTrue(warnings.toString().contains(FaultNames.RESTART));
   }

@@ -10,11 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.search.Model.Effect;
-import io.mq.ctl.chaos.search.loop.Attempt;
-import io.mq.ctl.chaos.search.loop.Finding;
-import io.mq.ctl.chaos.search.loop.Move;
-import io.mq.ctl.chaos.search.loop.Outage;
-import io.mq.ctl.chaos.search.loop.Task;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.os.disk.DiskError;
 import java.util.ArrayList;
@@ -184,4 +184,17 @@ class AtPointsTest {
         List.of(tried.place() + ": ok"),
         lines.stream().map(line -> line.replaceFirst("^\\[.*?] ", "")).toList());
   }
+
+
+@Test
+void the_files_of_a_dependency_are_left_alone_unless_a_lucky_hit_leads_there() {
+ String name = "sends a command again after a kill";
+ SimulatedSearch sound = search(Models.named(name).fixed(), "", "").call(600_000);
+ SimulatedSearch lucky = search(Models.named(name), "", "").callUntilViolation(120_000);
+
+ assertEquals(Status.OK, sound.status(), sound.verdict());
+ assertTrue(sound.progress().tallies().stream().noneMatch(it -> it.point().contains("wal/")));
+ assertTrue(sound.result().notes().getFirst().contains("(db) were left alone; --deep"));
+ assertEquals(List.of("kill before sync wal/# after write"), lucky.progress().findings().stream().filter(Finding::isProven).map(it -> it.subject().place()).toList());
+}
 }

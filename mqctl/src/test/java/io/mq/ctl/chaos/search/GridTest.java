@@ -7,16 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.search.loop.Cell;
-import io.mq.ctl.chaos.search.loop.Lanes;
-import io.mq.ctl.chaos.search.loop.Layout;
+import io.mq.ctl.chaos.search.order.Lanes;
+import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.loop.Loop;
-import io.mq.ctl.chaos.search.loop.Manner;
-import io.mq.ctl.chaos.search.loop.Move;
-import io.mq.ctl.chaos.search.loop.Options;
-import io.mq.ctl.chaos.search.loop.Outage;
+import io.mq.ctl.chaos.search.model.FaultVariant;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.search.loop.Saved;
-import io.mq.ctl.chaos.search.loop.Selection;
-import io.mq.ctl.chaos.search.loop.Service;
+import io.mq.ctl.chaos.search.model.Selection;
+import io.mq.ctl.chaos.search.model.Service;
 import io.mq.ctl.chaos.system.Need;
 import io.mq.ctl.chaos.system.Offers;
 import io.mq.ctl.chaos.system.SystemUnderTest.Traits;
@@ -36,9 +36,9 @@ class GridTest {
   private static final Offers SANDBOX = PLAIN.with(Need.SANDBOX, Need.DISKS);
   private static final List<Nodes.Node> NODES =
       List.of(
-          new Nodes.Node("n1", "db", "db", "db", true, true),
-          new Nodes.Node("n2", "web-1", "web", "web-1", false, true),
-          new Nodes.Node("n3", "web-2", "web", "web-2", false, true));
+          new Nodes.Node("n1", "db", "db", "db", true, true, false),
+          new Nodes.Node("n2", "web-1", "web", "web-1", false, true, false),
+          new Nodes.Node("n3", "web-2", "web", "web-2", false, true, false));
 
   private static Grid grid(int nodes, Offers offers, boolean keepsData) {
     return Grid.of(
@@ -49,7 +49,7 @@ class GridTest {
 
   private static String cells(Grid grid, String only, String skip) {
     Selection selection = grid.check(new Selection(words(only), words(skip)));
-    Options options = new Options(selection, 0, 0, 1, 0, 0, Set.of());
+    Options options = new Options(selection, 0, 0, 1, 0, 0, false);
     return new Loop(grid.layout(), options, new Lanes.Capacity(1, true), Saved.START)
         .progress().cells().stream()
             .sorted(Comparator.comparing(Cell::outage))
@@ -138,11 +138,11 @@ class GridTest {
 
   @Test
   void the_form_of_a_disk_error_reaches_its_fault() {
-    assertFalse(failedSync(Manner.DROPS_BYTES).contains("cached"));
-    assertTrue(failedSync(Manner.KEEPS_BYTES).contains("bytes=cached"));
+    assertFalse(failedSync(FaultVariant.DROPS_BYTES).contains("cached"));
+    assertTrue(failedSync(FaultVariant.KEEPS_BYTES).contains("bytes=cached"));
   }
 
-  private static String failedSync(Manner manner) {
+  private static String failedSync(FaultVariant manner) {
     Move.Aim aim = new Move.Aim("sync log", 1, 0, 1_000, manner);
     Move move = new Move(Outage.DISK_FAIL, "db", false, 0, Optional.of(aim), 50, Move.Form.PLAIN);
     return faults(grid(1, SANDBOX, true), move).getFirst();
@@ -160,7 +160,7 @@ class GridTest {
 
   @Test
   void only_and_skip_take_the_names_of_schedules_unless_a_service_has_that_name() {
-    List<Service> services = List.of(new Service("n1", "delay", "delay", "n1", true, Set.of()));
+    List<Service> services = List.of(new Service("n1", "delay", "delay", "n1", true, Set.of(), false));
     Selection typed =
         new Selection(
             List.of("isolate", "delay", "delay:terminate", "failed-sync before sync *"),

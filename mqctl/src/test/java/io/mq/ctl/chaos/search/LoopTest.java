@@ -1,11 +1,13 @@
 package io.mq.ctl.chaos.search;
 
+import java.util.stream.Collectors;
+import java.util.ArrayList;
 import static io.mq.ctl.chaos.search.SimulatedSearch.options;
 import static io.mq.ctl.chaos.search.Stories.HOURS;
 import static io.mq.ctl.chaos.search.Stories.changed;
 import static io.mq.ctl.chaos.search.Stories.failingOnce;
 import static io.mq.ctl.chaos.search.Stories.failure;
-import static io.mq.ctl.chaos.search.Stories.row;
+import static io.mq.ctl.chaos.search.Stories.column;
 import static io.mq.ctl.chaos.search.Stories.search;
 import static io.mq.ctl.chaos.search.Stories.shop;
 import static io.mq.ctl.chaos.search.Stories.soundShop;
@@ -17,12 +19,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.chaos.report.JunitFile;
 import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.loop.Cell;
-import io.mq.ctl.chaos.search.loop.Finding;
-import io.mq.ctl.chaos.search.loop.Outage;
-import io.mq.ctl.chaos.search.loop.Outcome;
-import io.mq.ctl.chaos.search.loop.Proof;
-import io.mq.ctl.chaos.search.loop.Result;
-import io.mq.ctl.chaos.search.loop.Task;
+import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.judge.Proof;
+import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.HashSet;
@@ -92,14 +94,14 @@ class LoopTest {
 
     assertEquals(
         "UNDECIDED The time has ended; the same command continues. Left: db:kill, db:vanish,"
-            + " db:late-start, db:new-address, db:reset, db:long-stop and 7 more.",
+            + " db:late-start, db:new-address, db:reset, db:overloaded and 16 more.",
         search.call(1).verdict());
     assertEquals("VIOLATION EXIT of bug. 1 of 1 new clusters.", search.call(1).verdict());
     assertEquals(
-        List.of(Task.Calm.class, Task.Try.class, Task.Repeat.class, Task.Control.class),
+        List.of(Task.Baseline.class, Task.Try.class, Task.Repeat.class, Task.Control.class),
         search.jobs.stream().map(each -> each.job().task().getClass()).toList());
     assertEquals("VIOLATION EXIT of bug. 3 of 3 new clusters.", search.call(HOURS).verdict());
-    assertEquals(JunitFile.Outcome.VIOLATION, search.result().cases().getFirst().outcome());
+    assertEquals(JunitFile.Outcome.VIOLATION, search.result().cases(false).getFirst().outcome());
   }
 
   @Test
@@ -108,7 +110,7 @@ class LoopTest {
         search(soundShop(), "db:kill", "").distorting(failingOnce(Symptom.Kind.EXIT)).call(HOURS);
 
     assertEquals("UNDECIDED It fails. 0 of 3 new clusters.", search.verdict());
-    assertEquals(List.of("db", "FAILS?"), row(search, 0));
+    assertEquals(List.of("db", "FAILS?"), column(search, 0));
   }
 
   @Test
@@ -143,7 +145,7 @@ class LoopTest {
     assertEquals("UNDECIDED It fails.", search.call(HOURS).verdict());
     assertTrue(search.progress().obstacle().isPresent());
     assertFalse(
-        search.result().cases().stream()
+        search.result().cases(false).stream()
             .anyMatch(it -> it.outcome() == JunitFile.Outcome.VIOLATION));
   }
 
@@ -165,7 +167,7 @@ class LoopTest {
   @Test
   void an_effect_that_comes_late_is_blamed_on_its_cause_and_not_on_the_next_trial() {
     SimulatedSearch search =
-        search(Models.named("exits 15 s after a cut"), "db", "points").withJobs(1).call(HOURS);
+        search(Models.named("exits 15 s after a cut"), "db", "points,power-loss").withJobs(1).call(HOURS);
 
     assertEquals(
         List.of("db:cut-off"),
@@ -272,7 +274,7 @@ class LoopTest {
         tasks.reversed().stream().dropWhile(it -> !(it instanceof Task.Try)).toList();
 
     assertEquals(1, untilLastCell.stream().filter(Task.Repeat.class::isInstance).count());
-    assertEquals(8, search.progress().findings().stream().filter(Finding::isProven).count());
+    assertEquals(14, search.progress().findings().stream().filter(Finding::isProven).count());
     assertTrue(search.progress().findings().stream().allMatch(it -> it.proof().repeats() == 3));
   }
 
@@ -281,31 +283,38 @@ class LoopTest {
     SimulatedSearch search = search(soundShop().with(it -> it.suiteMillis = 60_000), "", "");
 
     assertEquals(
-        List.of(Task.Calm.class, Task.Start.class, Task.Pair.class, Task.Pair.class),
+        List.of(Task.Baseline.class, Task.Start.class, Task.Pair.class, Task.Pair.class),
         search.call(600_000).jobs.stream().limit(4).map(it -> it.job().task().getClass()).toList());
   }
 
   @Test
-  void an_exit_is_confirmed_without_waiting_for_a_slow_suite_unless_it_needs_one_pass() {
-    for (boolean needsFirstPass : List.of(false, true)) {
-      Model model =
-          Models.named("exits when its database restarts, slow suite")
-              .with(it -> it.needsFirstPass = needsFirstPass);
+  void a_violation_is_told_once_and_a_failure_before_it_has_a_question_mark() {
+ SimulatedSearch search = search(shop(Effect.DAMAGE, (hit, _, _) -> hit.stops()), "db,kill,restart", "points").call(HOURS);
+ SimulatedSearch.Running first = search.jobs.get(1);
+ List<String> lines = new ArrayList<>();
+ Narrator narrator = new Narrator(lines::add);
 
-      SimulatedSearch search = search(model, "db:kill", "").call(HOURS);
+ narrator.ended(first.job(), first.result().orElseThrow(), ((Task.Try) first.job().task()).attempts(), search.progress());
+ narrator.announce(search.progress());
+ narrator.announce(search.progress());
 
-      assertEquals("VIOLATION EXIT of bug. 3 of 3 new clusters.", search.verdict());
-      assertEquals(
-          needsFirstPass,
-          search.jobs.stream()
-              .map(it -> it.job().task())
-              .filter(task -> task instanceof Task.Repeat || task instanceof Task.Control)
-              .anyMatch(task -> task.run().orElseThrow().awaitsTests()));
-    }
-  }
+ assertEquals("[2/2] db:kill: KEEPS_FAILING? (to be confirmed)", lines.getFirst());
+ assertEquals(1, lines.stream().filter(it -> it.contains("VIOLATION")).count());
+ assertEquals(1, search.result().entries().size());
+}
 
-  @Test
-  void a_failure_that_convicts_no_one_but_is_unlike_an_outage_is_quoted() {
+@Test
+void only_a_search_in_which_nothing_went_wrong_may_pass_unfinished() {
+ SearchResult sound = search(soundShop(), "", "").call(40_000).result();
+ SearchResult doubtful = search(soundShop(), "", "").distorting(failingOnce(Symptom.Kind.EXIT)).call(40_000).result();
+
+ assertTrue(sound.isOnlyUnfinished());
+ assertEquals(Set.of(JunitFile.Outcome.OK, JunitFile.Outcome.SKIPPED), sound.cases(true).stream().map(JunitFile.Case::outcome).collect(Collectors.toSet()));
+ assertFalse(doubtful.isOnlyUnfinished());
+}
+
+@Test
+void a_failure_that_convicts_no_one_but_is_unlike_an_outage_is_quoted() {
     Model hidden = Models.named("charges twice, ordinary tests");
     SimulatedSearch inTable = search(hidden, "db:reset", "").call(HOURS);
     Model raw = shop(Effect.WRONG_ONCE, (hit, _, _) -> hit.is(Outage.RESET, "reply INSERT"));

@@ -1,11 +1,11 @@
 package io.mq.ctl.chaos.search;
 
-import io.mq.ctl.chaos.search.loop.Layout;
-import io.mq.ctl.chaos.search.loop.Manner;
-import io.mq.ctl.chaos.search.loop.Move;
-import io.mq.ctl.chaos.search.loop.Outage;
-import io.mq.ctl.chaos.search.loop.Service;
-import io.mq.ctl.chaos.search.loop.Topology;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.FaultVariant;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.search.model.Topology;
 import io.mq.ctl.os.disk.DiskError;
 import io.mq.ctl.os.point.Point;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ final class Model {
           && spot.filter(it -> it.point().name().startsWith(point)).isPresent();
     }
 
-    boolean is(Manner manner, String point) {
+    boolean is(FaultVariant manner, String point) {
       return is(move.outage(), point) && move.aim().orElseThrow().manner() == manner;
     }
 
@@ -64,7 +64,7 @@ final class Model {
     }
 
     boolean stops() {
-      return move.outage().has(Outage.Trait.STOPS_NODE);
+      return move.outage().stopsNodes();
     }
 
     boolean crashesAt(String point) {
@@ -121,8 +121,7 @@ final class Model {
   /** The nodes whose outages neither fail a test nor hold it up. */
   List<String> unused = List.of();
 
-  /** Whether the bug needs the connections that a run of the tests leaves open. */
-  boolean needsFirstPass;
+  
 
   Topology topology = Topology.UNKNOWN;
   boolean elects;
@@ -141,20 +140,20 @@ final class Model {
   /** Adds the nodes of a cluster file. */
   Model nodes(int count) {
     Set<Outage> fits = EnumSet.complementOf(EnumSet.of(Outage.RECREATE));
-    fits.removeIf(outage -> count == 1 && outage.has(Outage.Trait.NEEDS_CALLERS));
+    fits.removeIf(outage -> count == 1 && outage.needsCallers());
     for (int i = 1; i <= count; i++) {
-      services.add(new Service("n" + i, "n" + i, "n" + i, "n" + i, false, fits));
+      services.add(new Service("n" + i, "n" + i, "n" + i, "n" + i, false, fits, false));
     }
     return this;
   }
 
-  /** Adds a service of a compose file. */
+  /** Adds a service of a compose file. One with data is a ready-made one. */
   Model service(String group, int replicas, boolean hasData) {
     Set<Outage> fits = EnumSet.allOf(Outage.class);
-    fits.removeIf(outage -> !hasData && outage.has(Outage.Trait.NEEDS_DISK));
+    fits.removeIf(outage -> !hasData && outage.needsDisk());
     for (int i = 1; i <= replicas; i++) {
       String own = replicas == 1 ? group : group + "-" + i;
-      services.add(new Service("n" + (services.size() + 1), own, group, own, true, fits));
+      services.add(new Service("n" + (services.size() + 1), own, group, own, true, fits, hasData));
     }
     return this;
   }

@@ -2,11 +2,11 @@ package io.mq.ctl.chaos.search;
 
 import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.Model.Occasion;
-import io.mq.ctl.chaos.search.loop.Manner;
-import io.mq.ctl.chaos.search.loop.Move;
-import io.mq.ctl.chaos.search.loop.Outage;
-import io.mq.ctl.chaos.search.loop.Service;
-import io.mq.ctl.chaos.search.loop.Topology;
+import io.mq.ctl.chaos.search.model.FaultVariant;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.search.model.Topology;
 import io.mq.ctl.os.disk.DiskError;
 import io.mq.ctl.os.point.Point;
 import java.util.List;
@@ -160,7 +160,7 @@ final class Models {
   }
 
   /** A database and a service in front of it, whose tests fail while either is away. */
-  private static Model application(String name, long suiteMillis, int replicas) {
+  static Model application(String name, long suiteMillis, int replicas) {
     return new Model(name, suiteMillis)
         .service("db", 1, true)
         .service("web", replicas, false)
@@ -232,9 +232,9 @@ final class Models {
                             && random.nextDouble() < 0.3)));
   }
 
-  private static Topology uncalled(List<Service> services) {
+  static Topology uncalled(List<Service> services) {
     return new Topology(
-        services.stream().map(Service::node).toList(), List.of(), List.of(), List.of(), false);
+        services.stream().map(Service::node).toList(), List.of(), List.of(), List.of(), false, List.of()) ;
   }
 
   private static Model.Trigger onDb(Outage... outages) {
@@ -258,7 +258,9 @@ final class Models {
         application("exits after a reset, tests pass once", 10_000, 1)
             .with(it -> it.passesOnce = true)
             .bug(Effect.EXITS, onDb(Outage.RESET)),
-        application("charges twice, ordinary tests", 300, 1)
+        application("sends a command again after a kill", 300, 1).with(it -> it.speaksHttp = true)
+ .bug(Effect.WRONG_ONCE, (hit, earlier, _) -> hit.crashesAt("sync wal") || (hit.move().form() == Move.Form.WHOLE && hit.stops() && earlier.isEmpty())),
+application("charges twice, ordinary tests", 300, 1)
             .with(it -> it.speaksHttp = true)
             .bug(
                 Effect.WRONG_ONCE,
@@ -307,7 +309,7 @@ final class Models {
                 Effect.DAMAGE,
                 (hit, _, random) ->
                     hit.crashesAt("write wal")
-                        && hit.is(Manner.USUAL, "write wal")
+                        && hit.is(FaultVariant.USUAL, "write wal")
                         && random.nextDouble() < 0.9),
         server("crash in recovery, after a scan of many files", 1, 3_000)
             .at("n1", Occasion.RESTART, 0, 1, numbered("unlink first/%s after start", 26))
@@ -386,14 +388,14 @@ final class Models {
             .bug(
                 Effect.DAMAGE,
                 (hit, _, _) ->
-                    hit.is(Manner.KEEPS_BYTES, "sync snap")
-                        || hit.is(Manner.DROPS_BYTES, "sync snap")),
+                    hit.is(FaultVariant.KEEPS_BYTES, "sync snap")
+                        || hit.is(FaultVariant.DROPS_BYTES, "sync snap")),
         server("empty snapshot on a disk that stays full", 1, 3_000)
             .bug(Effect.EXITS, (hit, _, _) -> hit.hasError(DiskError.STAYS_FULL, "write snap")),
         server("checkpoint retried once a minute", 1, 3_000)
             .at("n1", 60_000, "sync table after write", "rename control after sync")
             .bug(
-                Effect.DAMAGE, (hit, _, _) -> hit.is(Manner.DROPS_BYTES_AND_RUNS_ON, "sync table")),
+                Effect.DAMAGE, (hit, _, _) -> hit.is(FaultVariant.DROPS_BYTES_AND_RUNS_ON, "sync table")),
         server("full disk in a compaction every 12 s", 1, 3_000)
             .at("n1", 12_000, "create table.tmp after sync", "write table.tmp after create")
             .bug(Effect.EXITS, (hit, _, _) -> hit.is(Outage.DISK_FULL, "write table.tmp")),
@@ -420,7 +422,7 @@ final class Models {
                             4_000)))
             .bug(
                 Effect.DAMAGE,
-                (hit, _, _) -> hit.is(Manner.DROPS_BYTES_AND_RUNS_ON, "sync table")));
+                (hit, _, _) -> hit.is(FaultVariant.DROPS_BYTES_AND_RUNS_ON, "sync table")));
   }
 
   /** What makes a correct system look broken. Their fixed twins are the test of false alarms. */

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.report.SearchPage;
-import io.mq.ctl.chaos.search.loop.Attempt;
-import io.mq.ctl.chaos.search.loop.Ledger.Tally;
-import io.mq.ctl.chaos.search.loop.Options;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.judge.Ledger.Tally;
+import io.mq.ctl.chaos.search.model.Options;
 import io.mq.ctl.chaos.search.loop.Saved;
-import io.mq.ctl.chaos.search.loop.Task;
+import io.mq.ctl.chaos.search.model.Task;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,14 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which searches are continued, and that they lose nothing on the way. */
 class SearchFolderTest {
 
-  private static final Inputs INPUTS = new Inputs("command", "files");
+  private static final Inputs INPUTS = new Inputs("command", "files", Optional.of("contents"));
   private static final long HOURS = 10 * 3_600_000L;
 
   @TempDir Path runs;
 
   private SearchFolder open(Model model, Options options, Inputs inputs) throws IOException {
     Search.Settings settings =
-        new Search.Settings(options.selection(), 1, 0, 0, 0, 3, Optional.empty(), false, runs);
+        new Search.Settings(options.selection(), 1, 0, 0, 0, 3, Optional.empty(), false, false, false, runs);
     return SearchFolder.open(settings, inputs, model.layout(), options, _ -> {});
   }
 
@@ -53,9 +53,10 @@ class SearchFolderTest {
       assertEquals(Saved.START, saved(model, options, INPUTS), "another process works on it");
     }
 
-    assertEquals(Saved.START, saved(model, options, new Inputs("other", "files")));
-    assertEquals(Saved.START, saved(model, options, new Inputs("command", "edited")));
-    try (SearchFolder folder = open(model, options, INPUTS)) {
+    assertEquals(Saved.START, saved(model, options, new Inputs("other", "files", Optional.of("other"))));
+    assertEquals(Saved.START, saved(model, options, new Inputs("command", "edited", Optional.of("edited"))));
+    assertEquals(search.saved(), saved(model, options, new Inputs("elsewhere", "touched", INPUTS.contents())));
+try (SearchFolder folder = open(model, options, INPUTS)) {
       assertEquals(search.saved(), folder.saved());
       folder.save(search.call(HOURS).saved());
     }
@@ -69,7 +70,7 @@ class SearchFolderTest {
     try (SearchFolder folder = open(model, options, INPUTS)) {
       folder.write(new SimulatedSearch(model, 1, options).call(HOURS).result());
 
-      assertTrue(Files.readString(folder.path().resolve("report.html")).contains("<td>&lt;web>"));
+      assertTrue(Files.readString(folder.path().resolve("report.html")).contains("<th>&lt;web>"));
     }
   }
 
@@ -95,7 +96,7 @@ class SearchFolderTest {
         List.of("n1:pause", "n1:slow", "confirming n1:kill"), search.result().asMap().get("left"));
     assertEquals(
         List.of("n1", "UNAVAILABLE", "BACK", "BACK"),
-        search.call(HOURS).result().rows().getFirst().stream().map(SearchPage.Cell::text).toList());
+        Stories.column(search.call(HOURS), 0));
   }
 
   @Test

@@ -10,13 +10,13 @@ import io.mq.ctl.chaos.search.Model.Effect;
 import io.mq.ctl.chaos.search.Model.Hit;
 import io.mq.ctl.chaos.search.Model.Occasion;
 import io.mq.ctl.chaos.search.Model.Spot;
-import io.mq.ctl.chaos.search.loop.Move;
-import io.mq.ctl.chaos.search.loop.Outage;
-import io.mq.ctl.chaos.search.loop.Outcome;
-import io.mq.ctl.chaos.search.loop.Pace;
-import io.mq.ctl.chaos.search.loop.Result;
-import io.mq.ctl.chaos.search.loop.Service;
-import io.mq.ctl.chaos.search.loop.Task;
+import io.mq.ctl.chaos.search.model.Move;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Pace;
+import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.Symptom;
 import io.mq.ctl.os.point.PointPattern;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class SimulatedCluster {
             ? script.lingerMillis() == 0
             : hasPassed && !script.moves().isEmpty() && Pace.sharesPasses(model.suiteMillis);
     Result result =
-        !script.awaitsTests() ? run.watch() : runsOnce ? run.playOnce() : run.play(keepsPass);
+         runsOnce ? run.playOnce() : run.play(keepsPass);
     hasPassed = result.isWell();
     return result;
   }
@@ -91,10 +91,10 @@ final class SimulatedCluster {
     private boolean lasts;
     private final List<Result.Start> restarts = new ArrayList<>();
 
-    private Optional<Integer> culprit = Optional.empty();
+    
     private long readyNanos;
     private final Map<String, Integer> starts = new HashMap<>();
-    private boolean isWarm = true;
+    
     private long noticeMillis;
     private long longestMillis = model.suiteMillis;
 
@@ -111,21 +111,6 @@ final class SimulatedCluster {
       }
       now = Math.max(now + script.lingerMillis(), clearedAt) + limitMillis() + model.suiteMillis;
       return judge();
-    }
-
-    /** The faults come at once, and only an exit can show. */
-    Result watch() {
-      isWarm = false;
-      for (int i = 0; i < script.moves().size(); i++) {
-        play(i, script.moves().get(i));
-      }
-      work(Math.max(0, clearedAt - now) + script.lingerMillis());
-      return brokenAt <= now
-          ? judge()
-          : result(
-              script.moves().isEmpty() ? Outcome.Kind.BACK : Outcome.Kind.DOUBT,
-              Optional.empty(),
-              false);
     }
 
     Result play(boolean keepsPass) {
@@ -264,7 +249,7 @@ final class SimulatedCluster {
 
     private void strike(int index, Move move, List<String> nodes, Optional<Spot> spot) {
       String point = spot.map(it -> it.point().name()).orElse("");
-      begun.add(new FaultBegun(nanos(), nanos(), index, move.outage().word(), nodes, point));
+      begun.add(new FaultBegun(nanos(), nanos(), index, move.outage().word(), nodes, point, List.of()));
       if (spot.isPresent() || !move.nodes().equals(Move.OTHERS)) {
         same = nodes;
       }
@@ -281,8 +266,8 @@ final class SimulatedCluster {
         long occurrence =
             spot.filter(it -> it.periodMillis() > 0).map(it -> now / it.periodMillis()).orElse(1L);
         Hit hit = new Hit(move, node, spot, occurrence);
-        if ((isWarm || !model.needsFirstPass) && model.trigger.fires(hit, hits, random)) {
-          culprit = culprit.or(() -> Optional.of(index));
+        if ( model.trigger.fires(hit, hits, random)) {
+          
           fire(end);
         }
         hits.add(hit);
@@ -449,7 +434,7 @@ final class SimulatedCluster {
       List<String> victims = begun.stream().flatMap(it -> it.nodes().stream()).toList();
       String text = symptom.map(Symptom::label).orElse(kind.name());
       long failures = failedCases.values().stream().mapToLong(runs -> runs).sum();
-      Outcome.Run evidence = new Outcome.Run("run", "repeat", List.of(), victims);
+      Outcome.Run evidence = new Outcome.Run("run", "repeat", List.of(), victims, leads());
       return new Result(
           new Outcome(
               kind,
@@ -462,7 +447,7 @@ final class SimulatedCluster {
           isWell,
           symptom.filter(it -> it.cause().equals("stall")).isPresent(),
           now - start,
-          new Result.Faults(begun, missed, !begun.isEmpty(), culprit.stream().toList()),
+          new Result.Faults(begun, missed, !begun.isEmpty()),
           new Result.Tests(
               model.suiteMillis, longestMillis, testRuns, failedCases, quotes(), lasts, false),
           new Result.Sights(
@@ -477,7 +462,12 @@ final class SimulatedCluster {
               model.topology));
     }
 
-    /** Each case fails in its own words. An outage is said to be one, and so is not quoted. */
+    /** All that the victim of a plain outage does at work is near. */
+private List<Outcome.Lead> leads() {
+ return previous.filter(hit -> hit.spot().isEmpty() && script.countsPoints()).stream().flatMap(hit -> model.spots.stream().filter(it -> it.occasion() == Occasion.WORK && it.nodes().contains(hit.node())).limit(8).map(it -> new Outcome.Lead(hit.move().outage(), hit.node(), it.point().name()))).toList();
+}
+
+/** Each case fails in its own words. An outage is said to be one, and so is not quoted. */
     private List<Course.TestFailure> quotes() {
       return failedCases.entrySet().stream()
           .filter(it -> it.getKey().equals("bug"))

@@ -1,20 +1,22 @@
 package io.mq.ctl.chaos.search;
 
+import java.util.EnumSet;
+import io.mq.ctl.chaos.faults.Outage;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.search.loop.Finding;
-import io.mq.ctl.chaos.search.loop.Heuristic;
-import io.mq.ctl.chaos.search.loop.Job;
-import io.mq.ctl.chaos.search.loop.Lanes;
-import io.mq.ctl.chaos.search.loop.Layout;
+import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.order.Heuristic;
+import io.mq.ctl.chaos.search.model.Job;
+import io.mq.ctl.chaos.search.order.Lanes;
+import io.mq.ctl.chaos.search.model.Layout;
 import io.mq.ctl.chaos.search.loop.Loop;
-import io.mq.ctl.chaos.search.loop.Options;
-import io.mq.ctl.chaos.search.loop.Pace;
+import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.search.model.Pace;
 import io.mq.ctl.chaos.search.loop.Progress;
-import io.mq.ctl.chaos.search.loop.Result;
+import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.search.loop.Saved;
-import io.mq.ctl.chaos.search.loop.Selection;
-import io.mq.ctl.chaos.search.loop.Task;
+import io.mq.ctl.chaos.search.model.Selection;
+import io.mq.ctl.chaos.search.model.Task;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,9 +53,10 @@ final class SimulatedSearch {
   private final Layout layout;
   private final Options options;
   private final Random random;
-  private Lanes.Capacity capacity = new Lanes.Capacity(6, false);
+  private Lanes.Capacity capacity = new Lanes.Capacity(8, false);
   private UnaryOperator<Result> distortion = UnaryOperator.identity();
-  private Loop loop;
+  private final Set<Heuristic> heuristics = EnumSet.allOf(Heuristic.class);
+private Loop loop;
   private long now;
   private int mostAtOnce;
 
@@ -67,20 +70,25 @@ final class SimulatedSearch {
   }
 
   /** Returns the default options, apart from those given. */
-  static Options options(String only, String skip, Heuristic... without) {
+  static Options options(String only, String skip) {
     Function<String, List<String>> words =
         text -> text.isEmpty() ? List.of() : List.of(text.split(","));
     return new Options(
         new Selection(words.apply(only), words.apply(skip)),
         0,
-        Search.LONG_MILLIS,
+        Outage.LONG_MILLIS,
         3,
         SimulatedCluster.BACK_WITHIN_MILLIS,
         SimulatedCluster.PATIENT_MILLIS,
-        Set.of(without));
+        false);
   }
 
-  SimulatedSearch withJobs(int count) {
+  SimulatedSearch without(Heuristic... some) {
+List.of(some).forEach(heuristics::remove);
+return this;
+}
+
+SimulatedSearch withJobs(int count) {
     capacity = new Lanes.Capacity(count, true);
     return this;
   }
@@ -93,7 +101,7 @@ final class SimulatedSearch {
 
   /** Continues with a saved search. */
   SimulatedSearch from(Saved saved) {
-    loop = new Loop(layout, options, capacity, saved);
+    loop = new Loop(layout, options, capacity, saved, heuristics);
     return this;
   }
 

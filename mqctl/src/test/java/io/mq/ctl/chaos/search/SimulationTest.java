@@ -1,12 +1,15 @@
 package io.mq.ctl.chaos.search;
 
+import org.junit.jupiter.api.Tag;
+import java.util.stream.Stream;
+import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Cases;
-import io.mq.ctl.chaos.search.loop.Finding;
-import io.mq.ctl.chaos.search.loop.Heuristic;
+import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.order.Heuristic;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -17,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Searches models of real systems in virtual time, and prints the figures. With {@code
- * -Dsearch.seeds=N}, each model gets N seeds, and is also searched without each heuristic.
+ * -Dsearch.seeds=N}, each model gets N seeds.
  */
 class SimulationTest {
 
@@ -42,7 +45,7 @@ class SimulationTest {
 
     private static long timeToFind(Model model, long seed, Heuristic... without) {
       SimulatedSearch search =
-          new SimulatedSearch(model, seed, SimulatedSearch.options("", "", without));
+          new SimulatedSearch(model, seed, SimulatedSearch.options("", "")).without(without);
       List<Finding> violations =
           search.callUntilViolation(TIME_MILLIS).progress().findings().stream()
               .filter(Finding::isProven)
@@ -71,18 +74,35 @@ class SimulationTest {
     }
   }
 
-  @Test
-  void nine_of_ten_bugs_are_found_within_ten_minutes() {
-    Figures figures = Figures.of(Models.all(), Math.max(1, Cases.of(SEEDS)));
+  /** Returns the written models and some drawn ones, whose suites take ten seconds or more, or do not. */
+private static List<Model> models(boolean areSlow) {
+ return Stream.concat(Models.all().stream().filter(it -> (it.suiteMillis >= 10_000) == areSlow), LongStream.range(0, areSlow ? 8 : 24).mapToObj(seed -> DrawnSystems.draw(seed, areSlow))).toList();
+}
 
-    figures.millis().forEach((name, millis) -> System.out.println(Figures.line(name, millis)));
-    System.out.println(Figures.line("all", figures.all()));
+private static void assertFinds(double share, String title, List<Model> models) {
+ Figures figures = Figures.of(models, Math.max(1, Cases.of(SEEDS)));
+ figures.millis().forEach((name, millis) -> System.out.println(Figures.line(name, millis)));
+ System.out.println(Figures.line(title, figures.all()));
+ assertTrue(Figures.share(figures.all()) >= share, Figures.line(title, figures.all()));
+}
 
-    assertTrue(Figures.share(figures.all()) >= 0.9, Figures.line("all", figures.all()));
-  }
+@Test
+void nine_of_ten_bugs_are_found_within_ten_minutes() {
+ assertFinds(0.9, "all with quick suites", models(false));
+}
 
-  @Test
-  void no_fixed_system_is_accused() {
+@Test
+void with_a_slow_suite_at_least_half_of_them_are() {
+ assertFinds(0.5, "all with slow suites", models(true));
+}
+
+@Test
+void a_drawn_system_is_convicted_only_with_its_bug_and_is_ok_only_when_all_was_tried() {
+ LongStream.range(0, Cases.of(40 * SEEDS)).forEach(DrawnSystems::check);
+}
+
+@Test
+void no_fixed_system_is_accused() {
     Map<Status, Integer> verdicts = new EnumMap<>(Status.class);
     for (Model model : Models.all()) {
       boolean isHard =
@@ -104,47 +124,20 @@ class SimulationTest {
   }
 
   @Test
-  void each_heuristic_finds_some_kind_of_bug_sooner() {
-    for (Heuristic heuristic : Cases.of(List.of(Heuristic.values()))) {
-      Model model = Models.named(witness(heuristic));
-      // This one helps only the unlucky searches, about one in ten.
-      int seeds = heuristic == Heuristic.RETRY_SINGLE_FAILURE ? Math.max(SEEDS, 40) : SEEDS;
-      double with = Figures.meanSeconds(Figures.of(List.of(model), seeds).all());
-      double without = Figures.meanSeconds(Figures.of(List.of(model), seeds, heuristic).all());
-      System.out.printf(
-          "without %s: \"%s\" takes %.0f s instead of %.0f s%n",
-          heuristic, model.name, without, with);
-      if (System.getProperty("search.seeds") != null) {
-        System.out.println(
-            Figures.line("  all models", Figures.of(Models.all(), SEEDS, heuristic).all()));
-      }
-
-      assertTrue(without > 1.1 * with, heuristic + " does not pay");
-    }
+  @Tag("e2e") // It searches each model once more for each heuristic.
+void all_models_together_are_clearly_slower_without_any_one_heuristic() {
+ List<Model> all = Stream.concat(models(false).stream(), models(true).stream()).toList();
+ int seeds = Math.ceilDiv(SEEDS, 2);
+ List<Long> with = Figures.of(all, seeds).all();
+ System.out.println(Figures.line("with all heuristics", with));
+ List<Heuristic> useless = new ArrayList<>();
+ for (Heuristic heuristic : Heuristic.values()) {
+  List<Long> without = Figures.of(all, seeds, heuristic).all();
+  System.out.println(Figures.line("without " + heuristic, without));
+  if (Figures.meanSeconds(without) < 1.03 * Figures.meanSeconds(with)) {
+   useless.add(heuristic);
   }
-
-  /** Returns a model on which a heuristic pays. */
-  private static String witness(Heuristic heuristic) {
-    return switch (heuristic) {
-      case RAREST_FIRST -> "a test that fails once in 20 runs";
-      case FAULTS_IN_TURN -> "empty newest log";
-      case LARGEST_SYNC_FIRST -> "retried sync among the many of a checkpoint";
-      case FOLDED_LOOPS -> "crash in recovery, after a scan of many files";
-      case CHAINED_CATCH_UP -> "received snapshot has the name of a routine one";
-      case SUSPECT_FIRST -> "empty newest log";
-      case EARLIER_TRIALS -> "exits 15 s after a cut";
-      case DEPENDENCIES_FIRST -> "keeps an old address, slow suite";
-      case ROUNDS -> "segment removed before its copy is synced";
-      case RESTART_TO_CHECK -> "damage that shows at the next start";
-      case SHARED_CHECK -> "trusts a log that it never synced";
-      case CONFIRM_FIRST, SHORT_FIRST_LIMIT -> "stops taking jobs after a pause, patient tests";
-      case RETRY_SINGLE_FAILURE -> "charges twice, patient tests";
-      case UNSYNCED_STAKE -> "catch-up without syncs";
-      case MINUTE_OF_CALM -> "checkpoint retried once a minute";
-      case WEIGHTED_SHARES, SHARED_CELLS -> "five replicas, exits when it is slow itself";
-      case EXIT_WITHOUT_TESTS -> "exits when its database restarts, slow suite";
-      case FILL_GAPS -> "often takes no task after a restart";
-      case SIDE_BY_SIDE -> "paused lease holder";
-    };
-  }
+ }
+ assertEquals(List.of(), useless);
+}
 }

@@ -4,8 +4,8 @@ import static io.mq.ctl.chaos.search.SimulatedSearch.options;
 
 import io.mq.ctl.chaos.report.SearchPage;
 import io.mq.ctl.chaos.search.Model.Effect;
-import io.mq.ctl.chaos.search.loop.Outcome;
-import io.mq.ctl.chaos.search.loop.Result;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Result;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.EnumSet;
 import java.util.List;
@@ -33,9 +33,10 @@ final class Stories {
     return Models.named("gives up after 10 s").fixed();
   }
 
-  static List<String> row(SimulatedSearch search, int row) {
-    return search.result().rows().get(row).stream().map(SearchPage.Cell::text).toList();
-  }
+  /** Returns the name of a service, and its cells. */
+static List<String> column(SimulatedSearch search, int service) {
+ return search.result().table().rows().stream().map(row -> row.get(service + 1).text()).toList();
+}
 
   static Result changed(Result result, Outcome outcome, boolean isStarved) {
     return new Result(

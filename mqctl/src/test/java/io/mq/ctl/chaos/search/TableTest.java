@@ -3,7 +3,7 @@ package io.mq.ctl.chaos.search;
 import static io.mq.ctl.chaos.search.Stories.HOURS;
 import static io.mq.ctl.chaos.search.Stories.changed;
 import static io.mq.ctl.chaos.search.Stories.failure;
-import static io.mq.ctl.chaos.search.Stories.row;
+import static io.mq.ctl.chaos.search.Stories.column;
 import static io.mq.ctl.chaos.search.Stories.search;
 import static io.mq.ctl.chaos.search.Stories.shop;
 import static io.mq.ctl.chaos.search.Stories.soundShop;
@@ -11,11 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.search.Model.Effect;
-import io.mq.ctl.chaos.search.loop.Attempt;
-import io.mq.ctl.chaos.search.loop.Outage;
-import io.mq.ctl.chaos.search.loop.Result;
-import io.mq.ctl.chaos.search.loop.Task;
-import io.mq.ctl.chaos.search.loop.Topology;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.chaos.search.model.Topology;
 import io.mq.ctl.chaos.verdict.RunVerdict.Status;
 import io.mq.ctl.chaos.verdict.Symptom;
 import java.util.Collections;
@@ -38,9 +38,9 @@ class TableTest {
         search(Models.named(name).fixed(), "web-1,web-2,kill", "points").call(HOURS);
 
     assertEquals("OK The system came back from all 2 faults, within 2 s.", shared.verdict());
-    assertEquals(List.of("web-1", "BACK", "as web-2"), row(shared, 0));
-    assertEquals(List.of("web-5", "as web-1", "as web-2"), row(shared, 4));
-    assertEquals(List.of("web-2", "BACK"), row(named, 1));
+    assertEquals(List.of("web-1", "BACK", "as web-2"), column(shared, 0));
+    assertEquals(List.of("web-5", "as web-1", "as web-2"), column(shared, 4));
+    assertEquals(List.of("web-2", "BACK"), column(named, 1));
   }
 
   @Test
@@ -50,7 +50,7 @@ class TableTest {
 
     assertEquals(
         List.of(List.of("n1", "BACK"), List.of("n2", "as n1"), List.of("n3", "BACK")),
-        List.of(row(search, 0), row(search, 1), row(search, 2)));
+        List.of(column(search, 0), column(search, 1), column(search, 2)));
   }
 
   @Test
@@ -78,7 +78,7 @@ class TableTest {
 
     assertEquals(List.of("db:kill", "db:vanish", "db:late-start"), cells.subList(0, 3));
     assertTrue(cells.contains("db:long-cut") && !cells.contains("web:long-cut"), cells.toString());
-    assertEquals(List.of("web", "BACK"), row(search(soundShop(), "web:vanish", "").call(HOURS), 0));
+    assertEquals(List.of("web", "BACK"), column(search(soundShop(), "web:vanish", "").call(HOURS), 0));
   }
 
   @Test
@@ -87,8 +87,8 @@ class TableTest {
     SimulatedSearch search = search(model, "", "").call(600_000);
 
     assertEquals(
-        Collections.nCopies(Outage.columns().size(), "BACK"),
-        row(search, 0).stream().skip(1).toList());
+        Collections.nCopies(Outage.ofTable().size(), "BACK"),
+        column(search, 0).stream().skip(1).toList());
   }
 
   @Test
@@ -99,10 +99,10 @@ class TableTest {
                 it ->
                     it.topology =
                         new Topology(
-                            List.of(), List.of("n2"), List.of(), List.of("test_mail"), true));
+                            List.of(), List.of("n2"), List.of(), List.of("test_mail"), true, List.of()));
     SimulatedSearch search = search(model, "kill", "points").call(HOURS);
 
-    assertEquals(List.of("web", "no test"), row(search, 1));
+    assertEquals(List.of("web", "no test"), column(search, 1));
     assertTrue(
         search
             .verdict()
@@ -114,7 +114,7 @@ class TableTest {
 
   @Test
   void a_service_that_only_fetches_data_is_back_only_if_a_test_has_missed_it() {
-    Topology fetching = new Topology(List.of("n2"), List.of(), List.of("n2"), List.of(), false);
+    Topology fetching = new Topology(List.of("n2"), List.of(), List.of("n2"), List.of(), false, List.of());
     Model worker =
         soundShop().with(it -> it.topology = fetching).with(it -> it.failsInOutage = false);
     Model idler =
@@ -123,9 +123,9 @@ class TableTest {
     SimulatedSearch missed = search(worker, "kill", "points").call(HOURS);
     SimulatedSearch notMissed = search(idler, "kill", "points").call(HOURS);
 
-    assertEquals(List.of("web", "BACK"), row(missed, 1));
+    assertEquals(List.of("web", "BACK"), column(missed, 1));
     assertEquals(List.of(), missed.result().blindSpots());
-    assertEquals(List.of("web", "no test"), row(notMissed, 1));
+    assertEquals(List.of("web", "no test"), column(notMissed, 1));
     assertTrue(notMissed.verdict().contains("No test reaches web,"), notMissed.verdict());
   }
 
@@ -180,7 +180,7 @@ class TableTest {
 
     assertEquals(
         List.of("db", "BACK", "BACK", "BACK", "BACK", "BACK", "BACK", "unclear", "BACK"),
-        row(search, 0).subList(0, 9));
+        column(search, 0).subList(0, 9));
     assertEquals(Status.UNDECIDED, search.status());
     assertTrue(search.jobs.stream().skip(1).noneMatch(each -> each.job().isSupervised()));
   }

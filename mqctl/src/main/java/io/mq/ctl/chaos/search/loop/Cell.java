@@ -1,5 +1,9 @@
 package io.mq.ctl.chaos.search.loop;
 
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.faults.Outage;
 import java.util.Optional;
 
 /**
@@ -26,7 +30,12 @@ public record Cell(
     return outcome.kind() == kind;
   }
 
-  public boolean isViolation() {
+  /** Returns its few words, with a question mark for a failure that is not confirmed. */
+public String text() {
+ return outcome.text() + (is(Outcome.Kind.FAILED) && !isViolation() ? "?" : "");
+}
+
+public boolean isViolation() {
     return finding.filter(Finding::isProven).isPresent();
   }
 

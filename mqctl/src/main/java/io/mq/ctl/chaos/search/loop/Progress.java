@@ -1,6 +1,21 @@
 package io.mq.ctl.chaos.search.loop;
 
-import io.mq.ctl.chaos.search.loop.Ledger.Tally;
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.judge.ParallelSafety;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.plan.Plan;
+import io.mq.ctl.chaos.search.judge.Ledger;
+import io.mq.ctl.chaos.search.model.Pace;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.judge.Knowledge;
+import io.mq.ctl.os.point.Point;
+import io.mq.ctl.chaos.search.model.KnownPoint;
+import io.mq.ctl.chaos.search.plan.PointCatalog;
+import io.mq.ctl.chaos.search.model.Topology;
+import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.model.Service;
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -30,8 +45,10 @@ public final class Progress {
   }
 
   private final Knowledge known;
+private final Plan plan;
 
-  Progress(Knowledge known) {
+  Progress(Knowledge known, Plan plan) {
+this.plan = plan;
     this.known = known;
   }
 
@@ -41,27 +58,27 @@ public final class Progress {
 
   /** Returns the times of the trials; empty until the load has passed without faults. */
   public Optional<Pace> pace() {
-    return known.calm.pace();
+    return known.baseline.pace();
   }
 
   /** Returns the run without faults that has failed, and so has ended the search. */
   public Optional<Outcome> obstacle() {
-    return known.calm.obstacle();
+    return known.baseline.obstacle();
   }
 
   /** Returns true if nothing at all is left to try. Only then can a search be OK. */
   public boolean isFinished() {
-    return obstacle().isPresent() || (!needsCalm() && open().isEmpty() && unsettled().isEmpty());
+    return obstacle().isPresent() || (!needsBaseline() && open().isEmpty() && unsettled().isEmpty());
   }
 
   /** Returns true if a run without faults is left, which may show more points. */
-  public boolean needsCalm() {
-    return known.calm.next().isPresent();
+  public boolean needsBaseline() {
+    return known.baseline.next().isPresent();
   }
 
   /** Returns the attempts that are left, also those of the second pass. */
   public List<Attempt> open() {
-    return known.plan().stream().filter(known::isOpen).toList();
+    return plan.attempts().filter(known::isOpen).toList();
   }
 
   public List<Finding> findings() {
@@ -74,25 +91,25 @@ public final class Progress {
   }
 
   public boolean seeksPoints() {
-    return known.seeksPoints();
+    return known.baseline.seeksPoints();
   }
 
   public PointCatalog.Saved catalog() {
-    return known.catalog.saved();
+    return plan.catalog.saved();
   }
 
   public Topology topology() {
-    return known.calm.topology();
+    return known.baseline.topology();
   }
 
   /** Returns true if each run of the tests gets a new cluster, because they fail on a used one. */
   public boolean passesOnce() {
-    return known.calm.passesOnce();
+    return known.baseline.passesOnce();
   }
 
   /** Returns the failures of the tests that convict no one, but are unlike those of an outage. */
   public List<Outcome> oddities() {
-    return known.oddities.all();
+    return known.oddities.beside(findings());
   }
 
   /**
@@ -100,11 +117,11 @@ public final class Progress {
    */
   public List<Service> unreached() {
     return known.layout.targets().stream()
-        .filter(it -> topology().isUnseen(it.node()) && !known.calm.hasEnded(it.node()))
+        .filter(it -> topology().isUnseen(it.node()) && !known.baseline.hasEnded(it.node()))
         .filter(
             it ->
                 topology().unreached().contains(it.node())
-                    || Outage.columns().stream()
+                    || Outage.ofTable().stream()
                         .anyMatch(outage -> known.ledger.is(it.cell(outage), Ledger.State.PASSED)))
         .toList();
   }
@@ -116,7 +133,7 @@ public final class Progress {
 
   /** Returns true if the user's tests are not run side by side, because they may collide. */
   public boolean runsTestsAlone() {
-    return known.layout.hasTests() && known.company.answer() == Company.Answer.NO;
+    return known.layout.hasTests() && known.safety.answer() == ParallelSafety.Answer.NO;
   }
 
   /** Returns the tally of an attempt, which has failed if it has a finding to itself. */
@@ -134,7 +151,7 @@ public final class Progress {
             tallies().stream()
                 .filter(it -> it.isDoubt() && !known.findings.suspects(it.attempt()))
                 .flatMap(it -> it.outcome().stream()),
-            known.calm.supervisorDoubt().stream())
+            known.baseline.supervisorDoubt().stream())
         .toList();
   }
 
@@ -142,19 +159,19 @@ public final class Progress {
   public List<Cell> cells() {
     List<Cell> cells = new ArrayList<>();
     for (Service service : known.layout.targets()) {
-      Outage.columns().stream()
-          .filter(outage -> known.hasCell(service, outage))
+      Outage.ofTable().stream()
+          .filter(outage -> plan.hasCell(service, outage))
           .forEach(outage -> cells.add(cell(service, outage)));
     }
     return cells;
   }
 
   private Cell cell(Service service, Outage outage) {
-    Optional<Outcome> idle = known.calm.idle(service, outage);
+    Optional<Outcome> idle = known.baseline.idle(service, outage);
     List<Cell> all =
         pace().isEmpty()
             ? List.of()
-            : WholeServices.covering(known, service, outage).stream()
+            : plan.covering(service, outage).stream()
                 .map(attempt -> cell(service, outage, attempt))
                 .filter(
                     cell ->
@@ -204,7 +221,7 @@ public final class Progress {
         tallies().stream().collect(Collectors.groupingBy(Tally::point));
     Map<String, Long> left =
         open().stream().collect(Collectors.groupingBy(Attempt::point, Collectors.counting()));
-    return known.catalog.all().stream()
+    return plan.catalog.all().stream()
         .map(
             it ->
                 new Place(
@@ -212,23 +229,16 @@ public final class Progress {
         .toList();
   }
 
-  /** Returns the outages that were wanted at some point, but that the system stands at no time. */
   public List<Outage> pointless() {
-    Set<Outage> outages = EnumSet.noneOf(Outage.class);
-    for (KnownPoint point : known.catalog.all()) {
-      for (Outage outage : AtPoints.outages(known, point)) {
-        List<String> nodes = AtPoints.chosen(known, point, outage);
-        if (!nodes.isEmpty()
-            && nodes.stream()
-                .allMatch(node -> known.plain(node, outage).stream().anyMatch(known::isHopeless))) {
-          outages.add(outage);
-        }
-      }
-    }
-    return List.copyOf(outages);
-  }
+ return plan.pointless();
+}
 
-  /** Returns the services that no fault has struck, neither them nor an equal replica. */
+/** Returns the dependencies that have points on files, which are not planned. */
+public List<Service> spared() {
+ return plan.catalog.all().stream().filter(it -> it.point().kind() == Point.Kind.FILE).flatMap(it -> it.nodes().stream()).distinct().filter(plan::sparesFiles).map(known.layout::service).toList();
+}
+
+/** Returns the services that no fault has struck, neither them nor an equal replica. */
   public List<Service> untriedServices() {
     Set<String> tried = new HashSet<>();
     cells().stream().filter(Progress::hasStruck).forEach(cell -> tried.add(cell.service().node()));

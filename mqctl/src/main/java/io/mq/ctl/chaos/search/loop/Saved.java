@@ -1,6 +1,15 @@
 package io.mq.ctl.chaos.search.loop;
 
-import io.mq.ctl.chaos.search.loop.Ledger.Tally;
+import io.mq.ctl.chaos.search.model.Topology;
+import io.mq.ctl.chaos.search.judge.ParallelSafety;
+import io.mq.ctl.chaos.search.judge.Trust;
+import io.mq.ctl.chaos.search.judge.Baseline;
+import io.mq.ctl.chaos.search.plan.PointCatalog;
+import io.mq.ctl.chaos.search.judge.Finding;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.judge.Oddities;
+import io.mq.ctl.chaos.search.judge.Knowledge;
+import io.mq.ctl.chaos.search.judge.Ledger.Tally;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,8 +22,8 @@ import java.util.Optional;
  * @param spentMillis by the names of the shares
  */
 public record Saved(
-    Calm.Saved calm,
-    Company.Answer company,
+    Baseline.Saved calm,
+    ParallelSafety.Answer company,
     PointCatalog.Saved catalog,
     List<Tally> tallies,
     Trust.Saved trust,
@@ -22,12 +31,12 @@ public record Saved(
     List<Finding> findings,
     List<Attempt> fruitful,
     long slowestMillis,
-    Map<String, Long> spentMillis) {
+    Map<String, Long> spentMillis) implements Knowledge.Saved {
 
   /** A search that has not begun. */
   public static final Saved START =
       new Saved(
-          new Calm.Saved(
+          new Baseline.Saved(
               Optional.empty(),
               0,
               false,
@@ -37,7 +46,7 @@ public record Saved(
               false,
               "",
               Optional.empty()),
-          Company.Answer.UNKNOWN,
+          ParallelSafety.Answer.UNKNOWN,
           new PointCatalog.Saved(List.of(), List.of(), Map.of(), false),
           List.of(),
           new Trust.Saved(Map.of(), List.of(), false),

@@ -16,6 +16,7 @@ final class Conversations {
   private static final class Times {
     volatile long openedMillis;
     volatile long dataMillis;
+volatile boolean asksInHttp;
   }
 
   private final Map<Ends, Times> all = new ConcurrentHashMap<>();
@@ -30,7 +31,11 @@ final class Conversations {
       noteAttempt(from, to);
     }
     if (Packet.carriesData(packet)) {
-      times(from, to).dataMillis = System.currentTimeMillis();
+      Times times = times(from, to);
+times.dataMillis = System.currentTimeMillis();
+if (!times.asksInHttp && Packet.asksInHttp(packet)) {
+ times.asksInHttp = true;
+}
     }
   }
 
@@ -51,7 +56,7 @@ final class Conversations {
                     ends.from().toString(),
                     ends.to().toString(),
                     times.openedMillis,
-                    times.dataMillis)));
+                    times.dataMillis, times.asksInHttp)));
     return list;
   }
 }

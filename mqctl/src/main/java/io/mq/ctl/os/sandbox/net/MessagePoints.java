@@ -37,6 +37,9 @@ final class MessagePoints {
     void carry(NodeId from, NodeId to, Packet packet);
 
     void deliver(NodeId to, Packet packet);
+
+/** Tells the receiver of a packet that its sender has died before it. */
+void closeBefore(NodeId from, NodeId to, Packet packet);
   }
 
   private record End(NodeId host, int port) {}
@@ -121,8 +124,12 @@ final class MessagePoints {
       boolean isOfPoint =
           each.to().equals(first.to()) && each.packet().ports() == first.packet().ports();
       if (how == Trap.Release.DISCARD || (how == Trap.Release.RESET && isOfPoint)) {
-        // Without a reset, the sender's kernel would send it again, even after a kill.
-        wire.deliver(each.to(), each.packet().resetForReceiver());
+        if (how == Trap.Release.DISCARD) {
+ wire.closeBefore(from, each.to(), each.packet());
+} else {
+ wire.deliver(each.to(), each.packet().resetForReceiver());
+}
+// Without a reset, the sender's kernel would send it again, even after a kill.
         wire.deliver(from, each.packet().resetForSender());
       } else {
         wire.carry(from, each.to(), each.packet());

@@ -1,5 +1,8 @@
 package io.mq.ctl.os.sandbox.net;
 
+import java.util.Map;
+import java.util.List;
+import java.util.HashMap;
 import io.mq.shared.id.NodeId;
 import java.util.HashSet;
 import java.util.Set;
@@ -26,7 +29,10 @@ final class Outlet {
     REFUSED
   }
 
-  private record Flow(int peer, int ports) {}
+  /** TCP sends again what is dropped beyond this. */
+private static final int MAX_ATTEMPTS = 1_000;
+
+private record Flow(int peer, int ports) {}
 
   private final Set<Flow> sincePlugged = new HashSet<>();
 
@@ -37,27 +43,55 @@ final class Outlet {
   private boolean isPlugged = true;
   private long pluggedNanos;
 
+  /** Whether only new connections meet silence. */
+  private boolean isDeaf;
+
+  private final Map<Flow, Packet> attempts = new HashMap<>();
+
   /** Cuts the host off from all but those who are to learn of its end as after a kill. */
-  synchronized void unplug(Set<NodeId> except) {
+  synchronized void unplug(Set<NodeId> except, boolean closes) {
+ isDeaf = closes;
     told = Set.copyOf(except);
     isPlugged = false;
     isFiltering = true;
     sincePlugged.clear();
   }
 
-  synchronized void plugIn() {
+  /**
+   * Returns the attempts to connect that are still waiting. A machine is up before its services, and
+   * refuses them then. That moment is too short here for TCP to send them again by itself.
+   */
+  synchronized List<Packet> plugIn() {
     if (!isPlugged) {
       isPlugged = true;
+      isFiltering = !isDeaf;
+      isDeaf = false;
       pluggedNanos = System.nanoTime();
     }
+    List<Packet> waiting = List.copyOf(attempts.values());
+    attempts.clear();
+    return waiting;
+  }
+
+  synchronized boolean isDeaf() {
+    return isDeaf;
   }
 
   boolean isFiltering() {
     return isFiltering;
   }
 
-  synchronized boolean hears(NodeId sender) {
-    return isPlugged || told.contains(sender);
+  /** Returns true if a peer learns that the connections of the host have ended. */
+  synchronized boolean tells(NodeId peer) {
+    return isPlugged || isDeaf || told.contains(peer);
+  }
+
+  synchronized boolean hears(NodeId sender, Packet packet) {
+    boolean waits = isDeaf && !told.contains(sender) && packet.has(Packet.SYN);
+    if (waits && attempts.size() < MAX_ATTEMPTS) {
+      attempts.put(new Flow(packet.source(), packet.ports()), packet);
+    }
+    return !waits && tells(sender);
   }
 
   /**
@@ -70,7 +104,7 @@ final class Outlet {
       isFiltering = false;
       sincePlugged.clear();
     }
-    if (!isFiltering || told.contains(receiver)) {
+    if (!isFiltering || isDeaf || told.contains(receiver)) {
       return Fate.PASSES;
     }
     if (!isPlugged) {
@@ -80,7 +114,10 @@ final class Outlet {
     if (packet.has(Packet.SYN)) {
       sincePlugged.add(flow);
     }
-    // A machine that has started again answers a packet of an old connection with a reset.
+    if (packet.abortsConnection() && !sincePlugged.contains(flow)) {
+ return Fate.DROPPED;
+}
+// A machine that has started again answers a packet of an old connection with a reset.
     return !packet.has(Packet.ACK) || packet.has(Packet.RST) || sincePlugged.contains(flow)
         ? Fate.PASSES
         : Fate.REFUSED;

@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sandbox.net;
 
+import java.util.regex.Pattern;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
@@ -37,14 +38,17 @@ final class Packet {
   private static final int ACKNOWLEDGED_AT = 8;
   private static final int DATA_OFFSET_AT = 12;
   private static final int FLAGS_AT = 13;
-  private static final int TCP_CHECKSUM_AT = 16;
+  private static final int WINDOW_AT = 14;
+private static final int TCP_CHECKSUM_AT = 16;
   private static final int UDP_CHECKSUM_AT = 6;
   private static final int ICMP_BYTES = 8;
 
   /** The type and the code of an ICMP message. */
   private static final char HOST_UNREACHABLE = 0x0301;
 
-  private final byte[] array;
+  private static final Pattern HTTP_REQUEST = Pattern.compile("[A-Z]{3,9} \\S+ HTTP/1[.][01]\\r?\\n");
+
+private final byte[] array;
   private final ByteBuffer bytes;
 
   /** The source port in the high half and the destination port in the low half; 0 without any. */
@@ -145,7 +149,7 @@ final class Packet {
 
   /** Returns the sequence number after the data of a TCP segment. */
   int dataEnd() {
-    return bytes.getInt(headerBytes() + SEQUENCE_AT) + bytes.getChar(LENGTH_AT) - dataAt();
+    return sequence() + bytes.getChar(LENGTH_AT) - dataAt();
   }
 
   /** Returns the first bytes of the data of a TCP segment, one character for each. */
@@ -172,10 +176,23 @@ final class Packet {
     if ((tcpFlags(packet) & ACK) == 0) {
       return isDatagram(packet);
     }
-    int tcp = headerBytes(packet);
-    int tcpBytes = (packet.get(ValueLayout.JAVA_BYTE, tcp + DATA_OFFSET_AT) >> 4 & 0xf) * 4;
-    return packet.byteSize() > tcp + tcpBytes;
-  }
+    return packet.byteSize() > dataOffset(packet);
+}
+
+/** Returns true for a TCP segment that begins a request of HTTP/1. */
+static boolean asksInHttp(MemorySegment packet) {
+ if (isDatagram(packet) || !carriesData(packet)) {
+  return false;
+ }
+ MemorySegment data = packet.asSlice(dataOffset(packet));
+ return "DGHOP".indexOf(data.get(ValueLayout.JAVA_BYTE, 0)) >= 0
+   && HTTP_REQUEST.matcher(StandardCharsets.ISO_8859_1.decode(data.asByteBuffer())).lookingAt();
+}
+
+private static int dataOffset(MemorySegment packet) {
+ int tcp = headerBytes(packet);
+ return tcp + (packet.get(ValueLayout.JAVA_BYTE, tcp + DATA_OFFSET_AT) >> 4 & 0xf) * 4;
+}
 
   private static int tcpFlags(MemorySegment packet) {
     int flagsAt = headerBytes(packet) + FLAGS_AT;
@@ -227,12 +244,31 @@ final class Packet {
 
   /** Returns the reset that the receiver of this TCP segment accepts in its place. */
   Packet resetForReceiver() {
-    return reset(SOURCE_AT, DESTINATION_AT, ports, SEQUENCE_AT);
-  }
+    return segment(false, RST, "");
+}
+
+/** Returns the end of the stream, which the receiver of this TCP segment accepts in its place. */
+Packet endForReceiver() {
+ return segment(false, FIN | ACK, "");
+}
+
+/** Returns a segment that acknowledges this one, with further flags and a text of ASCII. */
+Packet answer(int flags, String data) {
+ return segment(true, flags | ACK, data);
+}
+
+/** Returns true for the reset of a socket that was closed with unread data. It answers no packet. */
+boolean abortsConnection() {
+ return has(RST) && has(ACK) && sequence() != 0;
+}
+
+int sequence() {
+ return bytes.getInt(headerBytes() + SEQUENCE_AT);
+}
 
   /** Returns the reset that the sender of this TCP segment accepts as the answer. */
   Packet resetForSender() {
-    return reset(DESTINATION_AT, SOURCE_AT, Integer.rotateLeft(ports, Short.SIZE), ACKNOWLEDGED_AT);
+    return segment(true, RST, "");
   }
 
   /** Returns what the sender of this packet gets on a network where no host has its address. */
@@ -256,24 +292,29 @@ final class Packet {
     packet.putChar(CHECKSUM_AT, checksum(packet, 0, MIN_BYTES, 0));
   }
 
-  /** Builds a reset, which needs exactly the sequence number that its receiver expects next. */
-  private Packet reset(int fromAt, int toAt, int resetPorts, int sequenceAt) {
-    ByteBuffer reset = ByteBuffer.allocate(MIN_BYTES + TCP_BYTES);
-    putHeader(reset, TCP, fromAt, toAt);
-    reset.putInt(MIN_BYTES, resetPorts);
-    reset.putInt(MIN_BYTES + SEQUENCE_AT, bytes.getInt(headerBytes() + sequenceAt));
-    reset.put(MIN_BYTES + DATA_OFFSET_AT, (byte) 0x50); // A header of 5 words.
-    reset.put(MIN_BYTES + FLAGS_AT, (byte) RST);
+  /** Builds a segment with exactly the sequence number that its receiver expects next. */
+  private Packet segment(boolean isAnswer, int flags, String data) {
+    int acknowledged = bytes.getInt(headerBytes() + ACKNOWLEDGED_AT);
+    ByteBuffer out = ByteBuffer.allocate(MIN_BYTES + TCP_BYTES + data.length());
+    putHeader(out, TCP, isAnswer ? DESTINATION_AT : SOURCE_AT, isAnswer ? SOURCE_AT : DESTINATION_AT);
+    out.putInt(MIN_BYTES, isAnswer ? Integer.rotateLeft(ports, Short.SIZE) : ports);
+    out.putInt(MIN_BYTES + SEQUENCE_AT, isAnswer ? acknowledged : sequence());
+    if ((flags & ACK) != 0) {
+      out.putInt(MIN_BYTES + ACKNOWLEDGED_AT, isAnswer ? dataEnd() + (has(FIN) ? 1 : 0) : acknowledged);
+      out.putChar(MIN_BYTES + WINDOW_AT, Character.MAX_VALUE);
+    }
+    out.put(MIN_BYTES + DATA_OFFSET_AT, (byte) 0x50); // A header of 5 words.
+    out.put(MIN_BYTES + FLAGS_AT, (byte) flags);
+    out.put(MIN_BYTES + TCP_BYTES, data.getBytes(StandardCharsets.US_ASCII));
     // TCP's checksum also covers both addresses, the protocol and the length.
-    reset.putChar(
-        MIN_BYTES + TCP_CHECKSUM_AT, checksum(reset, SOURCE_AT, reset.capacity(), TCP + TCP_BYTES));
-    return new Packet(reset.array());
+    out.putChar(MIN_BYTES + TCP_CHECKSUM_AT, checksum(out, SOURCE_AT, out.capacity(), TCP + TCP_BYTES + data.length()));
+    return new Packet(out.array());
   }
 
   private static char checksum(ByteBuffer words, int from, int to, int start) {
     int sum = start;
     for (int at = from; at < to; at += Character.BYTES) {
-      sum += words.getChar(at);
+      sum += at + 1 < to ? words.getChar(at) : Byte.toUnsignedInt(words.get(at)) << Byte.SIZE;
       sum = (sum & 0xffff) + (sum >>> Character.SIZE);
     }
     return (char) ~sum;

@@ -1,5 +1,7 @@
 package io.mq.ctl.os.sandbox.net;
 
+import java.util.function.BooleanSupplier;
+import io.mq.shared.fault.FaultEvidence;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import io.mq.ctl.os.sidecar.Contact;
@@ -67,6 +69,7 @@ public final class PacketSwitch implements Network {
   private final FaultyLinks links;
   private final MissedPackets missed;
   private final MessagePoints messages;
+private final StandIn standIn;
   private volatile boolean isClosed;
 
   /**
@@ -78,7 +81,8 @@ public final class PacketSwitch implements Network {
     this.isOwnPort = isOwnPort;
     links = new FaultyLinks(faults, this::deliver);
     missed = new MissedPackets(faults, this::kernelDrops);
-    MessagePoints.Wire wire =
+    standIn = new StandIn(this::deliver, isOwnPort);
+MessagePoints.Wire wire =
         new MessagePoints.Wire() {
           @Override
           public void carry(NodeId from, NodeId to, Packet packet) {
@@ -89,6 +93,13 @@ public final class PacketSwitch implements Network {
           public void deliver(NodeId to, Packet packet) {
             PacketSwitch.this.deliver(to, packet);
           }
+
+@Override
+public void closeBefore(NodeId from, NodeId to, Packet packet) {
+ if (outlet(from).tells(to)) {
+  standIn.closeBefore(from, to, packet);
+ }
+}
         };
     messages = new MessagePoints(faults.points(), wire, isOwnPort);
   }
@@ -120,13 +131,27 @@ public final class PacketSwitch implements Network {
   /**
    * Lets a host fall silent, for all but some others, until it is {@link #plugBack plugged back}.
    */
-  public void unplug(NodeId id, Set<NodeId> told) {
-    hosts.get(Addresses.bits(id)).outlet().unplug(told);
-  }
+  public void unplug(NodeId id, Set<NodeId> told, boolean closes) {
+ outlet(id).unplug(told, closes);
+}
 
-  public void plugBack(NodeId id) {
-    hosts.get(Addresses.bits(id)).outlet().plugIn();
-  }
+public void plugBack(NodeId id) {
+ outlet(id).plugIn().stream().filter(attempt -> attempt.destination() == present(id)).forEach(attempt -> deliver(id, attempt));
+}
+
+/** Returns true while a host has closed its connections, and ignores new ones. */
+public boolean isDeaf(NodeId id) {
+ return outlet(id).isDeaf();
+}
+
+private Outlet outlet(NodeId id) {
+ return hosts.get(Addresses.bits(id)).outlet();
+}
+
+/** See {@code Hosts.standIn}. */
+public FaultEvidence standIn(NodeId id, int status, BooleanSupplier isWanted) {
+ return standIn.answerFor(id, status, isWanted);
+}
 
   /**
    * Gives a host a new address. Only the clients' host can still reach it at its first one. The
@@ -210,11 +235,14 @@ public final class PacketSwitch implements Network {
       deliver(sender.id(), headers(bytes).resetForSender());
     }
     return fate == Outlet.Fate.PASSES
-        && (!receiver.outlet().isFiltering() || receiver.outlet().hears(sender.id()));
+        && (!receiver.outlet().isFiltering() || receiver.outlet().hears(sender.id(), headers(bytes)));
   }
 
   private void carry(Host sender, Host receiver, MemorySegment bytes, Fragments fragments) {
-    if (messages.isWatching()
+    if (standIn.isWatching() && standIn.takes(sender.id(), receiver.id(), bytes, headers(bytes))) {
+ return;
+}
+if (messages.isWatching()
         && messages.takes(sender.id(), receiver.id(), bytes, headers(bytes))) {
       return;
     }

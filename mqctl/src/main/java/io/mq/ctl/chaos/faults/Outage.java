@@ -1,0 +1,216 @@
+package io.mq.ctl.chaos.faults;
+
+import io.mq.ctl.os.disk.DiskError;
+import java.util.Optional;
+import java.util.List;
+import java.util.Map;
+import io.mq.ctl.os.point.Point;
+import java.util.stream.Stream;
+import java.util.Locale;
+import static io.mq.ctl.chaos.faults.OutagePart.Meets.REFUSAL;
+import static io.mq.ctl.chaos.faults.OutagePart.Meets.SILENCE;
+import static io.mq.ctl.chaos.faults.OutagePart.Meets.THE_SAME;
+import static io.mq.ctl.chaos.faults.OutagePart.Meets.HTTP_429;
+import static io.mq.ctl.chaos.faults.OutagePart.Meets.HTTP_503;
+import static io.mq.ctl.chaos.faults.OutagePart.Lasts.SECONDS;
+import static io.mq.ctl.chaos.faults.OutagePart.Lasts.OVER_A_MINUTE;
+import static io.mq.ctl.chaos.faults.OutagePart.Lasts.FROM_THE_START;
+import static io.mq.ctl.chaos.faults.OutagePart.Returns.AS_IT_WAS;
+import static io.mq.ctl.chaos.faults.OutagePart.Returns.RESTARTED;
+import static io.mq.ctl.chaos.faults.OutagePart.Returns.AT_NEW_ADDRESS;
+import static io.mq.ctl.chaos.faults.OutagePart.Returns.WITH_ONLY_VOLUMES;
+import static io.mq.ctl.chaos.faults.OutagePart.Returns.WITH_ONLY_SYNCED;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
+import io.mq.ctl.chaos.faults.OutagePart.Meets;
+import io.mq.ctl.chaos.faults.OutagePart.Lasts;
+import io.mq.ctl.chaos.faults.OutagePart.Returns;
+
+/**
+ * What can happen to a service: a name from life for one answer to each of four questions. All else
+ * follows from those answers, so other code asks for a {@link OutagePart part}, and names no outage.
+ *
+ * <p>The list covers each pair of answers that can occur together and do not mask each other, which a
+ * test checks. The plainest outages come first.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+public enum Outage {
+  KILL("was killed", Open.CLOSED, REFUSAL, SECONDS, RESTARTED),
+  RESTART("was restarted", Open.DRAINED, REFUSAL, SECONDS, RESTARTED),
+  PAUSE("was paused", Open.FROZEN, THE_SAME, SECONDS, AS_IT_WAS),
+  CUT_OFF("was cut off", Open.SILENT, SILENCE, SECONDS, AS_IT_WAS),
+  RESET("had its connections reset", Open.RESET, THE_SAME, SECONDS, AS_IT_WAS),
+  SLOW("was slow", Open.SLOW, THE_SAME, SECONDS, AS_IT_WAS),
+  POWER_LOSS("lost power", Open.SILENT, SILENCE, SECONDS, WITH_ONLY_SYNCED),
+  VANISH("vanished", Open.SILENT, SILENCE, SECONDS, RESTARTED),
+  NEW_ADDRESS("came back at a new address", Open.CLOSED, REFUSAL, SECONDS, AT_NEW_ADDRESS),
+  LATE_START("was down while the services that use it started", Open.CLOSED, REFUSAL, FROM_THE_START, RESTARTED),
+  RECREATE("was recreated", Open.DRAINED, REFUSAL, SECONDS, WITH_ONLY_VOLUMES),
+  LONG_STOP("was down for long", Open.CLOSED, REFUSAL, OVER_A_MINUTE, RESTARTED),
+  LONG_CUT("was cut off for long", Open.SILENT, SILENCE, OVER_A_MINUTE, AS_IT_WAS),
+  LONG_RESET("had its connections reset for long", Open.RESET, THE_SAME, OVER_A_MINUTE, AS_IT_WAS),
+  REBOOT("was rebooted", Open.CLOSED, SILENCE, SECONDS, RESTARTED),
+  HANG("hung and died without answering", Open.FROZEN, THE_SAME, SECONDS, RESTARTED),
+  LATE_BOOT("was silent while the services that use it started", Open.CLOSED, SILENCE, FROM_THE_START, RESTARTED),
+  RESCHEDULE("was gone for long and came back at a new address", Open.CLOSED, SILENCE, OVER_A_MINUTE, AT_NEW_ADDRESS),
+  FAILOVER("vanished and came back at a new address", Open.SILENT, SILENCE, SECONDS, AT_NEW_ADDRESS),
+  OVERLOADED("answered 429 for a while", Open.KEPT, HTTP_429, SECONDS, AS_IT_WAS),
+  MAINTENANCE("answered 503 for long", Open.KEPT, HTTP_503, OVER_A_MINUTE, AS_IT_WAS),
+  WARMING_UP("answered 503 while the services that use it started", Open.KEPT, HTTP_503, FROM_THE_START, AS_IT_WAS),
+  DISK_FAIL("had one sync fail", DiskError.SYNC_DROPS_BYTES),
+  DISK_FULL("found its disk full", DiskError.FULL_ONCE);
+
+  /** How long the long outages last by default. */
+  public static final long LONG_MILLIS = 65_000;
+
+  /** The wait for a caller's first attempt. It may connect only when it gets a request. */
+  static final long ATTEMPT_MILLIS = 30_000;
+
+  /** A kind of fault of a schedule, with its settings. */
+  public record Fault(String kind, Map<String, String> settings) {
+    Fault(String kind) {
+      this(kind, Map.of());
+    }
+  }
+
+  private final String word = name().toLowerCase(Locale.ROOT).replace('_', '-');
+  private final String phrase;
+  private final List<OutagePart> parts;
+  private final Optional<DiskError> error;
+
+  Outage(String phrase, Open open, Meets meets, Lasts lasts, Returns returns) {
+    this.phrase = phrase;
+    parts = List.of(open, meets, lasts, returns);
+    error = Optional.empty();
+  }
+
+  /** A call on a file fails, and the program is then killed and started again. */
+  Outage(String phrase, DiskError error) {
+    this.phrase = phrase;
+    parts = List.of(Open.CLOSED, REFUSAL, SECONDS, RESTARTED);
+    this.error = Optional.of(error);
+  }
+
+  /** Returns the outages that need no point, and so are in the table of a search. */
+  public static List<Outage> ofTable() {
+    return Stream.of(values()).filter(each -> each.error.isEmpty()).toList();
+  }
+
+  /** Returns the same, beginning with those that trigger the most bugs in public reports. */
+  public static List<Outage> likeliestFirst() {
+    Stream<Outage> first = Stream.of(KILL, VANISH, LATE_START, NEW_ADDRESS, RESET, OVERLOADED, REBOOT, HANG);
+    return Stream.concat(first, ofTable().stream()).distinct().toList();
+  }
+
+  /** Returns the outages that can strike at a point. */
+  public static List<Outage> at(Point point) {
+    return Stream.of(KILL, RESET, POWER_LOSS, DISK_FAIL, DISK_FULL, PAUSE)
+        .filter(each -> switch (each) {
+          case RESET -> point.kind() == Point.Kind.MESSAGE;
+          case POWER_LOSS -> point.unsyncedBytes() > 0;
+          case DISK_FAIL -> point.syncs();
+          case DISK_FULL -> point.grows();
+          default -> true;
+        })
+        .toList();
+  }
+
+  /** Returns the plainest outage with a part. */
+  public static Outage plainest(OutagePart part) {
+    return Stream.of(values()).filter(each -> each.has(part)).findFirst().orElseThrow();
+  }
+
+  public boolean has(OutagePart part) {
+    return parts.contains(part);
+  }
+
+  /** Returns its name in options and results. */
+  public String word() {
+    return word;
+  }
+
+  /** Returns what it does, for a sentence about a node. */
+  public String phrase(boolean isAtPoint) {
+    return isAtPoint && has(Open.RESET) ? "had one connection reset" : phrase;
+  }
+
+  /** Returns the usual form of the error with which it fails a call, if it does. */
+  public Optional<DiskError> error() {
+    return error;
+  }
+
+  /** Returns the status with which a stand-in answers HTTP, if one does. */
+  public Optional<Integer> status() {
+    return Optional.of(has(HTTP_429) ? 429 : 503).filter(_ -> has(HTTP_429) || has(HTTP_503));
+  }
+
+  /** Returns true if the service or its callers are new processes afterwards. */
+  public boolean stopsNodes() {
+    return !has(AS_IT_WAS) || has(FROM_THE_START);
+  }
+
+  /** Returns true if the service ends, and its machine does not tell the callers that it is down. */
+  boolean endsInSilence() {
+    return !has(AS_IT_WAS) && !has(REFUSAL);
+  }
+
+  /** Returns true if it needs data in a volume, and a cluster under supervisors. */
+  public boolean needsDisk() {
+    return has(WITH_ONLY_SYNCED) || error.isPresent();
+  }
+
+  /** Returns true if it differs from a plainer outage only for the services that call this one. */
+  public boolean needsCallers() {
+    return has(OVER_A_MINUTE) || (isOwnFault() && !has(WITH_ONLY_VOLUMES));
+  }
+
+  /**
+   * Returns true if a sound client may need minutes to get over it: to notice a dead connection, to
+   * forget an address, or to end the pause between two attempts.
+   */
+  public boolean isSlowToEnd() {
+    return (endsInSilence() && !has(Open.CLOSED)) || has(AT_NEW_ADDRESS) || has(OVER_A_MINUTE);
+  }
+
+  /** Returns the longest time that it may need to take effect. */
+  public long beginMillis() {
+    return has(FROM_THE_START) ? ATTEMPT_MILLIS : 0;
+  }
+
+  /** Returns the outage of the table that does the same to a node at no particular point. */
+  public Outage unaimed() {
+    return error.isPresent() ? KILL : this;
+  }
+
+  /** Returns the outages at points that do to the work in flight what this one does. */
+  public List<Outage> aimed() {
+    if (!has(AS_IT_WAS)) {
+      return needsDisk() ? List.of(this, KILL) : List.of(KILL);
+    }
+    return List.of(has(Open.RESET) || has(Open.KEPT) ? RESET : PAUSE);
+  }
+
+  /** Returns true if no plain fault does it, so that the catalog has one that is built from its parts. */
+  boolean isOwnFault() {
+    boolean isPlain = has(AS_IT_WAS) ? status().isEmpty() : has(RESTARTED) && has(REFUSAL);
+    return has(FROM_THE_START) || !(isPlain || needsDisk());
+  }
+
+  /** Returns its faults. If there is a second, it does the same to the links of the clients. */
+  public List<Fault> faults() {
+    if (isOwnFault() || needsDisk()) {
+      // The tests are told, since a test that waits for ever is no fault of the system.
+      return List.of(new Fault(word, isOwnFault() && endsInSilence() ? Map.of("tells", "clients") : Map.of()));
+    }
+    Map<String, String> delay = Map.of("delayMillis", "300");
+    return switch ((Open) parts.getFirst()) {
+      case CLOSED -> List.of(new Fault("kill"));
+      case DRAINED -> List.of(new Fault("terminate"));
+      case FROZEN -> List.of(new Fault("pause"));
+      case SILENT -> List.of(new Fault("isolate"), new Fault("client-cut"));
+      case SLOW -> List.of(new Fault("delay", delay), new Fault("client-delay", delay));
+      // Requests still arrive, so that those who wait for their effects get a packet, and a reset.
+      case RESET -> List.of(new Fault("reset", Map.of("direction", "out")), new Fault("lost-reply"));
+      case KEPT -> throw new IllegalStateException(this + " does nothing");
+    };
+  }
+}

@@ -1,0 +1,236 @@
+package io.mq.ctl.chaos.search.judge;
+
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.os.point.StableText;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.search.model.Result;
+import io.mq.ctl.chaos.search.model.Recipe;
+import io.mq.ctl.chaos.verdict.Symptom;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Something that went wrong in a trial, on its way to a verdict. Every finding takes the same path:
+ *
+ * <ol>
+ *   <li>Guesses at its cause run on new clusters, until one repeats it.
+ *   <li>A run without faults must pass, for longer than the symptom took to show. If a test failed
+ *       only once, there must be enough repeats and enough runs without faults to rule out chance.
+ *       That makes it a violation. A wrong result is one from the start.
+ *   <li>Its recipe is shortened, and tried as often as the user has asked.
+ * </ol>
+ *
+ * @param outcome of the best run so far
+ * @param mayBeChance whether that is a test that failed once, and then passed
+ * @param cursor how many of its guesses, or of the shorter forms of its recipe, have not shown it
+ * @param also the faults and points at which it has shown
+ */
+public record Finding(
+    int id,
+    Outcome outcome,
+    boolean mayBeChance,
+    Recipe recipe,
+    Sighting first,
+    Proof proof,
+    int cursor,
+    List<String> also) {
+
+  private static final long MIN_CONTROL_MILLIS = 5_000;
+  private static final long MAX_EXTRA_MILLIS = 30_000;
+
+  /** With fewer repeats, ruling out chance would take thousands of runs without faults. */
+  private static final int FEWEST_REPEATS = 3;
+
+  /** With more, another repeat costs more than the runs without faults that it saves. */
+  private static final int ENOUGH_REPEATS = 4;
+
+  private static final long MIN_LATE_MILLIS = 60_000;
+  private static final int MAX_TRIES = 12;
+  private static final int MAX_ALSO = 100;
+
+  /**
+   * The circumstances in which it was first seen.
+   *
+   * @param history its steps with those that its cluster had seen before, watched for as long
+   * @param wasAlone whether no other trial ran meanwhile
+   * @param limitMillis the shortened limit for coming back, or 0
+   * @param failedCases those of the user's tests that were believed
+   
+   */
+  public record Sighting(
+      Recipe history,
+      boolean wasAlone,
+      long limitMillis,
+      List<String> failedCases) {}
+
+  /** What a finding needs next. */
+  public sealed interface Need {
+    record Run(Recipe recipe) implements Need {}
+
+    record Control() implements Need {}
+  }
+
+  /** Returns the attempt after which it shows. */
+  public Attempt subject() {
+    return recipe.steps().getLast();
+  }
+
+  /** Returns true if one of its faults strikes at a point. */
+  public boolean isAtPoint() {
+    return recipe.steps().stream().anyMatch(step -> step.aimed() >= 0);
+  }
+
+  public boolean isProven() {
+    return proof.isProven();
+  }
+
+  public boolean isLike(Outcome other) {
+    return outcome
+        .symptom()
+        .filter(own -> other.symptom().filter(own::isLike).isPresent())
+        .isPresent();
+  }
+
+  /**
+ * Returns true if one bug seems to be behind both. A limit that has ended says little by itself, so
+ * the same service must have been hit, and the tests or the services must have said the same.
+ */
+public boolean hasCauseOf(Finding other) {
+ if (!outcome.shows(Symptom.Kind::dependsOnTime) || !other.outcome.shows(Symptom.Kind::dependsOnTime)) {
+  return isLike(other.outcome);
+ }
+ return !Collections.disjoint(subject().nodes(), other.subject().nodes()) && (isLike(other.outcome) || !Collections.disjoint(logLines(), other.logLines()));
+}
+
+private List<String> logLines() {
+ return outcome.run().details().stream().filter(line -> line.matches("(?!test )\\S+ [|] \\S.*")).map(StableText::of).toList();
+}
+
+/** Returns true unless it is plain that other trials on this machine cannot have caused it. */
+  public boolean needsQuiet() {
+    return !isProven() && !isOwnFault(outcome) && !isLateByMinutes();
+  }
+
+  /** Other trials do not hold a system up for minutes, and must not have to wait so long. */
+  boolean isLateByMinutes() {
+    return outcome.shows(Symptom.Kind::isLateness) && first.limitMillis() >= MIN_LATE_MILLIS;
+  }
+
+  private static boolean isOwnFault(Outcome run) {
+    return run.shows(kind -> kind == Symptom.Kind.EXIT || kind == Symptom.Kind.WRONG_RESULT);
+  }
+
+  /** Returns how long a run without faults must last. */
+  public long controlMillis() {
+    // However long a run without faults lasts, it restarts no node.
+    long millis = outcome.symptom().filter(it -> !it.isAtStart()).map(Symptom::millis).orElse(0L);
+    return Math.max(MIN_CONTROL_MILLIS, Math.min(2 * millis, millis + MAX_EXTRA_MILLIS));
+  }
+
+  Optional<Need> need(Options options) {
+    if (proof.repeats() == 0) {
+      return guesses(options).stream().skip(cursor).findFirst().map(Need.Run::new);
+    }
+    if (isProven()) {
+      return recipe.shorter().stream()
+          .skip(cursor)
+          .findFirst()
+          .or(() -> Optional.of(recipe).filter(_ -> proof.tries() < options.confirmations()))
+          .map(Need.Run::new);
+    }
+    if (proof.controlMillis() < controlMillis()) {
+      return Optional.of(new Need.Control());
+    }
+    if (proof.repeats() < ENOUGH_REPEATS && proof.tries() < MAX_TRIES) {
+      return Optional.of(new Need.Run(recipe));
+    }
+    return Optional.<Need>of(new Need.Control()).filter(_ -> proof.repeats() >= FEWEST_REPEATS);
+  }
+
+  /** Returns what may repeat it on a new cluster, the cheapest first. */
+  private List<Recipe> guesses(Options options) {
+    List<Recipe> guesses = new ArrayList<>();
+    if (outcome.shows(Symptom.Kind::isWrongResult)) {
+      guesses.addAll(recipe.halves());
+    }
+    for (int i = 0; i < options.confirmations(); i++) {
+      guesses.add(recipe);
+      if (i == 0 &&  !first.history().equals(recipe)) {
+        guesses.add(first.history());
+      }
+    }
+    return guesses;
+  }
+
+  /** Counts a run on a new cluster. */
+  Finding after(Recipe tried, Result result, Options options) {
+    // A test that fails once does not confirm a system that stays broken.
+    boolean isAsBad = mayBeChance || !result.mayBeChance();
+    // An exit is repeated beside other trials, so only an exit or a checker can confirm it there.
+    boolean counts =
+        needsQuiet()
+            || isProven()
+            || isOwnFault(result.outcome())
+            || (isLateByMinutes() && result.outcome().shows(Symptom.Kind::isLateness));
+    
+    boolean shows =
+        result.accuses() && isAsBad && counts ;
+    int runs = result.tests().runs();
+    if (proof.repeats() == 0 && shows) {
+      int tries = Collections.frequency(guesses(options).subList(0, cursor + 1), tried);
+      return adopting(tried, result, proof.counting(tries, 1, runs));
+    }
+    if (proof.repeats() == 0) {
+      return with(proof.counting(proof.tries() + 1, 0, runs), cursor + 1);
+    }
+    if (tried.equals(recipe)) {
+      return with(
+          proof.counting(proof.tries() + 1, proof.repeats() + (shows ? 1 : 0), runs), cursor);
+    }
+    return shows && isLike(result.outcome())
+        ? adopting(tried, result, proof.counting(1, 1, runs))
+        : with(proof, cursor + 1);
+  }
+
+  /** A run on a new cluster has had no other fault, so it explains best. A wrong result stays. */
+  private Finding adopting(Recipe shown, Result result, Proof counted) {
+    boolean staysWrong =
+        isProven()
+            && outcome.shows(Symptom.Kind::isWrongResult)
+            && !result.outcome().shows(Symptom.Kind::isWrongResult);
+    Outcome best = staysWrong ? outcome : result.outcome();
+    return new Finding(id, best, result.mayBeChance(), shown, first, counted, 0, also).judged();
+  }
+
+  Finding with(Proof other, int otherCursor) {
+    return new Finding(id, outcome, mayBeChance, recipe, first, other, otherCursor, also).judged();
+  }
+
+  /** Returns it as a violation, if it has become one. */
+  private Finding judged() {
+    boolean isControlled =
+        proof.controlMillis() >= controlMillis() && (!mayBeChance || proof.missingCalmRuns() == 0);
+    boolean convicts =
+        proof.repeats() > 0 && (outcome.shows(Symptom.Kind::isWrongResult) || isControlled);
+    return convicts && !isProven() ? with(proof.proven(), cursor) : this;
+  }
+
+  /** Adds the places of another finding with the same cause. */
+  Finding joining(Finding other) {
+    List<String> places =
+        Stream.of(
+                Stream.of(subject().place()),
+                also.stream(),
+                Stream.of(other.subject().place()),
+                other.also.stream())
+            .flatMap(names -> names)
+            .distinct()
+            .limit(MAX_ALSO)
+            .toList();
+    return new Finding(id, outcome, mayBeChance, recipe, first, proof, cursor, places);
+  }
+}

@@ -1,0 +1,174 @@
+package io.mq.ctl.chaos.search.judge;
+
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.model.Options;
+import io.mq.ctl.chaos.search.model.Recipe;
+import io.mq.ctl.chaos.search.judge.Ledger.State;
+import io.mq.ctl.chaos.verdict.Symptom;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The findings of a search, and what follows from them for its attempts. Bounded. */
+public final class Findings {
+
+  /** When there are so many, the attempts that fail are still counted, but not looked into. */
+  private static final int MAX_FINDINGS = 200;
+
+  private final Options options;
+  private final Ledger ledger;
+  private final Map<Integer, Finding> all = new LinkedHashMap<>();
+  private int lastId;
+
+  /** These follow from the findings, and are kept because each choice of a trial asks for them. */
+  private final Map<Integer, Finding.Need> needs = new HashMap<>();
+
+  private final Set<String> suspects = new HashSet<>();
+  private final Set<String> blamed = new HashSet<>();
+
+  public Findings(List<Finding> saved, Options options, Ledger ledger) {
+    this.options = options;
+    this.ledger = ledger;
+    saved.forEach(finding -> all.put(finding.id(), finding));
+    lastId = saved.stream().mapToInt(Finding::id).max().orElse(0);
+    index();
+  }
+
+  public List<Finding> all() {
+    return List.copyOf(all.values());
+  }
+
+  /** Returns a finding, unless it has been dropped or joined to another. */
+  public Optional<Finding> get(int id) {
+    return Optional.ofNullable(all.get(id));
+  }
+
+  /** Returns the finding that shows after an attempt, a violation first. */
+  public Optional<Finding> of(Attempt attempt) {
+    return all.values().stream()
+        .filter(each -> each.subject().key().equals(attempt.key()))
+        .min(Comparator.comparing(each -> !each.isProven()));
+  }
+
+  public Optional<Finding.Need> need(Finding finding) {
+    return Optional.ofNullable(needs.get(finding.id()));
+  }
+
+  /**
+   * Returns those that need more runs. One that looks like an earlier one waits for its verdict, unless it alone has a point.
+   */
+  public List<Finding> due() {
+    List<Finding> open = all.values().stream().filter(it -> needs.containsKey(it.id())).toList();
+    return open.stream()
+        .filter(
+            finding ->
+                open.stream()
+                    .takeWhile(earlier -> earlier.id() != finding.id())
+                    .filter(earlier -> earlier.isAtPoint() || !finding.isAtPoint()).noneMatch(earlier -> !earlier.isProven() && hasOneCause(earlier, finding)))
+        .toList();
+  }
+
+  /** Returns true while an attempt is part of a finding that needs more runs. */
+  public boolean suspects(String key) {
+    return suspects.contains(key);
+  }
+
+  /** Returns true if an attempt has a finding to itself, and so needs no other run. */
+  public boolean blames(String key) {
+    return blamed.contains(key);
+  }
+
+  boolean convicts(String key) {
+    return all.values().stream().anyMatch(it -> it.isProven() && it.subject().key().equals(key));
+  }
+
+  public boolean hasViolation() {
+    return all.values().stream().anyMatch(Finding::isProven);
+  }
+
+  /** Adds a finding, which is a violation at once if its result is wrong whatever has caused it. */
+  void add(Outcome outcome, boolean mayBeChance, Recipe recipe, Finding.Sighting first) {
+    // An assertion may be about a file that two runs of the tests have shared.
+    boolean isWrong =
+        outcome.shows(
+            kind ->
+                kind == Symptom.Kind.WRONG_RESULT || (kind.isWrongResult() && first.wasAlone()));
+    Proof proof = isWrong ? Proof.NONE.proven() : Proof.NONE;
+    Finding finding =
+        new Finding(++lastId, outcome, mayBeChance, recipe, first, proof, 0, List.of());
+    if (all.size() < MAX_FINDINGS || (isWrong && !hasViolation())) {
+      put(finding);
+    } else {
+      recipe.steps().forEach(step -> ledger.record(step, State.FAILED, outcome, true, 0));
+    }
+  }
+
+  /** Replaces a finding, and joins those that have turned out to have one cause. */
+  void put(Finding changed) {
+    all.put(changed.id(), changed);
+    for (Finding finding : all()) {
+      all.values().stream()
+          .filter(best -> best.id() != finding.id() && explains(best, finding))
+          .findFirst()
+          .ifPresent(best -> join(best, all.remove(finding.id())));
+    }
+    index();
+  }
+
+  /** Each cell keeps its own finding, because the table says how often each was repeated. */
+  private static boolean hasOneCause(Finding one, Finding other) {
+    return !one.subject().isCell() && !other.subject().isCell() && one.isLike(other.outcome());
+  }
+
+  /** A fault at a point says more than a plain outage that has hit the same window by luck. */
+  private static boolean explains(Finding best, Finding other) {
+    boolean isAsGood = best.isAtPoint() || !other.isAtPoint();
+    boolean isBetter =
+        !isPinned(other) || best.isAtPoint() != other.isAtPoint() || best.id() < other.id();
+    return hasOneCause(best, other) && isPinned(best) && isAsGood && isBetter;
+  }
+
+  private static boolean isPinned(Finding finding) {
+    return finding.isProven()
+        && finding.proof().repeats() > 0
+        && finding.recipe().steps().size() == 1;
+  }
+
+  /** The attempts of a round run again in smaller ones, which shows those that have failed. */
+  private void join(Finding best, Finding other) {
+    if (other.recipe().steps().size() == 1) {
+      ledger.record(other.subject(), State.FAILED, other.outcome(), true, 0);
+      all.put(best.id(), best.joining(other));
+    }
+  }
+
+  /** Forgets the findings that are no violations and have another explanation. */
+  void dismiss(Predicate<Finding> isExplained) {
+    all.values().removeIf(finding -> !finding.isProven() && isExplained.test(finding));
+    index();
+  }
+
+  private void index() {
+    needs.clear();
+    suspects.clear();
+    blamed.clear();
+    for (Finding finding : all.values()) {
+      Optional<Finding.Need> need = finding.need(options);
+      need.ifPresent(it -> needs.put(finding.id(), it));
+      if (need.isPresent()) {
+        finding.recipe().steps().forEach(step -> suspects.add(step.key()));
+      }
+      if (finding.recipe().steps().size() == 1
+          || (need.isEmpty() && finding.proof().repeats() > 0)) {
+        blamed.add(finding.subject().key());
+      }
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.mq.ctl.chaos.search.judge;
+
+import io.mq.ctl.chaos.search.model.Outcome;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.faults.Outage;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What has become of each attempt that has run. It has at most one entry for each. */
+public final class Ledger {
+
+  /** An attempt that misses its point or proves nothing gets one more run. */
+  private static final int MAX_RUNS = 2;
+
+  /** The result of the latest run of an attempt. */
+  public enum State {
+    /** Its faults struck, and the checks after them passed. */
+    PASSED,
+    /** It has shown a finding that was already known. */
+    FAILED,
+    /** Its point did not come. */
+    MISSED,
+    UNCLEAR,
+    /** It proves nothing, and the machine was too busy. */
+    STARVED;
+
+    public boolean hasStruck() {
+      return this == PASSED || this == FAILED;
+    }
+  }
+
+  /**
+   * The runs of one attempt.
+   *
+   * @param isFinal whether it needs no further run
+   * @param outcome kept for a cell, and for a doubt
+   * @param spentMillis its part in the time of its runs
+   */
+  public record Tally(
+      String attempt,
+      String point,
+      Outage outage,
+      State state,
+      int runs,
+      boolean isFinal,
+      Optional<Outcome> outcome,
+      long spentMillis) {
+
+    /** Returns true if it is the outage of a whole service, as the table has them. */
+    public boolean isCell() {
+      return point.isEmpty() && !attempt.contains(" ");
+    }
+
+    public Tally failed() {
+      return new Tally(attempt, point, outage, State.FAILED, runs, true, outcome, spentMillis);
+    }
+
+    /** Returns true if it has been given up without showing anything. */
+    public boolean isDoubt() {
+      return isFinal && (state == State.UNCLEAR || state == State.STARVED);
+    }
+  }
+
+  private final Map<String, Tally> tallies = new LinkedHashMap<>();
+  private final Map<String, Integer> missesByPoint = new HashMap<>();
+  private final Set<String> struckPoints = new HashSet<>();
+
+  Ledger(List<Tally> saved) {
+    for (Tally tally : saved) {
+      put(tally, tally.runs());
+    }
+  }
+
+  public List<Tally> all() {
+    return List.copyOf(tallies.values());
+  }
+
+  public Optional<Tally> tally(String key) {
+    return Optional.ofNullable(tallies.get(key));
+  }
+
+  /**
+   * Counts a run. A later doubt does not undo a pass.
+   *
+   * @param wasFair false if other attempts or a shortened limit may have spoilt it
+   */
+  void record(Attempt attempt, State state, Outcome outcome, boolean wasFair, long millis) {
+    Optional<Tally> old = tally(attempt.key());
+    Optional<Tally> kept = old.filter(it -> it.state().hasStruck() && state != State.FAILED);
+    int runs = old.map(Tally::runs).orElse(0) + 1;
+    boolean isDoubt = state == State.UNCLEAR || state == State.STARVED;
+    put(
+        new Tally(
+            attempt.key(),
+            attempt.point(),
+            old.map(Tally::outage).orElse(attempt.outage()),
+            kept.map(Tally::state).orElse(state),
+            runs,
+            kept.isPresent() || state.hasStruck() || (runs >= MAX_RUNS && (wasFair || !isDoubt)),
+            kept.map(Tally::outcome)
+                .orElse(Optional.of(outcome).filter(_ -> attempt.isCell() || isDoubt)),
+            old.map(Tally::spentMillis).orElse(0L) + millis),
+        1);
+  }
+
+  private void put(Tally tally, int newRuns) {
+    tallies.put(tally.attempt(), tally);
+    if (tally.state() == State.MISSED) {
+      missesByPoint.merge(tally.point(), newRuns, Integer::sum);
+    } else if (tally.state().hasStruck()) {
+      struckPoints.add(tally.point());
+    }
+  }
+
+  
+  void forgetMisses(String point) {
+    missesByPoint.remove(point);
+    tallies.values().removeIf(it -> it.point().equals(point) && it.state() == State.MISSED);
+  }
+
+  /** Returns true if an attempt needs no further run, or has lost its reason. */
+  boolean isClosed(Attempt attempt) {
+    Tally tally = tallies.get(attempt.key());
+    Tally before = tallies.get(attempt.follows());
+    return (tally != null && tally.isFinal())
+        || (before != null && before.isFinal() && before.state() != State.PASSED)
+        || (!attempt.point().isEmpty()
+            && !struckPoints.contains(attempt.point())
+            && missesByPoint.getOrDefault(attempt.point(), 0) >= MAX_RUNS);
+  }
+
+  public boolean is(String key, State state) {
+    return tallies.containsKey(key) && tallies.get(key).state() == state;
+  }
+
+  public int runs(String key) {
+    return tallies.containsKey(key) ? tallies.get(key).runs() : 0;
+  }
+}

@@ -1,0 +1,144 @@
+package io.mq.ctl.chaos.search.model;
+
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.search.model.KnownPoint.Origin;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * One thing to try: the outage of a cell, a fault at a point with what leads there and what
+ * follows, or plain outages that may show new points.
+ *
+ * @param key names it among all attempts of a search
+ * @param point the key of its point, or empty
+ * @param nodes the ids of all that its moves may hit
+ * @param follows the key of the attempt of which it is the second pass, or empty
+ */
+public record Attempt(
+    String key, String point, Share share, List<Move> moves, List<String> nodes, String follows) {
+
+  /**
+   * The kinds of work, which share the time by their weights. Otherwise the many points of a
+   * recovery, or the slow pauses, would keep all others waiting. A server under a built-in workload
+   * has met plain outages all its life, so there the points get more of the time.
+   */
+  public enum Share {
+    TABLE(32, 8),
+    /** The long outages of the table. They mostly wait, so they begin beside the others. */
+    LONG_CELLS(32),
+    /** Under a built-in workload, the cells that test how the nodes find each other again. */
+    CELLS_OF_PEERS(2),
+    /** The points that were near when a fault at no point made something fail. */
+LEADS(64),
+/** Confirming and shortening findings. */
+    FINDINGS(16),
+    WORK(8, 16),
+    /** Between a node's check and its use of the result lies a request. */
+    PAUSED_REQUESTS(8, 2),
+    LONG_OUTAGES(8, 16),
+    RECOVERY(4),
+    /** That of the points at work. */
+    SECOND_PASS(4),
+    /**
+     * The runs that find most of the points of a server: the second without faults, and the first
+     * in which a node catches up.
+     */
+    LEARNING(64),
+    /** Runs without faults. */
+    CALM(4),
+    SECOND_FAULTS(2),
+    SEQUENCES(2),
+    OTHER_PAUSES(1);
+
+    private final int withTests;
+    private final int withWorkload;
+
+    Share(int weight) {
+      this(weight, weight);
+    }
+
+    Share(int withTests, int withWorkload) {
+      this.withTests = withTests;
+      this.withWorkload = withWorkload;
+    }
+
+    public int weight(Layout layout) {
+      return layout.hasTests() ? withTests : withWorkload;
+    }
+
+    boolean isOfCells() {
+      return this == TABLE || this == LONG_CELLS || this == CELLS_OF_PEERS;
+    }
+  }
+
+  public boolean isCell() {
+    return share.isOfCells();
+  }
+
+  /** Returns true if it has an outage after which a node must catch up. */
+  public boolean isLong() {
+    return share == Share.LONG_OUTAGES || share == Share.SEQUENCES;
+  }
+
+  /** Returns true for the long outage of a replica that shows the points of catching up. */
+  public boolean leavesNodeBehind() {
+    return share == Share.LONG_OUTAGES && point.isEmpty();
+  }
+
+  /**
+   * Returns true if it has left out its way to the point, because the attempt before it leads
+   * there.
+   */
+  public boolean isChained() {
+    return moves.getFirst().isRelative();
+  }
+
+  /** Returns the position of its last move at a point; negative if it has none. */
+  public int aimed() {
+    int index = moves.size() - 1;
+    while (index >= 0 && moves.get(index).aim().isEmpty()) {
+      index--;
+    }
+    return index;
+  }
+
+  /** Returns the aim of that move, which it must have. */
+public Move.Aim aim() {
+ return moves.get(aimed()).aim().orElseThrow();
+}
+
+/** Returns the outage that it is about; the others only lead there, or check. */
+  public Outage outage() {
+    return (aimed() < 0 ? moves.getLast() : moves.get(aimed())).outage();
+  }
+
+  /** Returns a text such as {@code kill before write log after sync}, as --skip takes it. */
+  public String place() {
+    if (aimed() >= 0) {
+      return outage().word() + " before " + aim().point();
+    }
+    // A finding may turn out not to need the point at which it was first seen.
+    return point.isEmpty() ? key : outage().word() + " " + moves.getLast().nodes();
+  }
+
+  /** Returns the origin of the points that first appear during it. */
+  public Origin brings() {
+    long aims = moves.stream().filter(move -> move.aim().isPresent()).count();
+    if (aims == 0) {
+      return isLong() ? Origin.LONG_OUTAGE : Origin.RECOVERY;
+    }
+    return aims == 1 ? Origin.FAULT_AT_POINT : Origin.TWO_FAULTS;
+  }
+
+  public Attempt with(List<Move> others) {
+    return new Attempt(key, point, share, others, nodes, follows);
+  }
+
+  public Attempt changing(UnaryOperator<Move> change) {
+    return with(moves.stream().map(change).toList());
+  }
+
+  public static List<Move> moves(List<Attempt> attempts) {
+    return attempts.stream().flatMap(each -> each.moves().stream()).toList();
+  }
+}

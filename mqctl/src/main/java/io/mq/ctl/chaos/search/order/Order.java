@@ -1,0 +1,199 @@
+package io.mq.ctl.chaos.search.order;
+
+import io.mq.ctl.chaos.search.judge.ParallelSafety;
+import io.mq.ctl.chaos.search.model.Job;
+import java.util.Collections;
+import io.mq.ctl.chaos.search.model.Attempt;
+import io.mq.ctl.chaos.search.plan.Plan;
+import java.util.Optional;
+import java.util.List;
+import java.util.ArrayList;
+import io.mq.ctl.chaos.search.judge.Knowledge;
+import java.util.Map;
+import java.util.Set;
+import io.mq.ctl.chaos.search.model.Task;
+import io.mq.ctl.chaos.search.model.Attempt.Share;
+/** Chooses the jobs that begin next. It only reorders and packs what the plan and the findings need. */
+public final class Order {
+/** Fewer attempts are not worth the runs that show whether the tests can run side by side. */
+private static final int WORTH_A_PAIR = 4;
+
+private final Knowledge known;
+private final Plan plan;
+private final Lanes lanes;
+private final Shares shares;
+private final Rounds rounds;
+private final Confirmations confirmations;
+private final boolean confirmsFirst;
+private boolean isBaselineRunning;
+private boolean hasBegun;
+
+/** What the first run without faults has cost in this call, or else a guess. */
+private long baselineMillis;
+
+public Order(Knowledge known, Plan plan, Lanes lanes, Map<String, Long> spentMillis, Set<Heuristic> heuristics) {
+ this.known = known;
+ this.plan = plan;
+ this.lanes = lanes;
+ shares = new Shares(spentMillis, known.layout, heuristics.contains(Heuristic.WEIGHTED_SHARES));
+ rounds = new Rounds(new Ranking(known, plan, heuristics));
+ confirmations = new Confirmations(known);
+ confirmsFirst = heuristics.contains(Heuristic.CONFIRM_FIRST);
+ baselineMillis = shares.spentMillis(Share.CALM);
+}
+
+public Map<String, Long> spentMillis() {
+ return shares.saved();
+}
+
+public void planChanged() {
+ rounds.rank();
+}
+
+/**
+   * Returns the jobs to begin now.
+   *
+   * @param leftMillis of this call. When none are left, only a first violation is still worked for.
+   *     However short the time is, each call gets further than the one before
+   */
+  public List<Job> next(long leftMillis) {
+    List<Job> jobs = new ArrayList<>();
+    while (known.baseline.obstacle().isEmpty()) {
+      List<Shares.Offer> chosen =
+          lanes.busy() == 0 || admitsMore()
+              ? choose(hasBegun ? leftMillis : Math.max(1, leftMillis))
+              : beyondLimit();
+      if (chosen.isEmpty() || (lanes.busy() > 0 && chosen.getFirst().demand().get().isAlone())) {
+        break;
+      }
+      List<Lanes.Demand> demands = chosen.stream().map(offer -> offer.demand().get()).toList();
+      for (int i = 0; i < chosen.size(); i++) {
+        jobs.add(begin(chosen.get(i), demands.get(i)));
+      }
+    }
+    return jobs;
+  }
+
+  private boolean admitsMore() {
+    return lanes.hasRoom()
+        && known.safety.isAllowed()
+        && !(confirmsFirst && confirmations.isConfirmingFirstExit());
+  }
+
+  /** On a full machine, the first verdict would otherwise wait for a minute of other trials. */
+  private List<Shares.Offer> beyondLimit() {
+    boolean mayAdd =
+        confirmsFirst
+            && lanes.hasSpare()
+            && known.safety.isAllowed()
+            && !known.baseline.isUrgent();
+    return mayAdd ? confirmations.urgent().stream().toList() : List.of();
+  }
+
+  /** Returns one job, or several that must begin together, or none. */
+  private List<Shares.Offer> choose(long leftMillis) {
+    Optional<Shares.Offer> baseline = known.baseline.next().filter(_ -> !isBaselineRunning).map(this::baseline);
+    if (known.baseline.isUrgent()) {
+      return baseline.stream().toList();
+    }
+    Optional<Shares.Offer> urgent =
+        confirmations
+            .urgent()
+            .filter(_ -> leftMillis <= 0 || confirmsFirst);
+    if (urgent.isPresent() || leftMillis <= 0) {
+      return urgent.stream().toList();
+    }
+    if (lanes.most() > 1
+        && (known.safety.isInDoubt(known.findings) || isPairWorthIt(leftMillis))) {
+      return pair();
+    }
+    List<Shares.Offer> offers = new ArrayList<>(rounds.offers(leftMillis));
+    confirmations.offer(!offers.isEmpty()).ifPresent(offers::add);
+    // A long outage would hold up the pair of runs that lets it wait beside the other trials.
+    if (lanes.most() > 1
+        && known.safety.answer() == ParallelSafety.Answer.UNKNOWN
+        && offers.size() > 1
+        && lanes.limit() > 1) {
+      offers.removeIf(offer -> offer.share() == Share.LONG_CELLS);
+    }
+    // A long run holds up the end of a call, and any job that must run alone. So it never fills a
+    // gap in which other work is only waiting.
+    baseline.filter(it -> offers.isEmpty() ? lanes.busy() == 0 : it.millis() <= leftMillis)
+        .ifPresent(offers::add);
+    return shares.choose(offers).stream().toList();
+  }
+
+  private Shares.Offer baseline(Task.Script script) {
+    Lanes.Demand demand =
+        new Lanes.Demand(
+            new Task.Baseline(script),
+            Lanes.Age.UNHARMED,
+            Optional.of(known.baseline.prefersSupervisors()),
+            known.baseline.isUrgent());
+    // The second run finds most of the points of a server, and can still use the cluster of the
+    // first.
+    return new Shares.Offer(
+        known.baseline.isSecondNext() ? Share.LEARNING : Share.CALM,
+        known.baseline.isSecondNext() ? 0 : script.lingerMillis(),
+        () -> demand);
+  }
+
+  /**
+   * A search that finds its bug at once should not wait for this, so by default it comes after half
+   * as much work as the first run took. With a slow suite, the pair costs half of one trial, and
+   * comes first.
+   */
+  private boolean isPairWorthIt(long leftMillis) {
+    boolean isSlow = known.pace().outlastsOutage() && !known.baseline.passesOnce();
+    // The start of the second cluster fills the machine for a moment, which must not undo the plan.
+    return known.safety.answer() == ParallelSafety.Answer.UNKNOWN
+        && (lanes.limit() > 1 || lanes.up() > 1)
+        && (lanes.isFixed()
+            || isSlow
+            || shares.totalMillis() - shares.spentMillis(Share.CALM) >= baselineMillis / 2)
+        && leftMillis > (isSlow ? baselineMillis : 2 * baselineMillis)
+        && plan.attempts().filter(known::isOpen).limit(WORTH_A_PAIR).count() == WORTH_A_PAIR;
+  }
+
+  /** Starts the clusters that are missing for a pair of runs, and then both runs. */
+  private List<Shares.Offer> pair() {
+    int missing = Math.max(0, 2 - lanes.up());
+    Lanes.Demand demand =
+        missing > 0
+            ? new Lanes.Demand(new Task.Start(), Lanes.Age.NEW, Optional.empty(), true)
+            : new Lanes.Demand(
+                known.safety.pair(known.pace()), Lanes.Age.ANY, Optional.empty(), true);
+    return Collections.nCopies(
+        missing > 0 ? missing : 2, new Shares.Offer(Share.CALM, 0, () -> demand));
+  }
+
+  private Job begin(Shares.Offer offer, Lanes.Demand demand) {
+    Job job = lanes.begin(demand, known.baseline.prefersSupervisors());
+    shares.begin(
+        job,
+        offer,
+        job.task() instanceof Task.Try task ? rounds.millis(task.script().moves()) : 0);
+    confirmations.begin(job.task());
+    if (job.task() instanceof Task.Try task) {
+      rounds.begin(task);
+    }
+    isBaselineRunning |= job.task() instanceof Task.Baseline;
+    hasBegun |= job.task().run().isPresent();
+    return job;
+  }
+
+  /** Ends a job. Its cluster is given up unless it is kept for another. */
+public void end(Job job, List<Attempt> begun, long millis, boolean isKept) {
+    // A job that runs alone takes the time of all lanes.
+    shares.end(
+        job, millis * (lanes.demandsQuiet(job) && known.safety.isAllowed() ? lanes.limit() : 1));
+    baselineMillis = known.baseline.pace().isEmpty() ? millis : baselineMillis;
+lanes.end(job, begun, millis, isKept);
+    confirmations.end(job.task());
+    if (job.task() instanceof Task.Try task) {
+      rounds.end(task);
+    }
+    isBaselineRunning &= !(job.task() instanceof Task.Baseline);
+  }
+
+  }

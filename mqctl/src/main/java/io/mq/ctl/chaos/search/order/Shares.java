@@ -1,0 +1,86 @@
+package io.mq.ctl.chaos.search.order;
+
+import io.mq.ctl.chaos.search.model.Job;
+import io.mq.ctl.chaos.search.model.Layout;
+import io.mq.ctl.chaos.search.model.Attempt.Share;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Divides the time among the kinds of work: the one that is furthest behind its weight goes next.
+ */
+final class Shares {
+
+  /**
+   * The next job of one kind of work.
+   *
+   * @param millis how long it is likely to take
+   */
+  record Offer(Share share, long millis, Supplier<Lanes.Demand> demand) {}
+
+  /**
+   * A job that runs.
+   *
+   * @param millis how long it is likely to take
+   
+   */
+  private record Running(Share share, long millis) {}
+
+  private final Layout layout;
+  private final boolean isWeighted;
+  private final Map<String, Long> spentMillis;
+
+  /** The jobs that run, by their lanes. */
+  private final Map<Integer, Running> running = new HashMap<>();
+
+  Shares(Map<String, Long> saved, Layout layout, boolean isWeighted) {
+    this.layout = layout;
+    this.isWeighted = isWeighted;
+    spentMillis = new TreeMap<>(saved);
+  }
+
+  Map<String, Long> saved() {
+    return new TreeMap<>(spentMillis);
+  }
+
+  long spentMillis(Share share) {
+    return spentMillis.getOrDefault(share.name(), 0L);
+  }
+
+  long totalMillis() {
+    return spentMillis.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /**
+   * Counts the job that each is about to get. Otherwise each kind that has had no time yet would go
+   * first, however light it is, and jobs of minutes would keep the weighty kinds waiting.
+   */
+  Optional<Offer> choose(List<Offer> offers) {
+    return offers.stream().min(Comparator.comparingLong(this::due).thenComparing(Offer::share));
+  }
+
+  private long due(Offer offer) {
+    long millis = spentMillis(offer.share()) + offer.millis();
+    for (Running other : running.values()) {
+      millis += other.share() == offer.share() ? other.millis() : 0;
+    }
+    return millis / (isWeighted ? offer.share().weight(layout) : 1);
+  }
+
+  /** Takes a job, and how long it is likely to take now that its round is packed. */
+  void begin(Job job, Offer offer, long millis) {
+    running.put(
+        job.lane(), new Running(offer.share(), Math.max(offer.millis(), millis)));
+  }
+
+  
+
+  void end(Job job, long millis) {
+    spentMillis.merge(running.remove(job.lane()).share().name(), millis, Long::sum);
+  }
+}
